@@ -7,7 +7,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { lastingPorts } from '../dist/core/runtime/ports.js'
+import { findStablePorts } from '../dist/core/runtime/ports.js'
 
 const here = import.meta.dirname
 
@@ -197,5 +197,5 @@ function auditInto(server, folder) {
 }
 
 export function freePort() {
-  return lastingPorts(1)
+  return findStablePorts(1)
 }

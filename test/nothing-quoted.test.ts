@@ -15,7 +15,7 @@ import {
   readEnvFiles,
   readHelm,
   type Reading,
-  selectObjects,
+  selectEntriesToImport,
   type TextFile,
 } from '../src/sources/read/index.ts'
 import { fingerprintKey, sensitive } from '../src/base/sensitive/index.ts'
@@ -38,7 +38,7 @@ const file = (shown: string, text: string): TextFile => ({ shown, path: `/hub/${
 
 /** The reading, and what the selection says of it. */
 function brought(reading: Reading): unknown {
-  const selection = selectObjects([reading], {
+  const selection = selectEntriesToImport([reading], {
     only: [],
     except: [],
     withDefaults: false,

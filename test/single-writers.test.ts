@@ -23,7 +23,7 @@ const DEFINITIONS = [
   'src/vault/kv2.ts',
   'src/vault/kv2-history.ts',
   'src/vault/kv2-mount.ts',
-  'src/vault/kv2-unread.ts',
+  'src/vault/kv2-no-read.ts',
   'web/vault/kv.ts',
 ]
 

@@ -12,12 +12,12 @@ import { Home, OverviewLink } from './pages/home.tsx'
 import { LookupPage } from './pages/lookup.tsx'
 import { Overview } from './pages/overview.tsx'
 import { People } from './pages/people.tsx'
-import { isForSignOn, SignIn } from './pages/sign-in.tsx'
+import { isSsoTab, SignIn } from './pages/sign-in.tsx'
 import { Welcome } from './pages/welcome.tsx'
 import { Button } from './parts/controls.tsx'
 import { useAction, useRedraw, useWindowEvent } from './parts/hooks.ts'
 import { Keys } from './parts/keys.tsx'
-import { Trouble } from './parts/notices.tsx'
+import { ErrorNotice } from './parts/notices.tsx'
 import { awaitPublishing } from './vault/publishing.ts'
 import { renewSessions, resumeSessions, sessions, signOut, defaultEnvironment } from './vault/session.ts'
 import { ENVIRONMENTS, site } from './vault/site.ts'
@@ -105,8 +105,8 @@ function Page() {
         )}
       </header>
       <main key={place} ref={main} tabIndex={-1}>
-        {!sessions.has(env) && <Trouble error={leaving.error} />}
-        {!isForSignOn() && <Expiry current={env} onSignOut={(names) => leaving.run(() => signOut(names))} />}
+        {!sessions.has(env) && <ErrorNotice error={leaving.error} />}
+        {!isSsoTab() && <Expiry current={env} onSignOut={(names) => leaving.run(() => signOut(names))} />}
         {screenOf(env, parts)}
       </main>
     </>

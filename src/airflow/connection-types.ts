@@ -37,7 +37,7 @@ export interface ConnectionForm {
 const STANDARD = { host: 'Host', port: 'Port', schema: 'Schema', login: 'Login', password: 'Password' }
 
 /** The definition of a type's form. Each standard field maps to its label, or to `false` if it is hidden. */
-interface Written extends Partial<Record<keyof typeof STANDARD, string | false>> {
+interface FormDefinition extends Partial<Record<keyof typeof STANDARD, string | false>> {
   readonly title: string
   /**
    * The keys of `extra`, separated by spaces. Each key may have these suffixes: `!` commonly set, `*` secret, `#`
@@ -58,7 +58,7 @@ const SSH = {
   extra: 'key_file private_key* private_key_passphrase* host_key no_host_key_check? conn_timeout#',
 } as const
 
-const WRITTEN: Readonly<Record<string, Written>> = {
+const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
   airbyte: {
     title: 'Airbyte',
     host: 'Server URL',
@@ -180,7 +180,7 @@ const WRITTEN: Readonly<Record<string, Written>> = {
 }
 
 /** The connection types that have a dedicated form. */
-export const CONNECTION_TYPES: readonly string[] = Object.keys(WRITTEN)
+export const CONNECTION_TYPES: readonly string[] = Object.keys(FORM_DEFINITIONS)
 
 /** The remaining connection types that have a hook in an Airflow 3.3 provider. */
 export const OTHER_CONNECTION_TYPES: readonly string[] = `
@@ -202,7 +202,7 @@ export function hasHook(connType: string): boolean {
 /** Returns the form for a connection type. An unknown type gets a form with all standard fields. */
 export function formOf(connType: string): ConnectionForm {
   const type = normalizeConnType(connType)
-  const known = Object.hasOwn(WRITTEN, type) ? WRITTEN[type] : undefined
+  const known = Object.hasOwn(FORM_DEFINITIONS, type) ? FORM_DEFINITIONS[type] : undefined
   const standard = Object.entries(STANDARD).map(([name, usual]): FormField => {
     const label = known?.[name as keyof typeof STANDARD]
     return {

@@ -39,10 +39,10 @@ interface Key {
 }
 
 const VERSION = 0x80
-const IV_AT = 9
-const TEXT_AT = IV_AT + 16
+const IV_OFFSET = 9
+const CIPHERTEXT_OFFSET = IV_OFFSET + 16
 const MAC_BYTES = 32
-const SHORTEST = TEXT_AT + 16 + MAC_BYTES
+const MIN_TOKEN_BYTES = CIPHERTEXT_OFFSET + 16 + MAC_BYTES
 
 export class Fernet {
   readonly #first: Key
@@ -70,7 +70,7 @@ export class Fernet {
   /** @throws {FernetError} 'airflow-fernet-token' if no key matches, or if the token was modified or is malformed. */
   decrypt(token: string): Sensitive<string> {
     const bytes = fromBase64Url(token)
-    if (bytes === undefined || bytes.length < SHORTEST || bytes[0] !== VERSION) {
+    if (bytes === undefined || bytes.length < MIN_TOKEN_BYTES || bytes[0] !== VERSION) {
       throw new FernetError('airflow-fernet-token', 'the value is not a Fernet token and may not be encrypted')
     }
     const signed = bytes.subarray(0, -MAC_BYTES)
@@ -81,14 +81,14 @@ export class Fernet {
         `cannot decrypt the token with any Fernet key (${this.#keys.length} tried): it was encrypted with a different key or has been modified`,
       )
     }
-    return sensitive(open(key, signed))
+    return sensitive(decryptPayload(key, signed))
   }
 }
 
-function open(key: Key, signed: Buffer): string {
+function decryptPayload(key: Key, signed: Buffer): string {
   try {
-    const decipher = createDecipheriv('aes-128-cbc', key.encrypt, signed.subarray(IV_AT, TEXT_AT))
-    const plain = Buffer.concat([decipher.update(signed.subarray(TEXT_AT)), decipher.final()])
+    const decipher = createDecipheriv('aes-128-cbc', key.encrypt, signed.subarray(IV_OFFSET, CIPHERTEXT_OFFSET))
+    const plain = Buffer.concat([decipher.update(signed.subarray(CIPHERTEXT_OFFSET)), decipher.final()])
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(plain)
   } catch (cause) {
     // The signature is valid but the payload cannot be decoded, so the token's creator did not follow the Fernet

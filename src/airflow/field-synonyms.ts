@@ -16,7 +16,7 @@ export const CONNECTION_SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['extras', 'extra'],
 ])
 
-export function fieldMeant(key: string): string | undefined {
+export function suggestConnectionField(key: string): string | undefined {
   return CONNECTION_SYNONYMS.get(key.toLowerCase()) ?? nearestWord(key, CONNECTION_FIELDS)
 }
 
@@ -37,12 +37,13 @@ export function fieldLabelled(connType: string, label: string): readonly string[
     ...extra.flatMap((field) => [field.label, field.name].map((text) => [text, 'extra', field.name] as const)),
     ...(keyPair === undefined ? [] : [['Passphrase', 'password'] as const]),
     ...[...CONNECTION_SYNONYMS].filter(
-      ([, name]) => connType !== '' && fields.some((field) => field.name === name && squeezed(field.label) === name),
+      ([, name]) =>
+        connType !== '' && fields.some((field) => field.name === name && normalizeLabel(field.label) === name),
     ),
   ]
-  return labels.find(([text]) => squeezed(text) === squeezed(label))?.slice(1)
+  return labels.find(([text]) => normalizeLabel(text) === normalizeLabel(label))?.slice(1)
 }
 
-function squeezed(text: string): string {
+function normalizeLabel(text: string): string {
   return text.toLowerCase().replaceAll(/[\s_.-]/g, '')
 }

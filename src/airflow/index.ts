@@ -70,7 +70,7 @@ export {
   FIRST_WITH_JWT,
   logsInWithJwt,
   supportedRelease,
-  takesPathLists,
+  supportsPathLists,
   type Provider,
   providerOf,
   versionWarnings,

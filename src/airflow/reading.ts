@@ -90,13 +90,13 @@ function parseUri(connId: string, text: string): AirflowReading {
     return hasSpilledPassword(text) ? lost(SPILLED_PASSWORD) : { kind: 'connection', connection }
   } catch (error) {
     if (error instanceof AirflowFormatError)
-      return lost(error.code === 'airflow-uri' ? 'the URI is invalid' : NO_OBJECT)
+      return lost(error.code === 'airflow-uri' ? 'the URI is invalid' : EXTRA_NOT_AN_OBJECT)
     throw error
   }
 }
 
 const SPILLED_PASSWORD = 'the URI contains an unencoded "@" after a "?", "/" or "#", so the password is truncated'
-const NO_OBJECT = 'the "extra" field is not a JSON object'
+const EXTRA_NOT_AN_OBJECT = 'the "extra" field is not a JSON object'
 const KNOWN: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri'])
 
 function readRecord(connId: string, record: JsonObject, generation: ProviderGeneration): AirflowReading {
@@ -112,7 +112,7 @@ function readRecord(connId: string, record: JsonObject, generation: ProviderGene
   if (isFalsy(uri) && (generation === 'constructor' || uri === '')) return readFields(connId, record, generation)
   const reading = typeof uri === 'string' ? parseUri(connId, uri) : lost('the "uri" field is not a string')
   if (reading.kind !== 'connection') return reading
-  return { kind: 'connection', connection: { ...reading.connection, description: given(description) } }
+  return { kind: 'connection', connection: { ...reading.connection, description: nullToUndefined(description) } }
 }
 
 /**
@@ -134,19 +134,22 @@ function readFields(connId: string, record: JsonObject, generation: ProviderGene
   // Airflow's model encrypts the password, so it must be a string.
   if (!isFalsy(password) && typeof password !== 'string') return lost('the "password" field is not a string')
   const extra = readExtra(record['extra'])
-  if (extra === undefined) return lost(NO_OBJECT)
-  const typed = generation === 'json' ? readTyped(record) : { connType: given(conn_type), port: given(record['port']) }
+  if (extra === undefined) return lost(EXTRA_NOT_AN_OBJECT)
+  const typed =
+    generation === 'json'
+      ? readTyped(record)
+      : { connType: nullToUndefined(conn_type), port: nullToUndefined(record['port']) }
   if (typeof typed === 'string') return lost(typed)
   return {
     kind: 'connection',
     connection: {
       connId,
       ...typed,
-      description: given(description),
-      host: given(host),
-      login: given(login),
+      description: nullToUndefined(description),
+      host: nullToUndefined(host),
+      login: nullToUndefined(login),
       password: typeof password === 'string' && password !== '' ? sensitive(password) : undefined,
-      schema: given(schema),
+      schema: nullToUndefined(schema),
       extra: extra === 'none' ? undefined : sensitive(extra),
     },
   }
@@ -169,7 +172,7 @@ function readExtra(value: Json | undefined): JsonObject | 'none' | undefined {
   return isJsonObject(parsed) ? parsed : undefined
 }
 
-function given(value: Json | undefined): Json | undefined {
+function nullToUndefined(value: Json | undefined): Json | undefined {
   return value === null ? undefined : value
 }
 

@@ -56,7 +56,7 @@ export interface ComposeService {
   readonly command?: readonly string[] | undefined
 }
 
-const ASK_FOR_USER = '${AIRFLOW_UID:?set it to the UID of the user who owns the credential files}'
+const REQUIRED_UID_VARIABLE = '${AIRFLOW_UID:?set it to the UID of the user who owns the credential files}'
 
 /** Returns the lines to add to a service in a compose file. */
 export function renderComposeService(service: ComposeService): string {
@@ -65,7 +65,7 @@ export function renderComposeService(service: ComposeService): string {
   return lines(
     `# for ${purpose ?? 'every Airflow service, for example under x-airflow-common'}`,
     ...(command === undefined ? [] : [`command: [${command.map(text).join(', ')}]`]),
-    ...(user === undefined ? [] : [`user: "${user === 'unknown' ? ASK_FOR_USER : user}:0"`]),
+    ...(user === undefined ? [] : [`user: "${user === 'unknown' ? REQUIRED_UID_VARIABLE : user}:0"`]),
     ...(sharesNetwork ? ['network_mode: host'] : []),
     ...(host === undefined ? [] : ['extra_hosts:', `  - ${text(`${host}:host-gateway`)}`]),
     'environment:',

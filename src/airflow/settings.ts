@@ -20,7 +20,7 @@
  */
 import { shellQuote } from '../base/text/shell-quote.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
-import { isAtLeast, parseVersion, takesPathLists, versionWarnings } from './versions.ts'
+import { isAtLeast, parseVersion, supportsPathLists, versionWarnings } from './versions.ts'
 import { isLoopbackHost } from '../base/text/loopback.ts'
 
 /** How Airflow connects to Vault, and where its secrets are stored. */
@@ -275,7 +275,7 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     ...(namespace === undefined || namespace === '' ? {} : { namespace }),
     ...(skipVerify ? { verify: false } : caCert === undefined ? {} : { verify: caCert }),
     ...(clientCert === undefined ? {} : { cert: clientCert }),
-    ...((skipVerify || caCert !== undefined) && ownSessionHidesVerify(options.providerVersion)
+    ...((skipVerify || caCert !== undefined) && sessionOverridesVerify(options.providerVersion)
       ? { session: null }
       : {}),
     // Otherwise, with `[core] multi_team`, the provider would look for a team's secrets in a subfolder named after the
@@ -290,7 +290,7 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
  * Checks whether this provider version passes its own session to hvac. That session's `verify` overrides both the
  * `verify` kwarg and VAULT_CACERT. The provider skips creating it if the kwargs contain a `session` key.
  */
-function ownSessionHidesVerify(providerVersion: string): boolean {
+function sessionOverridesVerify(providerVersion: string): boolean {
   const provider = parseVersion(providerVersion, 'provider')
   return isAtLeast(provider, [3, 4, 2]) && !isAtLeast(provider, [3, 7, 1])
 }
@@ -310,7 +310,7 @@ function checkOptions(options: BackendOptions): void {
   for (const name of ['mount', 'connectionsPath', 'variablesPath', 'authMount'] as const) {
     const paths = [options[name]].flat()
     for (const path of paths) checkPath(name, path)
-    if (paths.length > 1 && !takesPathLists(options.providerVersion))
+    if (paths.length > 1 && !supportsPathLists(options.providerVersion))
       throw new AirflowSettingsError(
         name,
         `provider ${options.providerVersion} accepts only one folder for ${name}, not a list`,

@@ -8,7 +8,7 @@
  */
 import { isAtLeast, parseVersion } from './versions.ts'
 
-const FROM: readonly (readonly [airflow: string, provider: string])[] = [
+const SHIPPED_PROVIDERS: readonly (readonly [airflow: string, provider: string])[] = [
   // The earliest 2.0 releases shipped provider 1.0, which Plenum does not support.
   ['2.0.0', '2.0.0'],
   ['2.1.4', '2.1.0'],
@@ -45,6 +45,6 @@ const FROM: readonly (readonly [airflow: string, provider: string])[] = [
  */
 export function shippedProvider(airflow: string): string {
   const version = parseVersion(airflow, 'airflow')
-  const last = FROM.findLast(([from]) => isAtLeast(version, parseVersion(from, 'airflow')))
+  const last = SHIPPED_PROVIDERS.findLast(([from]) => isAtLeast(version, parseVersion(from, 'airflow')))
   return last?.[1] ?? ''
 }

@@ -9,9 +9,10 @@
 import { partition } from './python-url.ts'
 
 /** Query parameters whose values are documents or URLs, and so can contain any character. */
-const TAKES_ANYTHING = /^\w*(?:ur[il]|proxy|endpoint|dsn|extra_*|dict|json)$/i
+const FREE_FORM_PARAMETER = /^\w*(?:ur[il]|proxy|endpoint|dsn|extra_*|dict|json)$/i
 /** Parameters whose values may look like `name@example.com`. */
-const TAKES_AT_SIGN = /^(?:[a-z]+(?:_[a-z]+)+|\w*(?:mail|user|username|login|account|principal|sender|from|password))$/
+const EMAIL_LIKE_PARAMETER =
+  /^(?:[a-z]+(?:_[a-z]+)+|\w*(?:mail|user|username|login|account|principal|sender|from|password))$/
 
 export function hasSpilledPassword(uri: string): boolean {
   const [, authority = '', rest = ''] = /^[^/]*\/\/(?:[\w+.-]+:\/\/)?([^/?#]*)(.*)$/s.exec(uri) ?? []
@@ -23,9 +24,9 @@ export function hasSpilledPassword(uri: string): boolean {
   const mayBeInPassword = authority.replace(/\[[^\]]*\]/, '').includes(':')
   if (path.includes('@') || fragment.includes('@')) return mayBeInPassword || /:.*@/s.test(`${path}${fragment}`)
   return parameters.some(([name, value = '']) => {
-    if (!value.includes('@') || TAKES_ANYTHING.test(name)) return false
+    if (!value.includes('@') || FREE_FORM_PARAMETER.test(name)) return false
     if (!mayBeInPassword && !/:.*@/s.test(value)) return false
     const endsLikeServer = /:\d|[/?]/.test(value.slice(value.lastIndexOf('@')))
-    return endsLikeServer || (path === '' && !TAKES_AT_SIGN.test(name))
+    return endsLikeServer || (path === '' && !EMAIL_LIKE_PARAMETER.test(name))
   })
 }

@@ -55,7 +55,7 @@ export function logsInWithJwt(provider: string): boolean {
  * Checks whether the provider accepts a list of folders for `connections_path` and `variables_path`. Returns false for
  * an unparsable version, because passing a list to an older provider breaks every Airflow command.
  */
-export function takesPathLists(provider: string): boolean {
+export function supportsPathLists(provider: string): boolean {
   try {
     return isAtLeast(parseVersion(provider, 'provider'), [4, 8, 0])
   } catch (error) {
@@ -114,7 +114,7 @@ export function isAtLeast(version: Version, floor: Version): boolean {
 }
 
 /** Patch releases that read secrets differently from earlier releases of the same minor version. */
-const TURNS: Readonly<Record<keyof typeof NAMES, readonly Version[]>> = {
+const BEHAVIOUR_CHANGES: Readonly<Record<keyof typeof NAMES, readonly Version[]>> = {
   airflow: [
     [2, 6, 2],
     [3, 3, 2],
@@ -133,7 +133,9 @@ const TURNS: Readonly<Record<keyof typeof NAMES, readonly Version[]>> = {
  */
 export function briefVersion(text: string, what: keyof typeof NAMES): string {
   const [major, minor, patch] = parseVersion(text, what)
-  const isLikeNewest = TURNS[what].every((turn) => turn[0] !== major || turn[1] !== minor || patch >= turn[2])
+  const isLikeNewest = BEHAVIOUR_CHANGES[what].every(
+    (turn) => turn[0] !== major || turn[1] !== minor || patch >= turn[2],
+  )
   return isLikeNewest ? `${major}.${minor}` : text
 }
 

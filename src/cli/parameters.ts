@@ -19,7 +19,10 @@ export function optionsOf(table: ParameterTable = {}): Option[] {
 }
 
 /** Returns an error message for the first option that was passed without the option that it requires. */
-export function unmetNeed(table: ParameterTable = {}, given: Readonly<Record<string, unknown>>): string | undefined {
+export function missingRequiredOption(
+  table: ParameterTable = {},
+  given: Readonly<Record<string, unknown>>,
+): string | undefined {
   return entriesOf(table).flatMap(([flags, { needs }]) => {
     if (needs === undefined || given[needs] !== undefined) return []
     const option = new Option(flags)

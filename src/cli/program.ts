@@ -5,16 +5,16 @@
 import { Command, Help, Option } from 'commander'
 import * as COMMANDS from './commands.ts'
 import type { CommandSpec } from '../terminal/command.ts'
-import { describeFailure, wrongCall } from '../base/findings/failure.ts'
+import { describeFailure, usageError } from '../base/findings/failure.ts'
 import { GLOBAL_OPTIONS, type GlobalOptions } from '../terminal/globals.ts'
 import type { Io } from '../terminal/io.ts'
-import { callsOfHub } from '../base/text/same-hub.ts'
+import { createHubFlagInserter } from '../base/text/hub-flags.ts'
 import { createScreen } from '../terminal/screen.ts'
 import { addCompletion } from './completion.ts'
 import { formatMainHelp } from './help.ts'
 import { IoCommand } from './io-command.ts'
-import { argumentsOf, optionsOf, unmetNeed } from './parameters.ts'
-import { refuse, unknownCommand } from './usage-errors.ts'
+import { argumentsOf, optionsOf, missingRequiredOption } from './parameters.ts'
+import { throwUsageError, unknownCommand } from './usage-errors.ts'
 import { readVersion } from '../base/system/version.ts'
 
 /** Called with the exit status when a command completes. */
@@ -37,7 +37,7 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
     .version(await readVersion(), '-V, --version', "print Plenum's version")
     .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
-  program.exitOverride((error) => refuse(error, program))
+  program.exitOverride((error) => throwUsageError(error, program))
   // The global options are added here so that `plenum --hub DIR plan` works, and to each command for shell completion.
   for (const option of globalOptions()) program.addOption(option)
   for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
@@ -53,9 +53,9 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
  * command line and exits with status 0, so `plenum restore x --version 1` would look like a success.
  * @throws {CommandError}
  */
-export function refuseStrayFlags(program: Command, args: readonly string[]): void {
+export function rejectStrayFlags(program: Command, args: readonly string[]): void {
   const probe = new Command().option('-V, --version').option('-h, --help')
-  probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => refuse(error, program))
+  probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => throwUsageError(error, program))
   for (const option of globalOptions()) probe.addOption(option)
   const { operands, unknown } = probe.parseOptions([...args])
   const { version = false, help = false } = probe.opts<{ version?: boolean; help?: boolean }>()
@@ -71,7 +71,7 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
     words += ` ${word}`
   }
   if (!version || isHelpCommand || operands.length + unknown.length === 0) return
-  throw wrongCall(
+  throw usageError(
     "--version prints Plenum's version and cannot be combined with other arguments",
     `usage: ${words} ${command.usage()}`,
   )
@@ -80,7 +80,7 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
 function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {
   const words = `${above} ${spec.name}`
   const command = parent.command(spec.name).summary(spec.summary).description(spec.description)
-  command.exitOverride((error) => refuse(error, command, spec.excessHint))
+  command.exitOverride((error) => throwUsageError(error, command, spec.excessHint))
   command.addHelpText('after', `\nExamples:\n${spec.examples.map((example) => `  $ ${example}`).join('\n')}`)
   for (const argument of argumentsOf(spec.arguments)) command.addArgument(argument)
   for (const child of spec.commands ?? []) addCommand(command, child, words, invocation)
@@ -93,8 +93,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   if (only !== undefined) command.allowExcessArguments()
   command.action(async () => {
     if (only !== undefined && command.args.length > 0) throw unknownCommand(command, command.args)
-    const unmet = unmetNeed(spec.options, command.opts())
-    if (unmet !== undefined) throw wrongCall(unmet)
+    const unmet = missingRequiredOption(spec.options, command.opts())
+    if (unmet !== undefined) throw usageError(unmet)
     const args = Object.fromEntries(
       command.registeredArguments.map((one, at) => [one.name(), command.processedArgs[at]]),
     )
@@ -144,7 +144,7 @@ async function runReported(
   args: object,
   { argv, io }: Invocation,
 ): Promise<number> {
-  const screen = createScreen({ ...options, argv, io, calls: callsOfHub(options) })
+  const screen = createScreen({ ...options, argv, io, calls: createHubFlagInserter(options) })
   const [, command = ''] = words.split(' ')
   const { createConsent } = await import('../terminal/consent.ts')
   const consent = createConsent({ ...options, command }, screen)

@@ -1,7 +1,7 @@
 /** Parses a command line, runs one command, and turns every failure into messages and an exit status. */
 import { type Command, CommanderError } from 'commander'
 import { describeFailure } from '../base/findings/failure.ts'
-import { buildProgram, refuseStrayFlags } from './program.ts'
+import { buildProgram, rejectStrayFlags } from './program.ts'
 import type { Io } from '../terminal/io.ts'
 import { createScreen } from '../terminal/screen.ts'
 import { withDoubleDashes } from './single-dash.ts'
@@ -21,7 +21,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       return 2
     }
     const words = withDoubleDashes(withDeepHelp(argv), switchesOf(program, 'server'))
-    refuseStrayFlags(program, words)
+    rejectStrayFlags(program, words)
     await program.parseAsync(words, { from: 'user' })
     return status
   } catch (error) {

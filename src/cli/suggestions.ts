@@ -91,7 +91,7 @@ const OPTION_SYNONYMS: Synonyms = [
  * Returns the command lines that the user may have meant, without the leading `plenum`. `above` is the part that was
  * recognized, `commands` are its valid subcommands, and `words` is the rest, starting with the unknown word.
  */
-export function commandsMeant(
+export function suggestCommands(
   above: readonly string[],
   commands: readonly CommandTree[],
   words: readonly string[],
@@ -100,12 +100,12 @@ export function commandsMeant(
   const names = commands.map(({ name }) => name)
   if (AIRFLOW_COMMANDS.has(word) && ['', 'airflow'].includes(above.join(' '))) return [`run -- airflow ${word}`]
   if (above.length === 0 && word === 'version') return ['--version']
-  const [noun] = above.length === 0 ? lookUp(NOUNS, word) : []
+  const [noun] = above.length === 0 ? lookupSynonym(NOUNS, word) : []
   if (noun !== undefined) {
-    const verbs = names.includes(next) ? [next] : lookUp(COMMAND_SYNONYMS, next)
+    const verbs = names.includes(next) ? [next] : lookupSynonym(COMMAND_SYNONYMS, next)
     return (verbs.length > 0 ? verbs : ['list', 'add']).map((verb) => (verb === 'add' ? `add ${noun}` : verb))
   }
-  const synonyms = lookUp([...COMMAND_SYNONYMS, ...NOUNS], word).filter((name) => names.includes(name))
+  const synonyms = lookupSynonym([...COMMAND_SYNONYMS, ...NOUNS], word).filter((name) => names.includes(name))
   const deeper = commands.flatMap(({ name, commands: below = [] }) =>
     below.some((one) => one.name === word) ? [`${name} ${word}`] : [],
   )
@@ -115,10 +115,10 @@ export function commandsMeant(
 }
 
 /** Returns the entries of `options` for which `flag` is a synonym in other tools. */
-export function optionsMeant(flag: string, options: readonly string[]): string[] {
-  return lookUp(OPTION_SYNONYMS, flag.replace(/^-+/, '')).filter((name) => options.includes(name))
+export function suggestOptions(flag: string, options: readonly string[]): string[] {
+  return lookupSynonym(OPTION_SYNONYMS, flag.replace(/^-+/, '')).filter((name) => options.includes(name))
 }
 
-function lookUp(synonyms: Synonyms, word: string): string[] {
+function lookupSynonym(synonyms: Synonyms, word: string): string[] {
   return synonyms.filter(([, theirs]) => theirs.split(' ').includes(word)).map(([ours]) => ours)
 }

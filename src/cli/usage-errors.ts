@@ -1,24 +1,24 @@
 /** Builds usage errors: what is wrong, what the user probably meant, and how to get help. */
 import type { Command, CommanderError } from 'commander'
 import { nearestWord } from '../airflow/index.ts'
-import { CommandError, wrongCall } from '../base/findings/failure.ts'
-import { type CommandTree, commandsMeant, optionsMeant } from './suggestions.ts'
+import { CommandError, usageError } from '../base/findings/failure.ts'
+import { type CommandTree, suggestCommands, suggestOptions } from './suggestions.ts'
 
 /** Builds the error for an unknown subcommand of `command`. `words` starts with the unknown word. */
 export function unknownCommand(command: Command, words: readonly string[]): CommandError {
   const above = pathOf(command)
   const { commands = [] } = treeOf(command)
-  const meant = commandsMeant(above, commands, words).map((line) => `\`plenum ${line}\``)
+  const meant = suggestCommands(above, commands, words).map((line) => `\`plenum ${line}\``)
   const choices = above.length === 0 ? [] : [`subcommands: ${commands.map(({ name }) => name).join(', ')}`]
   const hints = meant.length > 0 ? didYouMean(meant) : choices
-  return wrongCall(`unknown command '${words[0] ?? ''}'`, [...hints, helpHint(command)].join('\n'))
+  return usageError(`unknown command '${words[0] ?? ''}'`, [...hints, helpHint(command)].join('\n'))
 }
 
 /**
  * Rethrows a commander error in the style of `terminal/screen.ts`. The errors that signal help or version output are
  * rethrown unchanged, because commander has already printed that output.
  */
-export function refuse(error: CommanderError, command: Command, excessHint?: string): never {
+export function throwUsageError(error: CommanderError, command: Command, excessHint?: string): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error
   if (error.code === 'commander.unknownCommand') throw unknownCommand(command, command.args)
   const [message = '', ...more] = error.message
@@ -28,7 +28,7 @@ export function refuse(error: CommanderError, command: Command, excessHint?: str
     .replaceAll(/\. ([A-Z])/g, (_, letter: string) => `; ${letter.toLowerCase()}`)
     .replaceAll(/\.$/gm, '')
     .split('\n')
-  const meant = didYouMean(meantIn(message, command))
+  const meant = didYouMean(suggestionsFor(message, command))
   const hints = [
     ...(meant.length > 0 ? meant : more.map((line) => line.replace(/^\(Did (.*)\)$/, 'did $1'))),
     ...(error.code === 'commander.excessArguments' && excessHint !== undefined ? [excessHint] : []),
@@ -41,10 +41,10 @@ export function refuse(error: CommanderError, command: Command, excessHint?: str
  * Returns suggestions for a commander error. Commander itself only suggests similar spellings of an option, and nothing
  * for an invalid choice.
  */
-function meantIn(message: string, { options }: Command): string[] {
+function suggestionsFor(message: string, { options }: Command): string[] {
   const [, flag] = /^unknown option '([^=']*)/.exec(message) ?? []
   if (flag !== undefined)
-    return optionsMeant(
+    return suggestOptions(
       flag,
       options.flatMap(({ long }) => long ?? []),
     )

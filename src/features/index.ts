@@ -127,7 +127,7 @@ export {
 } from './sync/sync.ts'
 export type { SyncOptions } from './sync/options.ts'
 export { type FoundDeleted, type Undeleted, type UndeleteOptions, undeleteSynced } from './sync/undelete.ts'
-export type { HandOver } from './ui/hand-over.ts'
+export type { HandOver } from './ui/sign-in-link.ts'
 export { type ServedUi, serveUi, type ServeUiOptions } from './ui/serve.ts'
 export { isAllWell, type LeftAlone, type UpReport } from '../core/reconcile/up-report.ts'
 export {

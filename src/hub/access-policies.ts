@@ -241,11 +241,11 @@ export function mayRead(exact: string, why: string): PolicyRule {
 }
 
 /** The permissions on an entry, for each endpoint of the KV API. */
-export type OnEntries = readonly (Pick<PolicyRule, 'capabilities' | 'parameters' | 'why'> & {
+export type EntryPermissions = readonly (Pick<PolicyRule, 'capabilities' | 'parameters' | 'why'> & {
   readonly api: 'data' | 'metadata' | 'delete' | 'undelete' | 'destroy' | 'subkeys' | 'detailed-metadata'
 })[]
 
-export const CI_ON_ENTRIES: OnEntries = [
+export const CI_ON_ENTRIES: EntryPermissions = [
   {
     api: 'data',
     capabilities: ['create', 'read', 'update'],
@@ -265,7 +265,7 @@ export const CI_ON_ENTRIES: OnEntries = [
  * CI's permissions plus `patch` on metadata. Sync updates its record of an entry key by key, so that concurrent writers
  * do not overwrite each other's keys.
  */
-const SYNC_ON_ENTRIES: OnEntries = CI_ON_ENTRIES.map((rights) =>
+const SYNC_ON_ENTRIES: EntryPermissions = CI_ON_ENTRIES.map((rights) =>
   rights.api === 'metadata'
     ? {
         ...rights,
@@ -278,7 +278,7 @@ const SYNC_ON_ENTRIES: OnEntries = CI_ON_ENTRIES.map((rights) =>
     : rights,
 )
 
-const OPERATOR_ON_ENTRIES: OnEntries = [
+const OPERATOR_ON_ENTRIES: EntryPermissions = [
   { api: 'data', capabilities: ['create', 'read', 'update', 'delete'], why: 'entries' },
   { api: 'metadata', capabilities: ['create', 'read', 'update', 'list'], why: 'list entries, see their versions' },
   { api: 'delete', capabilities: ['create', 'update'], why: 'soft delete of versions' },
@@ -286,7 +286,7 @@ const OPERATOR_ON_ENTRIES: OnEntries = [
   { api: 'destroy', capabilities: ['create', 'update'], why: 'remove versions for good, after a leak' },
 ]
 
-export function entryRules(mount: string, folders: readonly string[], rights: OnEntries): PolicyRule[] {
+export function entryRules(mount: string, folders: readonly string[], rights: EntryPermissions): PolicyRule[] {
   return folders.flatMap((folder) =>
     rights.map(({ api, ...rest }): PolicyRule => ({ path: { below: `${mount}/${api}/${folder}` }, ...rest })),
   )

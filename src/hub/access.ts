@@ -141,7 +141,7 @@ export function withoutCopiesAt(hub: Hub, access: HubAccess, paths: readonly str
 }
 
 /** Returns the paths that `withoutCopiesAt` excluded from a policy. */
-export function copiesLeftOut(policy: string): string[] {
+export function excludedCopies(policy: string): string[] {
   return policy.split('\n').flatMap((line) => (line.startsWith(NO_COPY) ? line.slice(NO_COPY.length) : []))
 }
 

@@ -77,7 +77,7 @@ export class ReferenceGuard {
   #ofVaultPath(project: Project, path: string): Complaint | undefined {
     const { hub } = this.#sources
     this.#mayTake ??= isolationTest(hub)
-    return this.#mayTake(project.name, path) ? outsideRefusal(hub, project.name, path) : OF_ANOTHER_TEAM
+    return this.#mayTake(project.name, path) ? outsideRefusal(hub, project.name, path) : NOT_SHARED_WITH_PROJECT
   }
 }
 
@@ -100,7 +100,7 @@ function isolationTest(hub: Hub): (project: string, path: string) => boolean {
   }
 }
 
-const OF_ANOTHER_TEAM: Complaint = {
+const NOT_SHARED_WITH_PROJECT: Complaint = {
   code: 'hub-share',
   text: 'the referenced entry does not belong to this project and is not shared with it',
   hint: 'ask its owner to declare the value as a connection or variable and share it using share_with',

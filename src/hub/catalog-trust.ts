@@ -14,7 +14,7 @@ import type { Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
 
 /** Facts about a catalog that come from sources that no team can write to. */
-export interface CatalogPlace extends Pick<Catalog, 'project' | 'vaultName' | 'vault' | 'teams'> {
+export interface TrustedCatalogContext extends Pick<Catalog, 'project' | 'vaultName' | 'vault' | 'teams'> {
   /** The Vault names of all projects. */
   readonly vaultNames: ReadonlySet<string>
 }
@@ -63,7 +63,7 @@ export function parseCatalog(json: string): StoredCatalog {
 /** Returns the catalog without its invalid entries and copies, which are listed in `ignored`. @throws {CatalogError} */
 export function trustCatalog(
   { owner, airflow, newIds, parts, entries }: StoredCatalog,
-  { vaultNames, ...place }: CatalogPlace,
+  { vaultNames, ...place }: TrustedCatalogContext,
 ): { readonly catalog: Catalog; readonly ignored: readonly string[] } {
   if (entries.length > MAX_ENTRIES) throw new CatalogError('is too large')
   const ignored: string[] = []
@@ -85,7 +85,7 @@ export function trustCatalog(
   return { catalog: { format: 1, ...head, entries: [...byPath.values()] }, ignored }
 }
 
-function ownEntry(stored: unknown, place: Omit<CatalogPlace, 'vaultNames'>): CatalogEntry | undefined {
+function ownEntry(stored: unknown, place: Omit<TrustedCatalogContext, 'vaultNames'>): CatalogEntry | undefined {
   const { project, vaultName, vault, teams } = place
   const { kind, id, path, external, sharedWith, isFernetKey, rotate, fields } = fieldsIn(stored)
   if ((kind !== 'connection' && kind !== 'variable' && kind !== 'secret') || !isText(id)) return undefined
@@ -112,7 +112,7 @@ function ownEntry(stored: unknown, place: Omit<CatalogPlace, 'vaultNames'>): Cat
 }
 
 /** Checks that `copy` is a valid path for a copy of the entry: the same id, in a team's folder. */
-function isCopyPath(copy: unknown, { kind, id, path }: CatalogEntry, place: CatalogPlace): copy is string {
+function isCopyPath(copy: unknown, { kind, id, path }: CatalogEntry, place: TrustedCatalogContext): copy is string {
   if (!isText(copy) || copy === path || kind === 'secret' || place.teams === 'together') return false
   const team = copy.slice(0, -id.length - 1).replace(/^.*\//, '')
   return (team === SHARED || place.vaultNames.has(team)) && copy === objectPath(place.vault, kind, id, team)

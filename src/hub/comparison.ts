@@ -33,7 +33,7 @@ export interface ComparedEntry {
   readonly differing: readonly string[]
 }
 
-export interface SecretPlace {
+export interface SecretLocation {
   readonly environment: string
   readonly kind: Kind
   readonly id: string
@@ -48,7 +48,7 @@ export interface EnvironmentComparison {
    * One group for each secret value that occurs in more than one environment, listing every field that contains the
    * value.
    */
-  readonly sharedSecrets: readonly (readonly SecretPlace[])[]
+  readonly sharedSecrets: readonly (readonly SecretLocation[])[]
 }
 
 export function matrixOf(columns: readonly Column[]): EnvironmentComparison {
@@ -80,13 +80,13 @@ function rowOf(row: readonly (Digested | undefined)[]): Pick<ComparedEntry, 'cel
   return { cells, differing }
 }
 
-export function sharedSecrets(columns: readonly Column[]): SecretPlace[][] {
+export function sharedSecrets(columns: readonly Column[]): SecretLocation[][] {
   const values = columns.flatMap(({ environment, entries }) =>
     [...entries.values()].flatMap(({ kind, id, fields = [] }) =>
       [...fields].map(([field, one]) => ({ ...one, place: { environment, kind, id, field } })),
     ),
   )
-  const places = new Map<Fingerprint, SecretPlace[]>(
+  const places = new Map<Fingerprint, SecretLocation[]>(
     values.flatMap(({ digest, isSecret }) => (isSecret ? [[digest, []]] : [])),
   )
   for (const { digest, isSecret, place } of values)

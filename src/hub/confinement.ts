@@ -12,7 +12,7 @@ import type { Hub, VaultTarget } from './hub.ts'
 import { pendingRevocationsPath } from './layout.ts'
 import { grantPolicy, grantsOf, peopleMount } from './people-policies.ts'
 import { type PolicyRule, policyText } from './policy-text.ts'
-import { placeOfRole } from './role-place.ts'
+import { locationOfRole } from './role-location.ts'
 import type { VaultRole } from './role.ts'
 import { TIMER, timerRoleName } from './timers.ts'
 
@@ -31,7 +31,7 @@ export function ownPaths(hub: Hub, roles: readonly VaultRole[]): string[] {
   const policies = new Set([...roles.flatMap((role) => role.policies), ...timers, ...grants])
   return [
     ...[...policies].map((name) => `${POLICIES}/${name}`),
-    ...roles.map(placeOfRole).map(({ mount, name }) => `auth/${mount}/role/${name}`),
+    ...roles.map(locationOfRole).map(({ mount, name }) => `auth/${mount}/role/${name}`),
     ...timers.map((name) => `${ROLES}/${name}`),
   ]
 }

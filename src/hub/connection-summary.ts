@@ -17,12 +17,12 @@ import { parsePort } from './port.ts'
 /** A connection's type, host and port. A key is absent if that field is not set. */
 export interface ConnectionSummary {
   readonly type?: string | undefined
-  /** The host. Ends with `LEFT_OUT` if part of the field was omitted. */
+  /** The host. Ends with `OMISSION_MARKER` if part of the field was omitted. */
   readonly host?: string | undefined
   readonly port?: number | undefined
 }
 
-export const LEFT_OUT = '...'
+export const OMISSION_MARKER = '...'
 
 const FORMAT = 1
 const KEY = `${CHANGE_PREFIX}connection`
@@ -63,7 +63,7 @@ function summarizeUri(uri: string): ConnectionSummary | undefined {
   const { connType, host, port } = reading.connection
   // If an `@` appears later in the URI, the part that Airflow reads as the host may be the start of a password or
   // token.
-  if (/^[^/?#]*[/?#].*@/s.test(afterScheme)) return { type: typeOf(connType), host: LEFT_OUT }
+  if (/^[^/?#]*[/?#].*@/s.test(afterScheme)) return { type: typeOf(connType), host: OMISSION_MARKER }
   return { type: typeOf(connType), host: hostOf(host), port: portOf(port) }
 }
 
@@ -74,11 +74,11 @@ function typeOf(value: Json | undefined): string | undefined {
 
 function hostOf(value: Json | undefined): string | undefined {
   if (value === undefined || isFalsy(value)) return undefined
-  if (typeof value !== 'string' || value.includes('@')) return LEFT_OUT
+  if (typeof value !== 'string' || value.includes('@')) return OMISSION_MARKER
   const [server = '', name = ''] = SERVER.exec(value) ?? []
-  if (server === '' || looksRandom(name) || isSecretHost(server)) return LEFT_OUT
+  if (server === '' || looksRandom(name) || isSecretHost(server)) return OMISSION_MARKER
   const rest = value.slice(server.length)
-  return rest === '' || rest === '/' ? value : `${server}${rest[0]}${LEFT_OUT}`
+  return rest === '' || rest === '/' ? value : `${server}${rest[0]}${OMISSION_MARKER}`
 }
 
 function portOf(value: Json | undefined): number | undefined {

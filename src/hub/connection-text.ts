@@ -6,7 +6,7 @@
  */
 import { AirflowFormatError, numbersSurvive, parseConnectionJson, storedConnection } from '../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { NO_URI, readUri, URI_HINT } from './connection-uri.ts'
+import { INVALID_URI, readUri, URI_HINT } from './connection-uri.ts'
 import { flattenData } from './entry-data.ts'
 import { objectIn, textOf } from './stored-fields.ts'
 
@@ -25,8 +25,8 @@ export function readConnectionText(id: string, text: Sensitive<string>): TextRea
 
 export function readUriText(id: string, uri: Sensitive<string>): TextReading {
   const reading = readUri(id, uri)
-  if (reading.kind !== 'fields') return { problem: `the input ${NO_URI}`, hint: reading.hint ?? URI_HINT }
-  return uri.reveal().includes('://') ? reading : { problem: `the input ${NO_URI}`, hint: URI_HINT }
+  if (reading.kind !== 'fields') return { problem: `the input ${INVALID_URI}`, hint: reading.hint ?? URI_HINT }
+  return uri.reveal().includes('://') ? reading : { problem: `the input ${INVALID_URI}`, hint: URI_HINT }
 }
 
 function readJsonText(id: string, text: Sensitive<string>): TextReading {

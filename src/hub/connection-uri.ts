@@ -41,5 +41,5 @@ export function readUri(id: string, uri: Sensitive<string>): UriReading {
 }
 
 /** The end of an error message. Prefix it with the name of the URI's source. */
-export const NO_URI = 'does not contain a valid Airflow connection URI'
+export const INVALID_URI = 'does not contain a valid Airflow connection URI'
 export const URI_HINT = 'use the format type://login:password@host:port/schema?key=value and percent-encode each part'

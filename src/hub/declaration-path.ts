@@ -2,27 +2,27 @@
 import type { Json } from '../base/sensitive/index.ts'
 import { SECTIONS } from './declare.ts'
 import { splitFieldPath } from './field-path.ts'
-import type { DeclaredEntry, Hub, WrittenPlace } from './hub.ts'
+import type { DeclaredEntry, Hub, YamlLocation } from './hub.ts'
 import { isOverridden } from './override-merge.ts'
 import { isMapping, valueAt } from './value.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
 /** Returns the location where the entry is, or would be, declared. */
-export function declarationPath(hub: Hub, entry: Named): WrittenPlace {
+export function declarationPath(hub: Hub, entry: Named): YamlLocation {
   const own = hub.projects.find(({ name }) => name === entry.project)?.file
   const keys = keysInProject(entry)
   return own === undefined ? { file: hub.file, keys: ['projects', entry.project, ...keys] } : { file: own, keys }
 }
 
 /** Returns, for each environment, the location where the entry is, or would be, overridden. */
-export function overridePaths({ overrides }: Hub, entry: Named): Map<string, WrittenPlace> {
+export function overridePaths({ overrides }: Hub, entry: Named): Map<string, YamlLocation> {
   const below = [entry.project, ...keysInProject(entry)]
   return new Map([...(overrides ?? [])].map(([name, { file, keys }]) => [name, { file, keys: [...keys, ...below] }]))
 }
 
 /** Returns the location that sets this field: the override if there is one for the field, otherwise the declaration. */
-export function decidingPath(hub: Hub, entry: DeclaredEntry, field: string): WrittenPlace {
+export function decidingPath(hub: Hub, entry: DeclaredEntry, field: string): YamlLocation {
   const override = isOverridden(entry, field) ? entry.override : undefined
   return (override && overridePaths(hub, entry).get(override.environment)) ?? declarationPath(hub, entry)
 }

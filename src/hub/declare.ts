@@ -105,7 +105,7 @@ function ownOf(project: string, { file, text }: ProjectText): OwnFile {
  */
 function edit(text: string, plain: Mapping, branch: Branch, file: string, project?: string): ParsedText {
   const parsed = parseText(inserted(text, branch, file))
-  if (isSameJson(readPlain(parsed, file, project), grafted(plain, branch))) return parsed
+  if (isSameJson(readPlain(parsed, file, project), withBranch(plain, branch))) return parsed
   throw new HubEditError(file, 'its YAML layout cannot be edited automatically')
 }
 
@@ -238,10 +238,10 @@ function foldersOf(address: string): string[] {
 }
 
 /** Returns the data that the file must contain after `branch` is added. */
-function grafted(plain: Json | undefined, branch: Branch): Json {
+function withBranch(plain: Json | undefined, branch: Branch): Json {
   const mapping: Record<string, Json> = { ...(isMapping(plain) ? plain : {}) }
   for (const [key, value] of branch) {
-    if (typeof value !== 'string') mapping[key] = grafted(mapping[key], value)
+    if (typeof value !== 'string') mapping[key] = withBranch(mapping[key], value)
     else mapping[key] = plainOf(value)
   }
   return mapping

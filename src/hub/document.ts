@@ -20,12 +20,12 @@ import {
   type YAMLMap,
 } from 'yaml'
 import type { Json } from '../base/sensitive/index.ts'
-import { DEEPEST, noBreakSpace } from '../base/text/index.ts'
+import { MAX_NESTING_DEPTH, noBreakSpace } from '../base/text/index.ts'
 import type { Override, Position } from './hub.ts'
 import { type Complaint, type DocPath, Findings, type Spot } from './messages.ts'
 import { hasAnchor, keyText, NodeIndex } from './node-index.ts'
 import { describeSyntaxError } from './syntax-errors.ts'
-import { isTextPlace } from './text-places.ts'
+import { isStringKey } from './text-places.ts'
 
 export interface HubDocument {
   /** The parsed data. Undefined if the text is invalid YAML or cannot be represented as JSON. */
@@ -126,7 +126,8 @@ class NodeReader {
     const target = this.#index.visit(node)
     if (target === undefined) return this.#refuse('this YAML alias refers to an anchor that is not defined above it')
     if (this.#open.has(target)) return this.#refuse('this YAML alias is inside the value that it refers to')
-    if (this.#path.length > DEEPEST) return this.#refuse(`this value is nested more than ${DEEPEST} levels deep`)
+    if (this.#path.length > MAX_NESTING_DEPTH)
+      return this.#refuse(`this value is nested more than ${MAX_NESTING_DEPTH} levels deep`)
     const before = this.#nodes
     const known = this.#done.get(target)
     this.#nodes += known === undefined ? 1 : known.nodes
@@ -163,7 +164,7 @@ class NodeReader {
       } else if (value === null) {
         // The message omits the key, because it is usually the rest of an unquoted value that contains a comma.
         const isGlued = isScalar(key) && key.type === 'PLAIN' && name.includes(':')
-        this.#findings.errorAt(this.#start(key), [...this.#path], isGlued ? NO_BLANK : NO_COLON)
+        this.#findings.errorAt(this.#start(key), [...this.#path], isGlued ? MISSING_SPACE : NO_COLON)
       } else if (slots.get(name)?.key === key) {
         plain[name] = this.#below(name, value)
       } else {
@@ -185,7 +186,7 @@ class NodeReader {
     if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value
     if (typeof value !== 'number')
       return this.#refuse('unsupported value: expected a string, number, boolean or null', 'put the value in quotes')
-    if (scalar.source !== undefined && isTextPlace(this.#path)) return scalar.source
+    if (scalar.source !== undefined && isStringKey(this.#path)) return scalar.source
     const complaint = numberComplaint(value, scalar.source ?? '')
     if (complaint === undefined) return value
     const { text, lossy } = complaint
@@ -214,7 +215,7 @@ const NO_COLON: Complaint = {
 }
 const BAD_KEY: Complaint = { code: 'hub-yaml', text: 'invalid key', hint: 'use a plain name as the key' }
 /** The error for `{env:NAME}`, which YAML parses as a single key with no value. */
-const NO_BLANK: Complaint = {
+const MISSING_SPACE: Complaint = {
   code: 'hub-yaml',
   text: 'missing space after the colon, so YAML reads the key and value as one key',
   hint: 'write { env: NAME }, not { env:NAME }',

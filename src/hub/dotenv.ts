@@ -124,7 +124,7 @@ type Statement =
 
 const NO_ASSIGNMENT = 'skipped this line: expected KEY=value'
 const UNCLOSED = 'skipped this line: missing closing quote'
-const BEHIND_QUOTE = 'skipped this line: unexpected text after the closing quote'
+const TEXT_AFTER_QUOTE = 'skipped this line: unexpected text after the closing quote'
 
 function readStatement(reader: DotenvScanner): Statement {
   reader.read(EXPORT)
@@ -140,7 +140,7 @@ function readStatement(reader: DotenvScanner): Statement {
   const value = readValue(reader, quote, equals.length > 1)
   if (value === undefined) return { kind: 'problem', text: UNCLOSED }
   const lastLine = reader.line
-  if (reader.read(COMMENT_AND_END) === undefined) return { kind: 'problem', text: BEHIND_QUOTE }
+  if (reader.read(COMMENT_AND_END) === undefined) return { kind: 'problem', text: TEXT_AFTER_QUOTE }
   return { kind: 'assignment', key, value, expand: quote !== "'", lastLine }
 }
 

@@ -27,8 +27,8 @@ export function assembleData(
   fields: ReadonlyMap<string, Sensitive<Json>>,
 ): Sensitive<Record<string, Json>> {
   const tree: Tree = new Map()
-  for (const [name, value] of fields) plant(tree, splitFieldPath(name), storedValue(kind, name, value.reveal()))
-  const data = Object.entries(grown(tree)).filter(([, value]) => kind !== 'connection' || !isEmpty(value))
+  for (const [name, value] of fields) insertAtPath(tree, splitFieldPath(name), storedValue(kind, name, value.reveal()))
+  const data = Object.entries(treeToMapping(tree)).filter(([, value]) => kind !== 'connection' || !isEmpty(value))
   return sensitive(Object.fromEntries(data))
 }
 
@@ -69,7 +69,7 @@ function flattenInto(fields: Map<string, Sensitive<Json>>, keys: readonly string
 
 type Tree = Map<string, Json | Tree>
 
-function plant(tree: Tree, [key = '', ...rest]: readonly string[], value: Json): void {
+function insertAtPath(tree: Tree, [key = '', ...rest]: readonly string[], value: Json): void {
   if (rest.length === 0) {
     tree.set(key, value)
     return
@@ -77,9 +77,9 @@ function plant(tree: Tree, [key = '', ...rest]: readonly string[], value: Json):
   const there = tree.get(key)
   const branch: Tree = there instanceof Map ? there : new Map()
   tree.set(key, branch)
-  plant(branch, rest, value)
+  insertAtPath(branch, rest, value)
 }
 
-function grown(tree: Tree): Mapping {
-  return Object.fromEntries([...tree].map(([key, value]) => [key, value instanceof Map ? grown(value) : value]))
+function treeToMapping(tree: Tree): Mapping {
+  return Object.fromEntries([...tree].map(([key, value]) => [key, value instanceof Map ? treeToMapping(value) : value]))
 }

@@ -6,7 +6,7 @@
  * uses may contain anything.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { decodeText, MAX_FILE_SIZE, textWithGaps } from '../base/text/index.ts'
+import { decodeText, MAX_FILE_SIZE, decodeLossy } from '../base/text/index.ts'
 import { type Dotenv, type DotenvValue, parseDotenv, type EnvSource } from './dotenv.ts'
 import { type FileContent, isAscii, lineOfNul } from './file-text.ts'
 
@@ -58,7 +58,7 @@ export function readEnvLayers(paths: readonly string[], env: EnvSource, source: 
     get: (name) => {
       const own = env.get(name)
       // Node replaces invalid UTF-8 in environment variables with U+FFFD.
-      if (own?.includes(GAP) === true) return { kind: 'not-text', file: undefined, line: 1 }
+      if (own?.includes(REPLACEMENT_CHARACTER) === true) return { kind: 'not-text', file: undefined, line: 1 }
       if (own !== undefined) return { kind: 'value', value: sensitive(own) }
       for (const file of files) {
         const found = file.content?.values.get(name)
@@ -69,7 +69,7 @@ export function readEnvLayers(paths: readonly string[], env: EnvSource, source: 
   }
 }
 
-const GAP = '\uFFFD'
+const REPLACEMENT_CHARACTER = '\uFFFD'
 
 function readEnvFile(path: string, env: EnvSource, source: HubFiles): EnvFile {
   const written = source.read(path)
@@ -83,7 +83,7 @@ function readEnvFile(path: string, env: EnvSource, source: HubFiles): EnvFile {
     return { ...whole, content: parseDotenv(text, env), badLines: nul === undefined ? [] : [nul] }
   // Replace only the invalid bytes, not whole lines, so that each line still parses as an assignment, a comment or part
   // of a multi-line value.
-  const content = parseDotenv(textWithGaps({ bytes: written }), env)
+  const content = parseDotenv(decodeLossy({ bytes: written }), env)
   return { ...whole, content, badLines, isMixed: !isAscii(text) }
 }
 

@@ -46,7 +46,7 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
   const kind = mappingAt(path)
   const known = kind === undefined ? [] : KNOWN_KEYS[kind]
   const absent = known.filter((word) => valueAt(plain, [...path, word]) === undefined)
-  const word = kind === undefined ? undefined : meant(key, kind, absent.length > 0 ? absent : known)
+  const word = kind === undefined ? undefined : suggestKey(key, kind, absent.length > 0 ? absent : known)
   if (word !== undefined) {
     const text = `unknown key ${JSON.stringify(key)}`
     findings.error(
@@ -55,22 +55,22 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
     )
     return
   }
-  const hint = kind === undefined ? undefined : elsewhere(key, kind, known, path)
+  const hint = kind === undefined ? undefined : unknownKeyHint(key, kind, known, path)
   findings.errorAtKey([...path, key], { code: 'hub-unknown-key', text: 'unknown key', hint })
 }
 
 /** Returns the project section that `key` refers to, allowing for misspellings. */
-function sectionMeant(key: string): string | undefined {
+function suggestSection(key: string): string | undefined {
   return nearestWord(key, ['connections', 'variables', 'secrets'])
 }
 
-function elsewhere(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
+function unknownKeyHint(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
   if (key === '<<') return 'merge keys are not supported: repeat the keys, or use an alias for a whole value'
   // The intended key may already be present, or may be `file`, which only `project-files.ts` reads.
   const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
   if (near !== undefined) return `did you mean ${near.id}?`
   if (kind === 'connection') return `move custom settings under extra (valid connection fields: ${known.join(', ')})`
-  const section = sectionMeant(kind === 'hub' ? key : kind === 'project' ? String(path[1]) : '')
+  const section = suggestSection(kind === 'hub' ? key : kind === 'project' ? String(path[1]) : '')
   if (section !== undefined) return `move ${section} under a project: projects: { my-project: { ${section}: … } }`
   if (kind === 'environment' && (key === 'airflow_auth' || key === 'team_auth'))
     return 'move it next to the Vault address: vault: { address: …, airflow_auth: … } (for the embedded server, which supports only AppRole, remove it)'
@@ -103,7 +103,7 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
     kind === 'hub' &&
     key === 'projects' &&
     isMapping(plain) &&
-    Object.keys(plain).some((one) => sectionMeant(one) !== undefined)
+    Object.keys(plain).some((one) => suggestSection(one) !== undefined)
   )
     return
   const example = key === 'version' && kind === 'airflow' ? 'version: "3.3"' : EXAMPLES.get(key)
@@ -118,14 +118,14 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
 export function isMisspelt(key: string, kind: MappingKind, mapping: Json | undefined): boolean {
   if (!isMapping(mapping)) return false
   const unknownKeys = Object.keys(mapping).filter((word) => !KNOWN_KEYS[kind].includes(word))
-  return unknownKeys.some((word) => meant(word, kind, [key]) === key)
+  return unknownKeys.some((word) => suggestKey(word, kind, [key]) === key)
 }
 
 /**
  * Returns the known key that was probably meant. For connections, a `conn_` prefix is ignored, because Airflow's forms
  * and tables use names such as `conn_host`.
  */
-function meant(word: string, kind: MappingKind, candidates: readonly string[]): string | undefined {
+function suggestKey(word: string, kind: MappingKind, candidates: readonly string[]): string | undefined {
   if (kind !== 'connection') return nearestWord(word, candidates)
   const short = word.replace(/^conn_/, '')
   return CONNECTION_SYNONYMS.get(short) ?? nearestWord(word, candidates) ?? nearestWord(short, candidates)

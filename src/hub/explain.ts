@@ -6,13 +6,13 @@
  */
 import type { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
-import { clearSecret } from './clear-secret.ts'
+import { plaintextSecretError } from './plaintext-secret.ts'
 import { explainMissing, explainUnknown } from './explain-keys.ts'
 import type { Complaint, DocPath, Findings } from './messages.ts'
 import { PORT_TEXT } from './port.ts'
 import { isRotationRule } from './rotation-rule.ts'
 import { VAULT_TARGET } from './schema.ts'
-import { didYouMean, isMapping, readValue, type ValuePlace, valueAt } from './value.ts'
+import { didYouMean, isMapping, readValue, type ValueContext, valueAt } from './value.ts'
 
 type Issue = z.core.$ZodIssue
 
@@ -163,13 +163,13 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
 }
 
 /** Reports an invalid value in a field that accepts only references, or only strings and references. */
-function explainValue(raw: Json, path: DocPath, place: ValuePlace, findings: Findings): void {
+function explainValue(raw: Json, path: DocPath, place: ValueContext, findings: Findings): void {
   const reading = readValue(raw, place, '')
   const isSecret = path.at(-1) === 'password' || path[2] === 'secrets'
   if (reading.kind === 'wrong') {
     findings.error({ path: [...path, ...reading.below], on: 'value' }, reading.complaint)
   } else if (reading.kind === 'literal' && raw !== null && isSecret) {
-    findings.error({ path, on: 'value' }, clearSecret(path))
+    findings.error({ path, on: 'value' }, plaintextSecretError(path))
   } else if (reading.kind !== 'reference') {
     const written = reading.kind === 'literal' ? reading.value : raw
     findings.error(

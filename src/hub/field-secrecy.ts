@@ -32,7 +32,7 @@ export function isShowable(subject: FieldOfEntry, value: Sensitive<Json>): boole
 export function isPublishable(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   if (isSecretValue(subject, value)) return false
   if (subject.source?.kind === 'literal' || isSetting(subject, value)) return true
-  return classifyName(telling(subject), textOf(value)).kind === 'configuration'
+  return classifyName(classificationName(subject), textOf(value)).kind === 'configuration'
 }
 
 /** Checks whether a value is a secret that should differ between environments. */
@@ -49,7 +49,7 @@ function isSecretValue(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   if (typeof clear === 'boolean') return false
   if (kind === 'connection' && isSecretField(type, splitFieldPath(field))) return true
   if (field === 'host' && typeof clear === 'string') return isSecretHost(clear)
-  return findSecrets(telling(subject), clear).length > 0
+  return findSecrets(classificationName(subject), clear).length > 0
 }
 
 function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>): boolean {
@@ -63,6 +63,6 @@ function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>):
 }
 
 /** Returns the name to classify a value by: a variable's id, or otherwise the last key of the field path. */
-function telling({ kind, id, field }: FieldOfEntry): string {
+function classificationName({ kind, id, field }: FieldOfEntry): string {
   return kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
 }

@@ -30,15 +30,15 @@ export interface FileForm {
  * The reason why a file cannot be used as text. `line` is the first invalid line (1-based). `isMixed` means that the
  * valid lines also contain non-ASCII characters, so no single encoding fits the whole file.
  */
-export type NoText =
+export type DecodeFailure =
   | { readonly kind: 'not-text'; readonly encoding: string; readonly line: number; readonly isMixed: boolean }
   /** The file is UTF-8 but plenum.yaml specifies another encoding, which would garble its non-ASCII characters. */
   | { readonly kind: 'is-utf8'; readonly encoding: string }
   | { readonly kind: 'too-large'; readonly most: number }
 
-export type TextReading = { readonly kind: 'text'; readonly text: string } | NoText
+export type TextReading = { readonly kind: 'text'; readonly text: string } | DecodeFailure
 
-export type ValueReading = { readonly kind: 'value'; readonly value: Sensitive<string> } | NoText
+export type ValueReading = { readonly kind: 'value'; readonly value: Sensitive<string> } | DecodeFailure
 
 export function readText(content: FileContent, most: number = MAX_FILE_SIZE, encoding?: Encoding): TextReading {
   if (content.length > most) return { kind: 'too-large', most }
@@ -70,7 +70,7 @@ export function readFileValue(content: FileContent, { encoding, newline }: FileF
 }
 
 /** Describes why a file cannot be decoded. `shown` is the file name to display. */
-export function describeNoText(reason: NoText, shown: string): string {
+export function describeDecodeFailure(reason: DecodeFailure, shown: string): string {
   if (reason.kind === 'not-text') return `${shown}:${reason.line} is not valid ${reason.encoding} text`
   if (reason.kind === 'is-utf8') return `${shown} is encoded as UTF-8, not ${reason.encoding}`
   return `${shown} is larger than ${Math.floor(reason.most / 1024 / 1024)} MB`

@@ -1,7 +1,7 @@
 /** Decodes plenum.yaml or a project file, or returns an error if it is too large or not valid text. Pure. */
 import { basename } from 'node:path'
-import { savingFault } from '../base/text/index.ts'
-import { describeNoText, type FileContent, readText, saveAsUtf8 } from './file-text.ts'
+import { findEncodingProblem } from '../base/text/index.ts'
+import { describeDecodeFailure, type FileContent, readText, saveAsUtf8 } from './file-text.ts'
 import type { HubMessage } from './hub.ts'
 
 /**
@@ -18,7 +18,7 @@ export type HubText =
 export function readHubText(file: string, bytes: FileContent): HubText {
   const reading = readText(bytes, MAX_HUB_SIZE)
   if (reading.kind === 'text') {
-    const fault = savingFault(reading.text)
+    const fault = findEncodingProblem(reading.text)
     if (fault === undefined) return reading
     return {
       kind: 'error',
@@ -32,7 +32,7 @@ export function readHubText(file: string, bytes: FileContent): HubText {
     code: isNoText ? 'hub-not-text' : 'hub-too-large',
     at: { file, line: isNoText ? reading.line : 1, column: 1 },
     path: '',
-    text: isNoText ? 'this line is not valid UTF-8 text' : describeNoText(reading, name),
+    text: isNoText ? 'this line is not valid UTF-8 text' : describeDecodeFailure(reading, name),
     hint: isNoText ? saveAsUtf8(name, reading.isMixed) : undefined,
   }
   return { kind: 'error', error }

@@ -75,7 +75,7 @@ export interface Override {
 }
 
 /** A location in a YAML file: the file's absolute path and the key path to a value. */
-export interface WrittenPlace {
+export interface YamlLocation {
   readonly file: string
   readonly keys: readonly string[]
 }
@@ -239,7 +239,7 @@ export interface Hub {
   readonly otherEnvFiles?: readonly string[]
   readonly environments: ReadonlyMap<string, VaultTarget>
   /** The location of the overrides of each environment that has overrides or its own `env_files`. Default: none. */
-  readonly overrides?: ReadonlyMap<string, WrittenPlace>
+  readonly overrides?: ReadonlyMap<string, YamlLocation>
   readonly projects: readonly Project[]
   readonly entries: readonly DeclaredEntry[]
   /** The entries that the current environment's overrides exclude, as `kind:id`. Default: none. */

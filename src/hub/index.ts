@@ -13,7 +13,7 @@ export { namePrefix } from './access-policies.ts'
 export { isTimerRole, TIMER, timerRoleName } from './timers.ts'
 export {
   accessOf,
-  copiesLeftOut,
+  excludedCopies,
   folderOfPolicy,
   grantPolicies,
   type HubAccess,
@@ -30,7 +30,7 @@ export {
 } from './access.ts'
 export type { HubRole, RolePurpose, VaultRole } from './role.ts'
 export { type Declaration, type DeclaredAddition, declareEntries, HubEditError } from './declare.ts'
-export { NO_URI, readUri, URI_FIELD, URI_HINT } from './connection-uri.ts'
+export { INVALID_URI, readUri, URI_FIELD, URI_HINT } from './connection-uri.ts'
 export { isOverridden } from './override-merge.ts'
 export { decidingPath, declarationPath, overridePaths, valuePath } from './declaration-path.ts'
 export { parsePort, PORT_TEXT } from './port.ts'
@@ -60,9 +60,9 @@ export type {
   Reference,
   ResolvedField,
   VaultTarget,
-  WrittenPlace,
+  YamlLocation,
 } from './hub.ts'
-export { describeNoText, type FileContent, readFileValue } from './file-text.ts'
+export { describeDecodeFailure, type FileContent, readFileValue } from './file-text.ts'
 export { MAX_HUB_SIZE, readHubText } from './hub-text.ts'
 export { hubJsonSchema, projectJsonSchema } from './json-schema.ts'
 export {
@@ -95,7 +95,7 @@ export {
   interruptedHistory,
   MOVED,
   RENAMED_FROM,
-  isBroughtIn,
+  isImportedOrSynced,
   isCopy,
   isMarked,
   isMarkedFor,
@@ -146,9 +146,9 @@ export { withoutRevokedRules } from './revoked-rules.ts'
 export { fieldsOf, objectIn, textOf } from './stored-fields.ts'
 export { isSampleFile, SAMPLE, valueSource } from './value-source.ts'
 export { accessOfProject, hubOfProject, projectsLeftOut } from './project-part.ts'
-export { centralReader, foldersAsked, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'
-export { BORROWED_FOR, grantedCopies, sharedSources, withoutSharedSources } from './team-ci-policy.ts'
-export { placeOfRole, roleIdOf, type RolePlace, rolePlaceOf } from './role-place.ts'
+export { centralReader, lookupFoldersOf, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'
+export { VERIFY_SECRET_ID_TTL, grantedCopies, sharedSources, withoutSharedSources } from './team-ci-policy.ts'
+export { locationOfRole, roleIdOf, type RoleLocation, parseRoleLocation } from './role-location.ts'
 export { isProjectName, PROJECT_NAME_FORM } from './rules/names.ts'
 export { admitsAccount, type ServiceAccount, serviceAccountsOf } from './platform-login.ts'
 export { KUBERNETES_TOKEN } from './platform-login-schema.ts'

@@ -11,7 +11,7 @@
  * Sharing creates copies and never moves the original. A client is configured only with folders that it can read in
  * full, because the backend stops at the first 403.
  */
-import { takesPathLists } from '../airflow/index.ts'
+import { supportsPathLists } from '../airflow/index.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 
 /** The name of the folder, next to the team folders, that every Airflow process may read. */
@@ -56,7 +56,7 @@ export function pathsOfObject(
  * team's folder needs a copy.
  */
 function foldersForAll(hub: Layout): string[] {
-  return takesPathLists(hub.airflow.provider) ? [SHARED] : teamFolders(hub)
+  return supportsPathLists(hub.airflow.provider) ? [SHARED] : teamFolders(hub)
 }
 
 /** Returns the names of the team folders, including `shared`. */

@@ -117,7 +117,7 @@ function copiesValue({ fields }: DraftEntry): boolean {
 /**
  * Placeholders for missing or invalid top-level keys, so that validation can continue. They never appear in a result.
  */
-const STAND_INS: Readonly<Record<string, Json>> = {
+const TOP_LEVEL_PLACEHOLDERS: Readonly<Record<string, Json>> = {
   version: 1,
   hub: 'hub',
   airflow: { version: '3.3', provider: '4.8' },
@@ -149,7 +149,7 @@ function readStructure(plain: Json, { findings }: HubDocument): WrittenHub | und
       const wrong = issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...path, key]) : [path]
       for (const one of wrong) rest = without(rest, one)
     }
-    const next = WRITTEN_HUB.safeParse({ ...STAND_INS, ...(isMapping(rest) ? rest : {}) })
+    const next = WRITTEN_HUB.safeParse({ ...TOP_LEVEL_PLACEHOLDERS, ...(isMapping(rest) ? rest : {}) })
     if (next.success) return next.data
     issues = next.error.issues
   }

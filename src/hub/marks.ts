@@ -83,7 +83,7 @@ export function isMarked(metadata: CustomMetadata): boolean {
  * Checks whether the value came from an import or sync. Vault may then have the only copy, so the entry is never
  * deleted for being undeclared.
  */
-export function isBroughtIn(metadata: CustomMetadata): boolean {
+export function isImportedOrSynced(metadata: CustomMetadata): boolean {
   return metadata[SOURCE] !== undefined
 }
 
@@ -91,7 +91,7 @@ export function isBroughtIn(metadata: CustomMetadata): boolean {
  * Checks whether an apply has taken over the entry. False if it was written as an external entry or by another program.
  */
 export function wasApplied(metadata: CustomMetadata): boolean {
-  return metadata[WRITTEN_VERSION] !== undefined && !isBroughtIn(metadata)
+  return metadata[WRITTEN_VERSION] !== undefined && !isImportedOrSynced(metadata)
 }
 
 export const UI_SOURCE = 'ui'

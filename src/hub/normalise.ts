@@ -14,19 +14,19 @@ import { joinFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Hub, Project, Reference, VaultAuth, VaultTarget } from './hub.ts'
 import { type Layout, objectPath, pathsOfObject, projectFolder, vaultNameOf } from './layout.ts'
 import type { Complaint, DocPath } from './messages.ts'
-import { overridesPlace } from './overrides.ts'
+import { overridesLocation } from './overrides.ts'
 import { platformLogin, teamLogins } from './platform-login.ts'
 import { parsePort } from './port.ts'
 import { isRotationRule, readRotationRule } from './rotation-rule.ts'
 import { readSharedVariable, sharingOf } from './sharing.ts'
 import {
   findReference,
-  isFileInShort,
+  isFileShorthand,
   isMapping,
   type Mapping,
   misspelledKeyword,
   readValue,
-  type ValuePlace,
+  type ValueContext,
 } from './value.ts'
 import type {
   WrittenAuth,
@@ -76,7 +76,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
   )
   const overrides = Object.entries(written.environments)
     .filter(([, one]) => one.overrides !== undefined || one.env_files !== undefined)
-    .map(([name, one]) => [name, overridesPlace(file, name, one.overrides)] as const)
+    .map(([name, one]) => [name, overridesLocation(file, name, one.overrides)] as const)
   const otherEnvFiles = [
     ...(document.hubEnvFiles ?? []),
     ...Object.values(written.environments).flatMap((one) => one.env_files ?? []),
@@ -236,11 +236,12 @@ class EntryReader {
   }
 
   /** Adds a single-valued field. An empty literal is skipped, because empty fields are not stored. */
-  #field(name: string, raw: Json | undefined, place: ValuePlace, path: DocPath, into: DraftField[]): void {
+  #field(name: string, raw: Json | undefined, place: ValueContext, path: DocPath, into: DraftField[]): void {
     if (raw === undefined || raw === '') return
     const reading = readValue(raw, place, this.#folder)
     if (reading.kind === 'reference') into.push(referenceField(name, reading.reference, path))
-    else if (reading.kind === 'literal') into.push(judged(literalField(name, reading.value, path), reading.isSaid))
+    else if (reading.kind === 'literal')
+      into.push(skipScanIfExplicit(literalField(name, reading.value, path), reading.isSaid))
     else if (reading.kind === 'wrong') this.#wrong([...path, ...reading.below], reading.complaint)
   }
 
@@ -271,7 +272,7 @@ class EntryReader {
     if (isMapping(value) && Object.keys(value).length > 0) {
       for (const [key, inner] of Object.entries(value)) this.#literal([...keys, key], inner, path, into, isExplicit)
     } else {
-      into.push(judged(literalField(joinFieldPath(keys), value, path), isExplicit))
+      into.push(skipScanIfExplicit(literalField(joinFieldPath(keys), value, path), isExplicit))
     }
   }
 
@@ -289,14 +290,17 @@ class EntryReader {
     if (reading.kind === 'mapping') this.#warnIfLikeReference(reading.value, path)
     const below = reading.kind === 'mapping' ? findReference(reading.value) : undefined
     if (below === undefined)
-      return judged(variableField(reading.value, path), reading.kind === 'literal' ? reading.isSaid : undefined)
+      return skipScanIfExplicit(
+        variableField(reading.value, path),
+        reading.kind === 'literal' ? reading.isSaid : undefined,
+      )
     const text = 'a variable is stored as a single string, so its value cannot contain a nested reference'
     const hint = 'make the whole value a reference, or wrap it in { literal: { … } } if no reference is intended'
     return this.#wrong([...path, ...below], { code: 'hub-reference', text, hint })
   }
 
   #warnIfLikeReference(mapping: Mapping, path: DocPath): void {
-    if (isFileInShort(mapping)) this.#document.findings.warning({ path, on: 'value' }, FILE_IN_SHORT)
+    if (isFileShorthand(mapping)) this.#document.findings.warning({ path, on: 'value' }, MALFORMED_FILE_REFERENCE)
     const keyword = misspelledKeyword(mapping)
     if (keyword === undefined) return
     const hint = `did you mean ${keyword}? If not, wrap the mapping in { literal: … }`
@@ -323,7 +327,7 @@ function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | 
 /**
  * The warning for a mapping that looks like a file reference but is treated as a literal because it has several keys.
  */
-const FILE_IN_SHORT: Complaint = {
+const MALFORMED_FILE_REFERENCE: Complaint = {
   code: 'hub-reference',
   text: 'this mapping is not a file reference and will be stored as a literal value',
   hint: 'to read the file, use { file: { path: …, encoding: … } }; otherwise wrap the mapping in { literal: … }',
@@ -338,7 +342,7 @@ function literalField(name: string, value: Json, path: DocPath): DraftField {
 }
 
 /** Excludes a field from the secret scan if it is wrapped in `{ literal: … }`, which declares that it is not secret. */
-function judged(field: DraftField, isExplicit: true | undefined): DraftField {
+function skipScanIfExplicit(field: DraftField, isExplicit: true | undefined): DraftField {
   return isExplicit === true ? { ...field, literal: undefined } : field
 }
 

@@ -9,7 +9,7 @@ import { type HubDocument, parseText, readDocument } from './document.ts'
 import type { HubFiles } from './env-layers.ts'
 import { isMisspelt } from './explain-keys.ts'
 import { splitFieldPath } from './field-path.ts'
-import type { Override, WrittenPlace } from './hub.ts'
+import type { Override, YamlLocation } from './hub.ts'
 import { readHubText } from './hub-text.ts'
 import { type DocPath, Findings, type Spot } from './messages.ts'
 import { covers, mergeEntry } from './override-merge.ts'
@@ -26,7 +26,7 @@ interface OverrideSources {
  * Returns the location of an environment's overrides. `written` is the value of `overrides` in plenum.yaml: either the
  * overrides or a file path.
  */
-export function overridesPlace(file: string, environment: string, written: unknown): WrittenPlace {
+export function overridesLocation(file: string, environment: string, written: unknown): YamlLocation {
   return typeof written === 'string'
     ? { file: resolve(dirname(file), written), keys: [] }
     : { file, keys: ['environments', environment, 'overrides'] }
@@ -169,7 +169,7 @@ class Layer {
   }
 
   #open({ file, files, environment }: OverrideSources, written: string): HubDocument | undefined {
-    const own = overridesPlace(file, environment, written).file
+    const own = overridesLocation(file, environment, written).file
     const bytes = files.read(own)
     const read = bytes === undefined ? undefined : readHubText(own, bytes)
     if (read?.kind === 'text') return readDocument(own, parseText(read.text), this.#above)

@@ -7,7 +7,15 @@
  *   replace   like review, and writes and deletes values without reading them
  *   edit      reads, writes and deletes values
  */
-import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
+import {
+  entryRules,
+  foldersOf,
+  mayRead,
+  namePrefix,
+  type EntryPermissions,
+  POLICIES,
+  ROLES,
+} from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 import { changeListRules } from './index-rules.ts'
@@ -283,12 +291,12 @@ export function ciRulesForPeople(hub: Hub): PolicyRule[] {
   ]
 }
 
-const WITHOUT_VALUES: OnEntries = [
+const WITHOUT_VALUES: EntryPermissions = [
   { api: 'subkeys', capabilities: ['read'], why: 'names of fields' },
   { api: 'detailed-metadata', capabilities: ['list'], why: 'all versions in one list' },
 ]
 
-const CHANGING: OnEntries = [
+const CHANGING: EntryPermissions = [
   ...WITHOUT_VALUES,
   {
     api: 'metadata',
@@ -300,9 +308,12 @@ const CHANGING: OnEntries = [
   { api: 'undelete', capabilities: ['create', 'update'], why: 'take a deletion back' },
 ]
 
-const REVIEWING: OnEntries = [...WITHOUT_VALUES, { api: 'metadata', capabilities: ['read', 'list'], why: 'versions' }]
+const REVIEWING: EntryPermissions = [
+  ...WITHOUT_VALUES,
+  { api: 'metadata', capabilities: ['read', 'list'], why: 'versions' },
+]
 
-const ON_ENTRIES: Readonly<Record<PersonRole, OnEntries>> = {
+const ON_ENTRIES: Readonly<Record<PersonRole, EntryPermissions>> = {
   review: REVIEWING,
   read: [...REVIEWING, { api: 'data', capabilities: ['read'], why: 'read values' }],
   replace: [...CHANGING, { api: 'data', capabilities: ['create', 'update', 'patch'], why: 'write values' }],

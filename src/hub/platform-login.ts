@@ -35,7 +35,7 @@ export function teamLogins(written: Readonly<Record<string, WrittenPlatformLogin
 }
 
 /** Checks whether a single identity could log in with both `a` and `b`. */
-export function admitSame(a: PlatformLogin, b: PlatformLogin): boolean {
+export function loginsOverlap(a: PlatformLogin, b: PlatformLogin): boolean {
   if (a.mount !== b.mount) return false
   if (a.kind === 'kubernetes' && b.kind === 'kubernetes')
     return overlap(a.serviceAccounts, b.serviceAccounts) && overlap(a.namespaces, b.namespaces)

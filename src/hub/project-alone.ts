@@ -16,7 +16,7 @@ export function projectsNeeded(hub: Json, project: string): ReadonlySet<string> 
  * another entry, or if an unread file may declare one of this project's ids. The text search can give false positives,
  * which only cost time.
  */
-export function standsAlone(read: Json, project: string, unread: readonly string[]): boolean {
+export function canLoadAlone(read: Json, project: string, unread: readonly string[]): boolean {
   if (JSON.stringify(read).includes('"vault":')) return false
   const declared = ['connections', 'variables'].flatMap((section) =>
     Object.keys(valueAt(read, [project, section]) ?? {}),

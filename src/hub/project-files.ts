@@ -10,7 +10,7 @@ import { type HubDocument, type ParsedText, parseText, readDocument } from './do
 import type { HubFiles } from './env-layers.ts'
 import { readHubText } from './hub-text.ts'
 import { type Complaint, type DocPath, Findings, type Spot } from './messages.ts'
-import { projectsNeeded, standsAlone } from './project-alone.ts'
+import { projectsNeeded, canLoadAlone } from './project-alone.ts'
 import { realPath } from './real-path.ts'
 import { KNOWN_KEYS } from './schema.ts'
 import { isMapping, type Mapping } from './value.ts'
@@ -40,7 +40,7 @@ export function withProjectFiles(document: HubDocument, sources: ProjectFileSour
     Object.entries(projects).map(([name, one]) => [name, reader.read(name, one, needed?.has(name) ?? true)]),
   )
   const { unread } = reader
-  const isPartial = alone !== undefined && unread.size > 0 && standsAlone(whole, alone, [...unread.values()])
+  const isPartial = alone !== undefined && unread.size > 0 && canLoadAlone(whole, alone, [...unread.values()])
   if (!isPartial) for (const name of unread.keys()) whole[name] = reader.read(name, projects[name] ?? null, true)
   return reader.found.size === 0
     ? document
@@ -54,7 +54,7 @@ export function withProjectFiles(document: HubDocument, sources: ProjectFileSour
  * The project keys that must stay in plenum.yaml, because they control the project's Vault folders and what it may
  * read.
  */
-const HUB_DECIDES: readonly string[] = ['vault_name', 'allow']
+const HUB_ONLY_KEYS: readonly string[] = ['vault_name', 'allow']
 
 /** A project file and its parsed content. */
 interface Part {
@@ -65,7 +65,7 @@ interface Part {
 
 function joined(document: HubDocument, plain: Json, parts: ReadonlyMap<string, Part>): HubDocument {
   const partAt = (path: DocPath): Part | undefined =>
-    path[0] === 'projects' && !HUB_DECIDES.includes(String(path[2])) ? parts.get(String(path[1])) : undefined
+    path[0] === 'projects' && !HUB_ONLY_KEYS.includes(String(path[2])) ? parts.get(String(path[1])) : undefined
   const locate = (spot: Spot) => {
     // The project's name is written in plenum.yaml, not in the project file.
     const isName = spot.path.length === 2 && spot.on === 'key'
@@ -117,7 +117,7 @@ class ProjectFileReader {
     const { file: named } = written
     const path = ['projects', name, 'file']
     for (const key of Object.keys(written))
-      if (key !== 'file' && !HUB_DECIDES.includes(key)) findings.errorAtKey(['projects', name, key], BESIDE_FILE)
+      if (key !== 'file' && !HUB_ONLY_KEYS.includes(key)) findings.errorAtKey(['projects', name, key], KEY_NEXT_TO_FILE)
     const file = typeof named === 'string' && named !== '' ? resolve(dirname(this.#sources.file), named) : undefined
     const complaint = file === undefined ? NO_PATH : this.#claim(file, name)
     if (file === undefined || complaint !== undefined) {
@@ -128,7 +128,7 @@ class ProjectFileReader {
     const document = this.#open(file, name, isNeeded)
     this.found.set(name, { file, document })
     const content = document === undefined ? {} : contentOf(document, name)
-    return { ...content, ...Object.fromEntries(Object.entries(written).filter(([key]) => HUB_DECIDES.includes(key))) }
+    return { ...content, ...Object.fromEntries(Object.entries(written).filter(([key]) => HUB_ONLY_KEYS.includes(key))) }
   }
 
   /**
@@ -179,7 +179,7 @@ function contentOf(document: HubDocument, name: string): Mapping {
     findings.error({ path: [...above, name], on: 'key' }, NAMED_AGAIN)
     return {}
   }
-  const hubKeys = Object.keys(plain).filter((key) => HUB_DECIDES.includes(key) || KNOWN_KEYS.hub.includes(key))
+  const hubKeys = Object.keys(plain).filter((key) => HUB_ONLY_KEYS.includes(key) || KNOWN_KEYS.hub.includes(key))
   const [first] = hubKeys
   if (first !== undefined) {
     const isWhole = hubKeys.includes('projects')
@@ -200,7 +200,7 @@ const NO_PATH: Complaint = {
   hint: 'for example  trading: { file: projects/trading.yaml }',
 }
 
-const BESIDE_FILE: Complaint = {
+const KEY_NEXT_TO_FILE: Complaint = {
   code: 'hub-project-file',
   text: 'a project that specifies file can only have vault_name and allow in plenum.yaml',
   hint: 'move this key and its content to the project file',

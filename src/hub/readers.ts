@@ -2,7 +2,7 @@
  * Describes the roles that Airflow's processes read with: which folders each searches and which entries it should find.
  * Pure.
  */
-import { takesPathLists } from '../airflow/index.ts'
+import { supportsPathLists } from '../airflow/index.ts'
 import type { HubAccess } from './access.ts'
 import type { HubRole, RolePurpose } from './role.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
@@ -27,12 +27,12 @@ export function readerOfProject({ teams }: Pick<Hub, 'teams'>, project: string):
 }
 
 /** Returns the folders configured for a role, in the order in which Airflow searches them. */
-export function foldersAsked(hub: Layout, reader: RolePurpose, kind: ObjectKind): string[] {
+export function lookupFoldersOf(hub: Layout, reader: RolePurpose, kind: ObjectKind): string[] {
   const shared = objectFolder(hub.vault, kind, SHARED)
   if (reader.kind === 'shared') return [shared]
   if (reader.kind !== 'team') return [objectFolder(hub.vault, kind)]
   const own = objectFolder(hub.vault, kind, vaultNameOf(hub, reader.project))
-  return takesPathLists(hub.airflow.provider) ? [own, shared] : [own]
+  return supportsPathLists(hub.airflow.provider) ? [own, shared] : [own]
 }
 
 export function isMeantFor(reader: RolePurpose, { project, sharedWith = [] }: DeclaredEntry): boolean {

@@ -9,12 +9,12 @@ import { relative } from 'node:path'
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { isSourceReference, sourceName } from './allow-list.ts'
 import { ReferenceGuard } from './allowed-references.ts'
-import { NO_URI, readUri, URI_FIELD } from './connection-uri.ts'
+import { INVALID_URI, readUri, URI_FIELD } from './connection-uri.ts'
 import { isEmpty } from './entry-data.ts'
 import { type EnvLayers, type HubFiles, readEnvLayers } from './env-layers.ts'
 import type { EnvSource } from './dotenv.ts'
 import { splitFieldPath } from './field-path.ts'
-import { describeNoText, readFileValue } from './file-text.ts'
+import { describeDecodeFailure, readFileValue } from './file-text.ts'
 import type { DeclaredEntry, Hub, Position, Reference, ResolvedField } from './hub.ts'
 import type { CustomMetadata } from './marks.ts'
 import { dottedPath, formatPosition, unsetVariable } from './messages.ts'
@@ -214,7 +214,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
   const content = options.files.read(reference.path)
   if (content === undefined) return {}
   const reading = readFileValue(content, reference)
-  return reading.kind === 'value' ? reading : { reason: describeNoText(reading, reference.path) }
+  return reading.kind === 'value' ? reading : { reason: describeDecodeFailure(reading, reference.path) }
 }
 
 /** Caches each hub's env_files, so that they are read only once for all of its entries. */
@@ -245,13 +245,13 @@ function missingOf(reference: ReadReference): { readonly kind: 'env' | 'file'; r
 
 function describe({ kind, name, at, path, reason }: MissingReference, hub: Hub): string {
   const place = at === undefined ? path : `${formatPosition(at, hub.folder)}: ${path}`
-  return `${place}: ${reason ?? WHAT[kind](name)}`
+  return `${place}: ${reason ?? MISSING_MESSAGES[kind](name)}`
 }
 
-const WHAT: Readonly<Record<MissingReference['kind'], (name: string) => string>> = {
+const MISSING_MESSAGES: Readonly<Record<MissingReference['kind'], (name: string) => string>> = {
   env: (name) => `${unsetVariable(name)} is not set`,
   file: () => 'cannot read the referenced file',
   refused: (name) => `${name} is not allowed`,
-  uri: (name) => `${name} ${NO_URI}`,
+  uri: (name) => `${name} ${INVALID_URI}`,
   port: (name) => `${name} does not contain a valid port: expected ${PORT_TEXT}`,
 }

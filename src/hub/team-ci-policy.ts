@@ -21,7 +21,7 @@ import { foldersOfProject, objectPath, SHARED, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
 
 /** The TTL of the secret IDs that a pipeline uses to verify its team's roles. */
-export const BORROWED_FOR = '60s'
+export const VERIFY_SECRET_ID_TTL = '60s'
 
 const SHARED_SOURCE = 'a value is copied from this shared copy'
 
@@ -62,7 +62,7 @@ export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }:
       {
         path: { exact: `${ROLES}/${name}/secret-id` },
         capabilities: ['create', 'update'],
-        parameters: { ttl: BORROWED_FOR },
+        parameters: { ttl: VERIFY_SECRET_ID_TTL },
         required: ['ttl'],
         why: 'verify as this role, with a secret-id that ends after a minute',
       },

@@ -4,15 +4,15 @@
  */
 import type { DocPath } from './messages.ts'
 
-const PLACES: readonly (readonly [above: readonly string[], keys: ReadonlySet<string | number>])[] = [
+const STRING_KEYS: readonly (readonly [above: readonly string[], keys: ReadonlySet<string | number>])[] = [
   [['airflow'], new Set(['version', 'provider'])],
   [['projects', '*', 'connections', '*'], new Set(['description', 'host', 'login', 'schema'])],
 ]
 
-export function isTextPlace(path: DocPath): boolean {
-  if (path[0] === 'environments' && path[2] === 'overrides') return isTextPlace(['projects', ...path.slice(3)])
+export function isStringKey(path: DocPath): boolean {
+  if (path[0] === 'environments' && path[2] === 'overrides') return isStringKey(['projects', ...path.slice(3)])
   const last = path.at(-1) ?? ''
-  return PLACES.some(
+  return STRING_KEYS.some(
     ([above, keys]) =>
       above.length === path.length - 1 &&
       keys.has(last) &&

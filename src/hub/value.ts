@@ -22,9 +22,9 @@ export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'genera
  * The context of a value, which determines the allowed references. `json` also allows any literal. `credential` only
  * allows references that can be resolved without Vault, and also applies to a connection's `uri`.
  */
-export type ValuePlace = 'text' | 'port' | 'json' | 'credential'
+export type ValueContext = 'text' | 'port' | 'json' | 'credential'
 
-const ALLOWED: Readonly<Record<ValuePlace, readonly ReferenceKind[]>> = {
+const ALLOWED: Readonly<Record<ValueContext, readonly ReferenceKind[]>> = {
   text: REFERENCE_KINDS,
   json: REFERENCE_KINDS,
   port: ['env', 'file', 'vault'],
@@ -45,7 +45,7 @@ type ValueReading =
   | { readonly kind: 'wrong'; readonly below: DocPath; readonly complaint: Complaint }
 
 /** Parses a value as a reference or a literal. Relative file paths are resolved from `folder`. */
-export function readValue(raw: Json, place: ValuePlace, folder: string): ValueReading {
+export function readValue(raw: Json, place: ValueContext, folder: string): ValueReading {
   if (!isMapping(raw)) return Array.isArray(raw) ? readList(raw) : { kind: 'literal', value: raw }
   const keys = Object.keys(raw)
   const kinds = REFERENCE_KINDS.filter((kind) => Object.hasOwn(raw, kind))
@@ -77,7 +77,7 @@ export function readValue(raw: Json, place: ValuePlace, folder: string): ValueRe
  * Checks whether a mapping looks like the shorthand `{ file: …, encoding: … }`. Where any JSON is allowed, such a
  * mapping is treated as a literal value, although the author usually meant a file reference.
  */
-export function isFileInShort(mapping: Mapping): boolean {
+export function isFileShorthand(mapping: Mapping): boolean {
   const { file, encoding, newline, ...rest } = mapping
   const isForm = isOneOf(encoding, FILE_ENCODINGS) || isOneOf(newline, LAST_NEWLINES)
   return typeof file === 'string' && isForm && Object.keys(rest).length === 0
@@ -242,7 +242,7 @@ function isOneOf<Word extends string>(value: Json | undefined, words: readonly W
   return words.some((word) => word === value)
 }
 
-function unknownKind(keys: readonly string[], place: ValuePlace): ValueReading {
+function unknownKind(keys: readonly string[], place: ValueContext): ValueReading {
   const kinds = ALLOWED[place].join(', ')
   const [key] = keys
   if (key === undefined) return wrong([], `empty reference: expected one of ${kinds}`)
@@ -283,7 +283,7 @@ export function didYouMean(word: string, known: readonly string[]): string | und
   return nearest === undefined ? undefined : `did you mean ${nearest}?`
 }
 
-function literalHint(place: ValuePlace): string | undefined {
+function literalHint(place: ValueContext): string | undefined {
   return place === 'json' ? 'if this is a literal value and not a reference, wrap it in { literal: { … } }' : undefined
 }
 

@@ -41,7 +41,7 @@ export function setUnchecked(parsed: ParsedText, keys: Keys, value: Json | undef
   const place = find(parsed, keys)
   if (value === undefined) return place === undefined ? text : removed(text, place)
   if (place !== undefined) return replaced(text, place.item, value)
-  return insertKeys(text, branchOf(keys, inOneLine(value)))
+  return insertKeys(text, branchOf(keys, inlineYaml(value)))
 }
 
 /** @throws {NotEditable} */
@@ -75,7 +75,7 @@ function find({ document }: ParsedText, keys: Keys): YamlPosition | undefined {
 }
 
 function replaced(text: string, { key, value: old }: Item, value: Json): string {
-  const written = quotedLike(old, value) ?? inOneLine(value)
+  const written = quotedLike(old, value) ?? inlineYaml(value)
   const colon = afterColon(text, key)
   if (old === null || startOf(old) === old.range?.[1]) return splice(text, colon, colon, ` ${written}`)
   if (!isCollection(old) || old.flow === true) return splice(text, startOf(old), endOf(text, old), written)
@@ -109,10 +109,10 @@ function quotedLike(old: Node | null, value: Json): string | undefined {
   return old.type === 'QUOTE_DOUBLE' ? JSON.stringify(value) : undefined
 }
 
-export function inOneLine(value: Json): string {
+export function inlineYaml(value: Json): string {
   if (typeof value === 'string') return quotedText(value)
   if (!isMapping(value) || Object.keys(value).length === 0) return JSON.stringify(value)
-  const pairs = Object.entries(value).map(([key, one]) => `${quotedKey(key)}: ${inOneLine(one)}`)
+  const pairs = Object.entries(value).map(([key, one]) => `${quotedKey(key)}: ${inlineYaml(one)}`)
   return `{ ${pairs.join(', ')} }`
 }
 

@@ -35,7 +35,7 @@ interface Splice {
 }
 
 /** The maximum line length when adding keys to a flow mapping. */
-const WIDEST_LINE = 120
+const MAX_LINE_LENGTH = 120
 
 class Inserter {
   readonly #text: string
@@ -130,7 +130,7 @@ class Inserter {
     const at = comma === undefined ? lastEnd : comma + 1
     const isOneLine = !this.#text.slice(start, end).includes('\n')
     const inline = `${separator} ${items.join(', ')}${last === undefined && this.#text[at] === '}' ? ' ' : ''}`
-    if (isOneLine && this.#lineLength(start) + inline.length <= WIDEST_LINE) {
+    if (isOneLine && this.#lineLength(start) + inline.length <= MAX_LINE_LENGTH) {
       this.#splice(at, inline)
       return
     }

@@ -5,12 +5,12 @@
 
 const PLAIN_KEY = /^[A-Za-z_][A-Za-z0-9_./-]*$/
 const PLAIN_TEXT = /^[A-Za-z_][A-Za-z0-9_./@+-]*$/
-const MEANING = /^(?:y|n|yes|no|on|off|true|false|null|nan|inf)$/i
+const RESERVED_WORD = /^(?:y|n|yes|no|on|off|true|false|null|nan|inf)$/i
 
 export function quotedKey(key: string): string {
-  return PLAIN_KEY.test(key) && !MEANING.test(key) ? key : JSON.stringify(key)
+  return PLAIN_KEY.test(key) && !RESERVED_WORD.test(key) ? key : JSON.stringify(key)
 }
 
 export function quotedText(text: string): string {
-  return PLAIN_TEXT.test(text) && !MEANING.test(text) ? text : JSON.stringify(text)
+  return PLAIN_TEXT.test(text) && !RESERVED_WORD.test(text) ? text : JSON.stringify(text)
 }

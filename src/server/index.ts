@@ -7,13 +7,20 @@
  * By default the server binds to loopback and serves plain HTTP. It has no replication or clustering: Plenum configures
  * a real Vault cluster and does not replace one.
  */
-import { type AuditPlace, createCore, type Core, type LoggersPort, type Report, systemLeaseTtl } from './core/index.ts'
 import {
-  answerDirectly,
+  type AuditEnvironment,
+  createCore,
+  type Core,
+  type LoggersPort,
+  type Report,
+  systemLeaseTtl,
+} from './core/index.ts'
+import {
+  createDirectHandler,
   type DirectAnswer,
   type DirectRequest,
   type FaultSource,
-  type HttpFront,
+  type HttpLayer,
   type Listener,
   listen,
   MAX_BODY_BYTES,
@@ -41,7 +48,7 @@ export interface ServerOptions {
   /** The lockout threshold and duration. Default: five failures and 15 minutes, as in Vault. */
   readonly userLockoutSettings?: UserLockoutSettings | undefined
   /** The resources of this process that audit devices may use. The store's folder is always excluded. */
-  readonly auditPlace?: Omit<AuditPlace, 'keepOut'> | undefined
+  readonly auditPlace?: Omit<AuditEnvironment, 'keepOut'> | undefined
   /**
    * The default and maximum lease TTL, in seconds. Both default to 768 hours, as in Vault. If only a shorter maximum is
    * set, it also becomes the default.
@@ -129,12 +136,12 @@ export function openCore(
  */
 export async function startServer(options: ServerOptions): Promise<EmbeddedServer> {
   const { report = () => undefined, stopWithinMs } = options
-  let front: HttpFront | undefined
+  let front: HttpLayer | undefined
   const onInternalError = (error: unknown): void => report({ kind: 'internal-error', error, requestId: '' })
   const core = openCore(options, () => front?.addresses ?? [])
   try {
     const local: LocalServer = {
-      answer: answerDirectly(core, {
+      answer: createDirectHandler(core, {
         maxBodyBytes: MAX_BODY_BYTES,
         onInternalError,
       }),
@@ -220,7 +227,7 @@ function openStorage(kind: ServerOptions['storage']): PhysicalStorage {
 }
 
 export {
-  type AuditPlace,
+  type AuditEnvironment,
   type Core,
   type Flaw,
   type InitializeOptions,

@@ -1,7 +1,7 @@
 /** Asks for approval of a plan and reports the result. Shared by all commands that apply a plan. */
 import { ASK_ADMINISTRATOR } from '../core/admin/state.ts'
 import type { ApplyResult } from '../core/apply/result.ts'
-import { type Applied, isApplied, leavesAlone } from '../core/reconcile/plan-and-apply.ts'
+import { type Applied, isApplied, hasUnappliedFindings } from '../core/reconcile/plan-and-apply.ts'
 import type { Endpoint } from '../core/runtime/endpoint.ts'
 import { type Plan, planDocument } from '../core/plan/index.ts'
 import { applySummary, notDoneLines } from './apply-output.ts'
@@ -23,7 +23,7 @@ export function reportApplied({ plan, applied }: Applied, screen: Screen): numbe
  * Asks the user to confirm the plan.
  * @throws {CommandError} if not running in a terminal and `--yes` was not passed.
  */
-export async function mayApply(
+export async function confirmApply(
   { address }: Pick<Endpoint, 'address'>,
   plan: Plan,
   options: Pick<Flags<typeof YES>, 'yes' | 'environment'>,
@@ -34,7 +34,7 @@ export async function mayApply(
 }
 
 /** Reports the projects that the plan skips. Returns true if there are any. */
-export function reportLeftOut({ leftOut = [] }: Plan, screen: Screen): boolean {
+export function reportSkippedProjects({ leftOut = [] }: Plan, screen: Screen): boolean {
   if (leftOut.length === 0) return false
   screen.fail(
     `skipped because of a broken reference: ${leftOut.map((name) => `project ${name}`).join(', ')}`,
@@ -59,8 +59,11 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
       'administrator-needed',
     )
   if (
-    !reportLeftOut(plan, screen) &&
-    leavesAlone({ ...plan, blocked: plan.blocked.filter(({ hint }) => pending === 0 || hint !== ASK_ADMINISTRATOR) })
+    !reportSkippedProjects(plan, screen) &&
+    hasUnappliedFindings({
+      ...plan,
+      blocked: plan.blocked.filter(({ hint }) => pending === 0 || hint !== ASK_ADMINISTRATOR),
+    })
   )
     screen.fail(
       'skipped items that have drifted, are blocked or are missing',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseDuration, parseMebibytes, parseMoment, parsePlace, parsePort } from './arguments.ts'
+import { parseDuration, parseMebibytes, parseMoment, parseHostAndPort, parsePort } from './arguments.ts'
 
 describe('parseDuration', () => {
   it.each([
@@ -59,11 +59,11 @@ describe('parsePlace', () => {
     [':9464', '127.0.0.1', 9464],
     ['9464', '127.0.0.1', 9464],
   ])('%s is %s, port %d', (text, host, port) => {
-    expect(parsePlace(text)).toEqual({ host, port })
+    expect(parseHostAndPort(text)).toEqual({ host, port })
   })
 
   it('may be none', () => {
-    expect(parsePlace('none')).toBe('none')
+    expect(parseHostAndPort('none')).toBe('none')
   })
 
   it.each([
@@ -79,11 +79,11 @@ describe('parsePlace', () => {
     '[]:80',
     '[::1:80',
   ])('%s is none', (text) => {
-    expect(() => parsePlace(text)).toThrow('A place is HOST:PORT, PORT, or none.')
+    expect(() => parseHostAndPort(text)).toThrow('A place is HOST:PORT, PORT, or none.')
   })
 
   it('refuses a port above 65535', () => {
-    expect(() => parsePlace('127.0.0.1:65536')).toThrow('A port is a number from 0 to 65535')
+    expect(() => parseHostAndPort('127.0.0.1:65536')).toThrow('A port is a number from 0 to 65535')
   })
 })
 

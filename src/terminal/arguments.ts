@@ -36,7 +36,7 @@ export function parseMoment(text: string): number {
   throw new InvalidArgumentError('Expected a relative time (30m, 2h, 3d) or a date such as 2026-01-31T12:00Z.')
 }
 
-export interface ListenPlace {
+export interface HostAndPort {
   readonly host: string
   readonly port: number
 }
@@ -44,7 +44,7 @@ export interface ListenPlace {
 /**
  * Parses a listen address: `127.0.0.1:9464`, `[::1]:9464`, `:9464`, `9464` or `none`. The default host is 127.0.0.1.
  */
-export function parsePlace(text: string): ListenPlace | 'none' {
+export function parseHostAndPort(text: string): HostAndPort | 'none' {
   if (text === 'none') return 'none'
   const { host = '', port = '' } = /^(?:(?<host>[^:\s[\]]+|\[[^\]\s]+\])?:)?(?<port>\d{1,5})$/.exec(text)?.groups ?? {}
   if (port === '') throw new InvalidArgumentError('Expected HOST:PORT, PORT or none.')

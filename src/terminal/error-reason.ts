@@ -15,14 +15,14 @@ const KNOWN_CODE = /^(?:[a-z]+(?:-[a-z0-9]+)*|E[A-Z0-9]+|-?\d+)$/
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return 'a non-Error value was thrown'
   if ('code' in error && KNOWN_CODE.test(String(error.code))) return error.message
-  const [place] = placesOf(error)
+  const [place] = stackFramesOf(error)
   return `${error.name}${place === undefined ? '' : ` ${place}`}`
 }
 
 /**
  * Returns the error's stack frames, such as `at Core.handle (…/core.js:12:3)`, innermost first and without the message.
  */
-export function placesOf(error: unknown): readonly string[] {
+export function stackFramesOf(error: unknown): readonly string[] {
   if (!(error instanceof Error)) return []
   const { message, stack = '' } = error
   // Skip the message, because one of its lines may look like a stack frame.

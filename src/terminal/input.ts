@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { addAbortSignal } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { parseJsonText } from '../airflow/index.ts'
-import { describeNoText, readFileValue } from '../hub/index.ts'
+import { describeDecodeFailure, readFileValue } from '../hub/index.ts'
 import { badValue } from '../core/entries/change-fields.ts'
 import { CommandError } from '../base/findings/failure.ts'
 import { type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
@@ -119,5 +119,5 @@ async function readInput(io: Io, signal: AbortSignal): Promise<Sensitive<string>
 function decoded(bytes: Buffer, name: string, newline?: 'keep'): Sensitive<string> {
   const reading = readFileValue(bytes, { newline })
   if (reading.kind === 'value') return reading.value
-  throw badValue(describeNoText(reading, name), 'use UTF-8 text, and encode binary data as base64')
+  throw badValue(describeDecodeFailure(reading, name), 'use UTF-8 text, and encode binary data as base64')
 }

@@ -15,7 +15,7 @@ type Streams = Pick<NodeJS.Process, 'stdout' | 'stderr' | 'exitCode'>
 export function watchOutput(streams: Streams): Output {
   let lost = false
   streams.stdout.on('error', (error) => {
-    if (lost || isGone(error)) return
+    if (lost || isBrokenPipe(error)) return
     lost = true
     streams.stderr.write(`plenum: cannot write to standard output: ${error.message}  [system]\n`)
     if (streams.exitCode === 0) streams.exitCode = 1
@@ -29,6 +29,6 @@ export function watchOutput(streams: Streams): Output {
 }
 
 /** Checks whether the error means that the reading process closed the pipe, as `head` does. */
-function isGone(error: Error): boolean {
+function isBrokenPipe(error: Error): boolean {
   return 'code' in error && error.code === 'EPIPE'
 }

@@ -1,16 +1,16 @@
 /** CLI support for `plenum exec` and `plenum run`, which exit the same way as the program that they run. */
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
-import { CommandError, describeFailure, wrongCall } from '../base/findings/failure.ts'
-import type { ProgramEnd, ProgramOptions } from '../base/system/program.ts'
+import { CommandError, describeFailure, usageError } from '../base/findings/failure.ts'
+import type { ProgramExit, ProgramOptions } from '../base/system/program.ts'
 import type { Screen } from './screen.ts'
 
 /**
  * The signals that Plenum re-raises on itself if they killed the program. SIGSEGV and similar signals are excluded,
  * because a core dump would contain credentials.
  */
-const REPEATED: ReadonlySet<string> = new Set(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'])
-const AS_SHELLS: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'exec-not-started': 126 }
+const RERAISED_SIGNALS: ReadonlySet<string> = new Set(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'])
+const SHELL_EXIT_STATUSES: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'exec-not-started': 126 }
 
 /**
  * Runs the user's program through `run` and mirrors its exit status or signal. `name` is the Plenum command, for the
@@ -20,20 +20,20 @@ export async function exitAsProgram(
   name: string,
   command: readonly string[],
   screen: Screen,
-  run: (options: ProgramOptions) => Promise<ProgramEnd>,
+  run: (options: ProgramOptions) => Promise<ProgramExit>,
 ): Promise<number> {
   // Without `--`, Plenum would parse the program's -q or -e as its own options.
   if (screen.argv.at(-command.length - 1) !== '--')
-    throw wrongCall('the program must come after --', `usage: plenum ${name} [options] -- COMMAND`)
+    throw usageError('the program must come after --', `usage: plenum ${name} [options] -- COMMAND`)
   // A terminal sends these signals directly to both Plenum and the program.
   const direct = [0, 1, 2].some((stream) => isatty(stream)) ? (['SIGINT', 'SIGQUIT', 'SIGWINCH'] as const) : []
   try {
     const end = await run({ direct, descriptors: screen.io.descriptors })
     if (typeof end === 'number') return end
-    if (REPEATED.has(end)) process.kill(process.pid, end)
+    if (RERAISED_SIGNALS.has(end)) process.kill(process.pid, end)
     return 128 + constants.signals[end]
   } catch (error) {
-    const status = error instanceof CommandError ? AS_SHELLS[error.code] : undefined
+    const status = error instanceof CommandError ? SHELL_EXIT_STATUSES[error.code] : undefined
     if (status === undefined) throw error
     screen.failure(describeFailure(error))
     return status

@@ -24,7 +24,7 @@ const REDRAW_MS = 100
 const LINE_MS = 5000
 const BAR_WIDTH = 24
 /** The minimum width of the bar on a narrow terminal. */
-const NARROWEST_BAR = 4
+const MIN_BAR_WIDTH = 4
 
 export function startProgress({ label, quiet, stream, now = Date.now }: ProgressOptions): Progress {
   const started = now()
@@ -69,7 +69,7 @@ export function renderProgress(
   const left = rate === 0 ? undefined : Math.ceil((total - done) / rate)
   const time = left === undefined ? '' : `  ${Math.floor(left / 60)}:${String(left % 60).padStart(2, '0')} left`
   const numbers = `${done}/${total}  ${rate.toFixed(0)}/s${time}`
-  const width = Math.max(NARROWEST_BAR, Math.min(BAR_WIDTH, room - `${label}  []  ${numbers}`.length))
+  const width = Math.max(MIN_BAR_WIDTH, Math.min(BAR_WIDTH, room - `${label}  []  ${numbers}`.length))
   const filled = Math.round(share * width)
   return `${label}  [${'='.repeat(filled)}${'-'.repeat(width - filled)}]  ${numbers}`
 }

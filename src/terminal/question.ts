@@ -3,7 +3,7 @@
  * first use.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { CommandError, wrongCall } from '../base/findings/failure.ts'
+import { CommandError, usageError } from '../base/findings/failure.ts'
 import { withoutFinalNewline } from '../base/text/final-newline.ts'
 import type { Io } from './io.ts'
 import { forTerminal } from './paint.ts'
@@ -49,7 +49,7 @@ export async function askNewPassword(question: string, io: Io): Promise<Sensitiv
   const askOnce = (text: string) => askSecret(text, io, { hint: 'nothing was changed' })
   const password = await askOnce(question)
   if ((await askOnce('Confirm password')).reveal() === password.reveal()) return password
-  throw wrongCall('the passwords do not match', 'nothing was changed')
+  throw usageError('the passwords do not match', 'nothing was changed')
 }
 
 /**

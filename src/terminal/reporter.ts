@@ -3,7 +3,7 @@
  * errors from an embedded server in this process. The same server error is shown at most once a minute, because every
  * request may fail for the same reason, such as a full disk.
  */
-import type { FilePlace } from '../base/findings/index.ts'
+import type { FilePosition } from '../base/findings/index.ts'
 import type { OperationEvent } from '../core/runtime/observer.ts'
 import type { Io } from './io.ts'
 import { type Progress, startProgress } from './progress.ts'
@@ -21,7 +21,7 @@ export interface Messages {
   /** Prints an error to stderr, even with `-q`. */
   fail(message: string, hint?: string, code?: string): void
   /** In a GitHub workflow, emits an annotation that shows the message at its location in the file under review. */
-  annotate(severity: 'error' | 'warning', code: string, text: string, at: FilePlace | undefined): void
+  annotate(severity: 'error' | 'warning', code: string, text: string, at: FilePosition | undefined): void
 }
 
 export function createReporter(screen: Messages, now: () => number = Date.now): (event: OperationEvent) => void {

@@ -45,7 +45,7 @@ export interface Screen extends Observer, Messages {
   readonly newsPaint: Paint
   /**
    * Adds the options for the selected hub and environment to any `plenum` commands mentioned in `text` (see
-   * `callsOfHub`). All output methods except `print` do this automatically.
+   * `createHubFlagInserter`). All output methods except `print` do this automatically.
    */
   calls(text: string): string
   /** Prints data to stdout, with control characters escaped. Prints nothing with `--json`: use `document` for that. */

@@ -5,7 +5,7 @@
  * client sent.
  */
 import type { Flaw, LogLevel, ServerEvent } from '../server/index.ts'
-import { placesOf, reasonOf } from './error-reason.ts'
+import { stackFramesOf, reasonOf } from './error-reason.ts'
 
 /** Events from the server and from the command that runs it. */
 export type ServingEvent =
@@ -45,7 +45,7 @@ function say(
   return { level, module, text, facts }
 }
 
-const REFUSED: Readonly<Record<Flaw, string>> = {
+const REJECTION_MESSAGES: Readonly<Record<Flaw, string>> = {
   framing: 'rejected non-HTTP data and closed the connection',
   tls: 'TLS handshake failed',
   late: 'rejected a request that did not arrive in time',
@@ -58,7 +58,7 @@ const REFUSED: Readonly<Record<Flaw, string>> = {
   body: 'rejected a request with a malformed or oversized body',
 }
 
-const TELLERS: Describers = {
+const EVENT_DESCRIBERS: Describers = {
   started: ({ version, initialized, sealed }) => say('info', 'server', 'started', { version, initialized, sealed }),
   stopping: () => say('info', 'server', 'stopping'),
   hangup: () => say('info', 'server', 'SIGHUP: reopening audit logs and reloading certificates and the log level'),
@@ -123,7 +123,7 @@ const TELLERS: Describers = {
   'slow-request': ({ requestId, operation, mount, milliseconds }) =>
     say('debug', 'core', 'slow request', { request_id: requestId, operation, mount, milliseconds }),
   'request-malformed': ({ flaw, status, code, address, untold }) =>
-    say(flaw === 'late' ? 'debug' : 'info', 'listener', REFUSED[flaw], {
+    say(flaw === 'late' ? 'debug' : 'info', 'listener', REJECTION_MESSAGES[flaw], {
       ...(status === 0 ? {} : { status }),
       ...(code === '' ? {} : { code }),
       ...(address === '' ? {} : { remote_address: address }),
@@ -132,12 +132,12 @@ const TELLERS: Describers = {
   'internal-error': ({ error, requestId }) =>
     say('error', 'core', `internal error: ${reasonOf(error)}`, {
       ...(requestId === '' ? {} : { request_id: requestId }),
-      at: placesOf(error),
+      at: stackFramesOf(error),
     }),
 }
 
 export function logEventOf(event: ServingEvent): LogEvent {
-  return (TELLERS[event.kind] as Describer<ServingEvent>)(event)
+  return (EVENT_DESCRIBERS[event.kind] as Describer<ServingEvent>)(event)
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { ListenPlace } from './arguments.ts'
+import type { HostAndPort } from './arguments.ts'
 import { CommandError } from '../base/findings/failure.ts'
 
 interface Status {
@@ -18,7 +18,7 @@ export interface StatusListener {
 }
 
 /** @throws {CommandError} 'listen-port-taken' or 'listen-refused' */
-export async function listenForStatus({ host, port }: ListenPlace, status: Status): Promise<StatusListener> {
+export async function listenForStatus({ host, port }: HostAndPort, status: Status): Promise<StatusListener> {
   const server = createServer((request, response) => answer(request, response, status))
   // An idle client must not hold a connection forever.
   server.requestTimeout = 10_000
@@ -35,7 +35,7 @@ export async function listenForStatus({ host, port }: ListenPlace, status: Statu
   }
 }
 
-export function urlOf({ host, port }: ListenPlace): string {
+export function urlOf({ host, port }: HostAndPort): string {
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 

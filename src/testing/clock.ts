@@ -64,11 +64,11 @@ function millisecondsOf(by: number | string): number {
 }
 
 /** The latest time that a `Date` can hold. */
-const FARTHEST = 8.64e15
+const MAX_DATE_MS = 8.64e15
 
 function instantOf(to: Date | number | string): number {
   const time = typeof to === 'number' ? to : new Date(to).getTime()
-  if (Number.isFinite(time) && Math.abs(time) <= FARTHEST) return time
+  if (Number.isFinite(time) && Math.abs(time) <= MAX_DATE_MS) return time
   throw new TestServerError(
     'testing-clock',
     `cannot set the clock to ${typeof to === 'object' ? 'an invalid date' : JSON.stringify(to)}: expected a Date, Unix milliseconds, or a string such as '2030-01-01T00:00:00Z'`,

@@ -112,11 +112,11 @@ export function createFailures(): Failures {
 function plan(options: FailureOptions): Planned {
   const { path = '*', method, times = 1, delayMs = 0 } = options
   if (!(times === Number.POSITIVE_INFINITY || (Number.isInteger(times) && times >= 1)))
-    throw refused(`times must be a positive integer or Infinity, got ${times}`)
+    throw invalidFailureOptions(`times must be a positive integer or Infinity, got ${times}`)
   if (!(Number.isFinite(delayMs) && delayMs >= 0))
-    throw refused(`delayMs must be a non-negative number, got ${delayMs}`)
+    throw invalidFailureOptions(`delayMs must be a non-negative number, got ${delayMs}`)
   const fault = faultOf(options)
-  if (fault === undefined && delayMs === 0) throw refused('specify status, breaks or delayMs')
+  if (fault === undefined && delayMs === 0) throw invalidFailureOptions('specify status, breaks or delayMs')
   const verb = method?.toUpperCase()
   let hits = 0
   let ended = false
@@ -141,14 +141,14 @@ function plan(options: FailureOptions): Planned {
 
 function faultOf({ status, errors = [], breaks }: FailureOptions): Fault | undefined {
   if (breaks === true && status !== undefined)
-    throw refused('status and breaks cannot be combined, because a broken connection has no status')
+    throw invalidFailureOptions('status and breaks cannot be combined, because a broken connection has no status')
   if (breaks === true) return { kind: 'break' }
   if (status === undefined) return undefined
   if (!Number.isInteger(status) || status < 400 || status > 599)
-    throw refused(`status must be from 400 to 599, got ${status}`)
+    throw invalidFailureOptions(`status must be from 400 to 599, got ${status}`)
   return { kind: 'answer', reply: { status, body: `${JSON.stringify({ errors })}\n` } }
 }
 
-function refused(what: string): TestServerError {
+function invalidFailureOptions(what: string): TestServerError {
   return new TestServerError('testing-failure', `invalid failNext options: ${what}`)
 }

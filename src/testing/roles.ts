@@ -7,7 +7,7 @@
  */
 import { BACKEND, backendKwargs } from '../airflow/index.ts'
 import {
-  foldersAsked,
+  lookupFoldersOf,
   type Hub,
   type HubAccess,
   type HubRole,
@@ -104,8 +104,8 @@ export class Roles {
       providerVersion: hub.airflow.provider,
       address,
       mount: hub.vault.mount,
-      connectionsPath: foldersAsked(hub, reader, 'connection'),
-      variablesPath: foldersAsked(hub, reader, 'variable'),
+      connectionsPath: lookupFoldersOf(hub, reader, 'connection'),
+      variablesPath: lookupFoldersOf(hub, reader, 'variable'),
       authMount: access.authMount,
       configPath: hasConfigs ? CONFIG_PATH : undefined,
       roleId,

@@ -19,26 +19,26 @@ import { TestServerError } from './errors.ts'
 
 /** JSON in which any value may be wrapped in `Sensitive`. */
 export type Written = Json | Sensitive<Json> | readonly Written[] | { readonly [key: string]: Written }
-type WrittenRecord = Readonly<Record<string, Written>>
+type TestSecretRecord = Readonly<Record<string, Written>>
 
 export interface TestSecrets {
   /**
    * Connections by conn_id. Each is a URI, a string of Airflow's JSON (`{"conn_type": "http", …}`), or the equivalent
    * object.
    */
-  readonly connections?: Readonly<Record<string, string | Sensitive<string> | WrittenRecord>> | undefined
+  readonly connections?: Readonly<Record<string, string | Sensitive<string> | TestSecretRecord>> | undefined
   /**
    * Variables by key. Strings are stored as they are. Other values are serialized as JSON, for use with
    * `deserialize_json`.
    */
-  readonly variables?: WrittenRecord | undefined
+  readonly variables?: TestSecretRecord | undefined
   /**
    * Configuration options, keyed by the name that Airflow's `*_secret` options refer to (such as
    * `sql_alchemy_conn_value`). If any are set, Airflow's role may also read `airflow/config`.
    */
   readonly configs?: Readonly<Record<string, string | Sensitive<string>>> | undefined
   /** The complete data of any other entry, keyed by path under the mount, such as `projects/trading/exchange`. */
-  readonly kv?: Readonly<Record<string, WrittenRecord>> | undefined
+  readonly kv?: Readonly<Record<string, TestSecretRecord>> | undefined
 }
 
 export type EntryData = Sensitive<Record<string, Json>>
@@ -59,7 +59,7 @@ export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): M
     entries.find((one) => one.kind === kind && one.id === id)?.path ??
     objectPath(vault, kind, id, teams === 'apart' ? SHARED : undefined)
   const add = (path: string, data: EntryData): void => {
-    if (seeds.has(path)) throw refused(path, 'specified twice: under kv, and as a connection, variable or config')
+    if (seeds.has(path)) throw invalidSecret(path, 'specified twice: under kv, and as a connection, variable or config')
     seeds.set(path, data)
   }
   for (const [id, written] of Object.entries(connections)) {
@@ -76,39 +76,39 @@ export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): M
   }
   for (const [path, data] of Object.entries(kv)) {
     if (path.split('/').includes(''))
-      throw refused(path, 'invalid path: expected names separated by "/", with no leading or trailing "/"')
-    add(path, sensitive(clearRecord(data)))
+      throw invalidSecret(path, 'invalid path: expected names separated by "/", with no leading or trailing "/"')
+    add(path, sensitive(revealRecord(data)))
   }
   return seeds
 }
 
 function accept(id: string, finding: IdFinding | undefined): void {
-  if (finding?.severity === 'error') throw refused(id, `${finding.text}; ${finding.hint}`)
+  if (finding?.severity === 'error') throw invalidSecret(id, `${finding.text}; ${finding.hint}`)
 }
 
-function connectionOf(id: string, written: string | Sensitive<string> | WrittenRecord): Connection {
+function connectionOf(id: string, written: string | Sensitive<string> | TestSecretRecord): Connection {
   const text = textOf(written)
   if (text.reveal().trimStart().startsWith('{')) return parseConnectionJson(id, text)
   const connection = parseUnambiguousUri(id, text)
   if (connection.connType !== '') return connection
-  throw refused(id, 'the URI must start with a connection type, such as http://, postgres:// or aws://')
+  throw invalidSecret(id, 'the URI must start with a connection type, such as http://, postgres:// or aws://')
 }
 
 function textOf(written: Written): Sensitive<string> {
-  const clear = clearOf(written)
+  const clear = revealValue(written)
   return sensitive(typeof clear === 'string' ? clear : JSON.stringify(clear))
 }
 
-function clearRecord(record: WrittenRecord): Record<string, Json> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, clearOf(value)]))
+function revealRecord(record: TestSecretRecord): Record<string, Json> {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, revealValue(value)]))
 }
 
-function clearOf(written: Written): Json {
+function revealValue(written: Written): Json {
   if (written instanceof Sensitive) return written.reveal()
-  if (Array.isArray(written)) return written.map(clearOf)
-  return typeof written === 'object' && written !== null ? clearRecord(written as WrittenRecord) : written
+  if (Array.isArray(written)) return written.map(revealValue)
+  return typeof written === 'object' && written !== null ? revealRecord(written as TestSecretRecord) : written
 }
 
-function refused(name: string, why: string): TestServerError {
+function invalidSecret(name: string, why: string): TestServerError {
   return new TestServerError('testing-secrets', `${JSON.stringify(name)}: ${why}`)
 }

@@ -48,12 +48,14 @@ export async function seedServer(
   if (missing === 'placeholder') addPlaceholders(others, hub, declared, owned)
   if (others.size > 0) {
     await applyToServer(client, hub, access, [])
-    await mapBounded([...others], AT_ONCE, ([path, data]) => writeSecret(client, hub.vault.mount, path, data, 0))
+    await mapBounded([...others], SEED_CONCURRENCY, ([path, data]) =>
+      writeSecret(client, hub.vault.mount, path, data, 0),
+    )
   }
   await applyToServer(client, hub, access, declared)
 }
 
-const AT_ONCE = 32
+const SEED_CONCURRENCY = 32
 
 /** Writes secrets to an already seeded server, including the copies that other teams read. */
 export async function putSecrets(client: VaultClient, hub: Hub, secrets: Seed['secrets']): Promise<void> {
@@ -74,14 +76,21 @@ async function applyToServer(
 ): Promise<void> {
   const key = fingerprintKey()
   const desired = desiredState(hub, access, resolved, key)
-  const actual = await readActual(client, { hub, access, key, desired, concurrency: AT_ONCE, undeclared: 'ignored' })
+  const actual = await readActual(client, {
+    hub,
+    access,
+    key,
+    desired,
+    concurrency: SEED_CONCURRENCY,
+    undeclared: 'ignored',
+  })
   const plan = makePlan(desired, actual, { overwrite: false, shadowing: [] })
   const { results } = await applyPlan(plan, {
     client,
     hub,
     access,
     resolved,
-    concurrency: AT_ONCE,
+    concurrency: SEED_CONCURRENCY,
     random: randomBytes,
   })
   const failures = results

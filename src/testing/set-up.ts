@@ -10,21 +10,21 @@ import { Roles, type RolesOptions } from './roles.ts'
 import { seedsOf, type TestSecrets } from './secrets.ts'
 import { allowConfigs, putSecrets, seedServer } from './seed.ts'
 
-export interface EquipOptions extends HubValues {
+export interface HubFixtureOptions extends HubValues {
   readonly hub?: HubSource | undefined
   readonly secrets?: TestSecrets | undefined
   /** A mount to create in addition to the hub's own. */
   readonly mount?: string | null | undefined
 }
 
-export interface Equipment {
+export interface HubFixture {
   rolesAt(place: Pick<RolesOptions, 'open' | 'address' | 'now'>): Roles
   put(secrets: Omit<TestSecrets, 'configs'>): Promise<void>
   verify(roles: Roles): Promise<VerifyReport>
 }
 
 /** Sets up the hub and the secrets. `local` must have the root token. */
-export async function setUpServer(local: VaultClient, options: EquipOptions): Promise<Equipment> {
+export async function setUpServer(local: VaultClient, options: HubFixtureOptions): Promise<HubFixture> {
   const { secrets = {}, mount, missing = 'placeholder' } = options
   const hub = options.hub === undefined ? emptyHub(mount ?? 'secret') : readHub(options.hub)
   const access = accessOf(hub)

@@ -5,21 +5,21 @@ import { enableSecretsEngine, staticToken, type TokenProvider, VaultClient } fro
 import type { VerifyReport } from '../core/verify/index.ts'
 import { type AuditEntry, type AuditFilter, AuditRecord } from './audit-record.ts'
 import { createClock, type TestClock } from './clock.ts'
-import type { Equipment, EquipOptions } from './set-up.ts'
+import type { HubFixture, HubFixtureOptions } from './set-up.ts'
 import { TestServerError } from './errors.ts'
 import { createFailures, type Failure, type FailureOptions } from './failures.ts'
 import type { Patience, TestCredentials } from './roles.ts'
 
-export interface TestServerOptions extends EquipOptions {
+export interface TestServerOptions extends HubFixtureOptions {
   /**
    * The hub to set up, as `plenum apply` would: the path or URL of plenum.yaml or its folder, YAML text, or an object.
    * Nothing else is read from this machine. Default: none.
    */
-  readonly hub?: EquipOptions['hub']
+  readonly hub?: HubFixtureOptions['hub']
   /**
    * Secrets that add to or replace those of the hub. Without a hub, Airflow's role is created so that it can read them.
    */
-  readonly secrets?: EquipOptions['secrets']
+  readonly secrets?: HubFixtureOptions['secrets']
   /**
    * The KV version 2 mount to create, or `null` for none. Default: `secret`, or only the hub's own mount if there is a
    * hub.
@@ -69,7 +69,7 @@ export interface TestServer {
    * Adds or replaces secrets, in the same format as the `secrets` option.
    * @throws {TestServerError} 'testing-secrets', or 'testing-role' if the server was started without `hub` or `secrets`
    */
-  put(secrets: Parameters<Equipment['put']>[0]): Promise<void>
+  put(secrets: Parameters<HubFixture['put']>[0]): Promise<void>
   /**
    * Runs the checks of `plenum verify`: performs every lookup in the hub the way Airflow and the projects would.
    * @throws {TestServerError} 'testing-role' if the server was started without `hub` or `secrets`
@@ -109,7 +109,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   const failures = createFailures()
   let tidyUp = async (): Promise<void> => undefined
   const clock = createClock(now, () => tidyUp())
-  let made: Made | undefined
+  let made: PreparedTestServer | undefined
   const server = await startServer({
     storage: folder === undefined ? { kind: 'memory' } : { kind: 'lmdb', folder },
     port: options.port ?? 0,
@@ -119,8 +119,8 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     testOnlyFaults: failures.source,
     beforeListen: async (core, local) => {
       tidyUp = () => core.tidyUp()
-      made = await make(core, local, options)
-      if (audit) await keepAudit(made.local)
+      made = await prepareTestServer(core, local, options)
+      if (audit) await enableMemoryAudit(made.local)
       record.clear()
     },
     report(event) {
@@ -184,7 +184,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   }
 }
 
-interface Made {
+interface PreparedTestServer {
   readonly token: Sensitive<string>
   readonly unsealKey: Buffer
   /**
@@ -192,11 +192,15 @@ interface Made {
    * `auditEntries`.
    */
   readonly local: VaultClient
-  readonly equipment: Equipment | undefined
+  readonly equipment: HubFixture | undefined
 }
 
 /** Initializes, unseals and seeds the server before it accepts connections. */
-async function make(core: Core, server: LocalServer, options: TestServerOptions): Promise<Made> {
+async function prepareTestServer(
+  core: Core,
+  server: LocalServer,
+  options: TestServerOptions,
+): Promise<PreparedTestServer> {
   const { keys, rootToken } = await core.initialize({ shares: 1, threshold: 1 })
   const [unsealKey = Buffer.alloc(0)] = keys
   await core.unsealWithKey(unsealKey)
@@ -217,6 +221,6 @@ async function make(core: Core, server: LocalServer, options: TestServerOptions)
 }
 
 /** Enables an audit device that writes to standard output, which `auditPlace` redirects to the test's `AuditRecord`. */
-async function keepAudit(client: VaultClient): Promise<void> {
+async function enableMemoryAudit(client: VaultClient): Promise<void> {
   await client.request('POST', 'sys/audit/memory', { body: { type: 'file', options: { file_path: 'stdout' } } })
 }

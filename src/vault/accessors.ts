@@ -1,6 +1,6 @@
 /** Looks up and revokes service tokens by their accessors. Batch tokens have no accessor. */
 import { mapBounded } from '../base/concurrency/index.ts'
-import { ask, askForKeys, type Reply } from './ask.ts'
+import { requestVault, requestKeys, type Reply } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 
@@ -20,7 +20,7 @@ export interface StoredToken {
 /** Lists all service tokens in Vault. Requires `sudo`, and sends one request per token. */
 export async function listTokens(client: VaultClient, signal?: AbortSignal): Promise<StoredToken[]> {
   const found = await mapBounded(await listAccessors(client, signal), client.pace, async (accessor) => {
-    const data = (await askUnlessEnded(client, 'lookup', accessor, signal))?.body.at('data')
+    const data = (await requestByAccessor(client, 'lookup', accessor, signal))?.body.at('data')
     if (data === undefined) return []
     return {
       accessor,
@@ -37,7 +37,7 @@ export async function listTokens(client: VaultClient, signal?: AbortSignal): Pro
 
 /** Lists the accessors of all service tokens in Vault. Requires `sudo`. */
 export function listAccessors(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
-  return askForKeys(client, 'auth/token/accessors', signal)
+  return requestKeys(client, 'auth/token/accessors', signal)
 }
 
 /** Returns a token's policies, or an empty list if the token has expired or been revoked. */
@@ -46,23 +46,23 @@ export async function policiesOfAccessor(
   accessor: string,
   signal?: AbortSignal,
 ): Promise<string[]> {
-  const reply = await askUnlessEnded(client, 'lookup', accessor, signal)
+  const reply = await requestByAccessor(client, 'lookup', accessor, signal)
   return reply?.body.at('data').at('policies').optional()?.strings() ?? []
 }
 
 /** Revokes a token and its children. Does nothing if the token has already expired or been revoked. */
 export async function revokeAccessor(client: VaultClient, accessor: string, signal?: AbortSignal): Promise<void> {
-  await askUnlessEnded(client, 'revoke', accessor, signal)
+  await requestByAccessor(client, 'revoke', accessor, signal)
 }
 
-async function askUnlessEnded(
+async function requestByAccessor(
   client: VaultClient,
   verb: 'lookup' | 'revoke',
   accessor: string,
   signal: AbortSignal | undefined,
 ): Promise<Reply | undefined> {
   try {
-    return await ask(client, 'POST', `auth/token/${verb}-accessor`, { body: { accessor }, signal })
+    return await requestVault(client, 'POST', `auth/token/${verb}-accessor`, { body: { accessor }, signal })
   } catch (error) {
     if (error instanceof VaultError && /invalid accessor|bad token|token not found/.test(error.message))
       return undefined

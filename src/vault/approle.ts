@@ -5,7 +5,7 @@
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { mapBounded } from '../base/concurrency/index.ts'
-import { ask, askForKeys, type Reply } from './ask.ts'
+import { requestVault, requestKeys, type Reply } from './typed-request.ts'
 import type { JsonRecord } from './decode.ts'
 import { encodeFolder, encodeName } from './path.ts'
 import type { VaultRequester } from './requester.ts'
@@ -29,7 +29,7 @@ export interface SecretIdInfo {
 }
 
 export async function listRoles(client: VaultRequester, mount: string, signal?: AbortSignal): Promise<string[]> {
-  return askForKeys(client, `auth/${encodeFolder(mount)}/role`, signal)
+  return requestKeys(client, `auth/${encodeFolder(mount)}/role`, signal)
 }
 
 /** Returns the role's settings under their Vault API names (`token_policies`, `secret_id_ttl`, ...). */
@@ -39,7 +39,7 @@ export async function readRole(
   name: string,
   signal?: AbortSignal,
 ): Promise<JsonRecord | undefined> {
-  const reply = await ask(client, 'GET', rolePath(mount, name), { signal })
+  const reply = await requestVault(client, 'GET', rolePath(mount, name), { signal })
   return reply.status === 404 ? undefined : reply.body.at('data').record()
 }
 
@@ -51,7 +51,7 @@ export async function writeRole(
   settings: JsonRecord,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', rolePath(mount, name), { body: settings, signal })
+  await requestVault(client, 'POST', rolePath(mount, name), { body: settings, signal })
 }
 
 /** Deletes the role and its secret IDs. Does nothing if the role does not exist. */
@@ -61,7 +61,7 @@ export async function deleteRole(
   name: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'DELETE', rolePath(mount, name), { signal })
+  await requestVault(client, 'DELETE', rolePath(mount, name), { signal })
 }
 
 export async function readRoleId(
@@ -70,7 +70,7 @@ export async function readRoleId(
   name: string,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
-  const reply = await ask(client, 'GET', `${rolePath(mount, name)}/role-id`, { signal })
+  const reply = await requestVault(client, 'GET', `${rolePath(mount, name)}/role-id`, { signal })
   return reply.status === 404 ? undefined : reply.body.at('data').at('role_id').string()
 }
 
@@ -82,7 +82,7 @@ export async function writeRoleId(
   roleId: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', `${rolePath(mount, name)}/role-id`, { body: { role_id: roleId }, signal })
+  await requestVault(client, 'POST', `${rolePath(mount, name)}/role-id`, { body: { role_id: roleId }, signal })
 }
 
 /**
@@ -108,7 +108,11 @@ export async function generateSecretId(
     ...(ttl === undefined ? {} : { ttl }),
     ...(cidr === undefined ? {} : { cidr_list: cidr }),
   }
-  const reply = await ask(client, 'POST', `${rolePath(mount, name)}/secret-id`, { body, signal, retry: 'checked' })
+  const reply = await requestVault(client, 'POST', `${rolePath(mount, name)}/secret-id`, {
+    body,
+    signal,
+    retry: 'checked',
+  })
   const data = reply.body.at('data')
   return {
     secretId: sensitive(data.at('secret_id').string()),
@@ -128,7 +132,7 @@ export async function lookupSecretId(
   signal?: AbortSignal,
 ): Promise<SecretIdInfo | undefined> {
   const body = secretId.map((clear): Json => ({ secret_id: clear }))
-  return infoOf(await ask(client, 'POST', `${rolePath(mount, name)}/secret-id/lookup`, { body, signal }))
+  return infoOf(await requestVault(client, 'POST', `${rolePath(mount, name)}/secret-id/lookup`, { body, signal }))
 }
 
 /** Returns information about every secret ID of a role. */
@@ -138,10 +142,12 @@ export async function listSecretIds(
   name: string,
   signal?: AbortSignal,
 ): Promise<SecretIdInfo[]> {
-  const accessors = await askForKeys(client, `${rolePath(mount, name)}/secret-id`, signal)
+  const accessors = await requestKeys(client, `${rolePath(mount, name)}/secret-id`, signal)
   const found = await mapBounded(accessors, client.pace, async (accessor) => {
     const body = { secret_id_accessor: accessor }
-    return infoOf(await ask(client, 'POST', `${rolePath(mount, name)}/secret-id-accessor/lookup`, { body, signal }))
+    return infoOf(
+      await requestVault(client, 'POST', `${rolePath(mount, name)}/secret-id-accessor/lookup`, { body, signal }),
+    )
   })
   return found.filter((info) => info !== undefined)
 }
@@ -154,7 +160,7 @@ export async function destroySecretId(
   signal?: AbortSignal,
 ): Promise<void> {
   const body = { secret_id_accessor: accessor }
-  await ask(client, 'POST', `${rolePath(mount, name)}/secret-id-accessor/destroy`, { body, signal })
+  await requestVault(client, 'POST', `${rolePath(mount, name)}/secret-id-accessor/destroy`, { body, signal })
 }
 
 function infoOf(reply: Reply): SecretIdInfo | undefined {

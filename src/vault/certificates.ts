@@ -4,7 +4,7 @@
  */
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readBytes, textWithGaps } from '../base/text/index.ts'
+import { readBytes, decodeLossy } from '../base/text/index.ts'
 import type { VaultEnvironment } from './environment.ts'
 import { VaultUsageError } from './errors.ts'
 
@@ -42,13 +42,13 @@ export async function readCertificates(
 ): Promise<ClientCertificates> {
   const { clientCertFile, clientKeyFile } = files
   return {
-    caCert: await readAuthorities(files, names),
+    caCert: await readCaCertificates(files, names),
     clientCert: clientCertFile === undefined ? undefined : await readPem(names.clientCertFile, clientCertFile),
     clientKey: clientKeyFile === undefined ? undefined : await readPem(names.clientKeyFile, clientKeyFile),
   }
 }
 
-async function readAuthorities(files: CertificateFiles, names: CertificateNames): Promise<string | undefined> {
+async function readCaCertificates(files: CertificateFiles, names: CertificateNames): Promise<string | undefined> {
   if (files.caCertFile !== undefined) return readPem(names.caCertFile, files.caCertFile)
   if (files.caCertText !== undefined) return files.caCertText
   if (files.caCertFolder === undefined) return undefined
@@ -61,7 +61,7 @@ async function readAuthorities(files: CertificateFiles, names: CertificateNames)
 }
 
 async function readPem(variable: string, path: string): Promise<string> {
-  const text = await reading(variable, path, () => Promise.resolve(textWithGaps({ bytes: readBytes(path) })))
+  const text = await reading(variable, path, () => Promise.resolve(decodeLossy({ bytes: readBytes(path) })))
   if (!text.includes('-----BEGIN ')) throw unusable(variable, path, 'is not a PEM file')
   return text
 }

@@ -1,5 +1,5 @@
 /** Options for a `VaultClient` and for its individual requests. */
-import type { Pace } from '../base/concurrency/index.ts'
+import type { AdaptiveLimit } from '../base/concurrency/index.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { Cluster } from './cluster.ts'
 import type { PlainCredentials } from './credentials.ts'
@@ -62,7 +62,7 @@ export interface VaultClientOptions {
    * An adaptive concurrency limit to use instead of `connections` (see `newPace`). Share it between all clients of the
    * same server.
    */
-  readonly pace?: Pace | undefined
+  readonly pace?: AdaptiveLimit | undefined
   /**
    * Cluster state to share between all clients of the same server, so that each can read what another has just written.
    * If set, `writeSecret` also retries a write that was lost during a failover, and after a 429 all clients wait for

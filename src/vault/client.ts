@@ -14,7 +14,7 @@
  * does not support HTTP/2. It reads no environment variables or files; see `environment.ts` and `certificates.ts`.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import type { Pace } from '../base/concurrency/index.ts'
+import type { AdaptiveLimit } from '../base/concurrency/index.ts'
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { badSetting, parseAddress, parseUrl } from './address.ts'
 import type { PlainVaultClientOptions, VaultClientOptions, VaultRequestOptions } from './client-options.ts'
@@ -27,33 +27,33 @@ import { LocalCarrier } from './local.ts'
 import type { LoginTransport } from './login.ts'
 import { CONNECTIONS, fixedPace } from './paces.ts'
 import { prepare, type Prepared, redactorFor, type Sender } from './prepared.ts'
-import { isSealed, isTooLarge, judgeAnswer, type Redact, type VaultAnswer } from './refusals.ts'
+import { isSealed, isTooLarge, interpretResponse, type Redact, type VaultAnswer } from './responses.ts'
 import {
   isBeforeEffect,
   isLeaderless,
   isRetryable,
   isSettingUp,
-  Patience,
+  WaitBudget,
   parseRetryAfter,
   retryDelay,
 } from './retry.ts'
 import type { Throttle } from './throttle.ts'
 import { NO_TOKEN, type TokenProvider } from './token-providers.ts'
-import { type Answered, type Carrier, ExchangeError, Transport } from './transport.ts'
+import { type ExchangeResponse, type Carrier, ExchangeError, Transport } from './transport.ts'
 
 /** A prepared request and the address of the node to send it to. */
-type Addressed = Prepared & VaultCall
+type AddressedRequest = Prepared & VaultCall
 
-interface Attempted {
-  readonly call: Addressed
-  readonly answered: Answered
+interface AttemptResult {
+  readonly call: AddressedRequest
+  readonly answered: ExchangeResponse
   readonly effect: VaultEffect
 }
 
 const CONNECT_TIMEOUT_MS = 10_000
 /** The timeout per node when other nodes are available. A hung node accepts requests but never responds. */
-const TURN_MS = 15_000
-const ARCHIVE_MS = 600_000
+const NODE_TIMEOUT_MS = 15_000
+const ARCHIVE_TIMEOUT_MS = 600_000
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 307, 308])
 
 export class VaultClient implements LoginTransport {
@@ -63,7 +63,7 @@ export class VaultClient implements LoginTransport {
    * The recommended number of concurrent requests. The client measures this limit but does not enforce it, so code that
    * sends many requests must apply it.
    */
-  readonly pace: Pace
+  readonly pace: AdaptiveLimit
   readonly #addressFrom: string | undefined
   readonly #deniedHint: string | undefined
   readonly #tlsHint: string | undefined
@@ -146,9 +146,10 @@ export class VaultClient implements LoginTransport {
     try {
       const token = await this.#currentToken(prepared, deadline)
       const first = await this.#attempt(prepared, token, deadline)
-      if (first.answered.status !== 403 || !this.#tokens.invalidate(token)) return judge(prepared, token, first)
+      if (first.answered.status !== 403 || !this.#tokens.invalidate(token))
+        return interpretAttempt(prepared, token, first)
       const better = await this.#currentToken(prepared, deadline)
-      return judge(prepared, better, await this.#attempt(prepared, better, deadline))
+      return interpretAttempt(prepared, better, await this.#attempt(prepared, better, deadline))
     } catch (error) {
       if (this.#deniedHint !== undefined && error instanceof VaultError && error.code === 'vault-denied')
         error.hint = this.#deniedHint
@@ -168,7 +169,7 @@ export class VaultClient implements LoginTransport {
     })
     const deadline = new Deadline(this.#timeoutMs, undefined, this.#now())
     try {
-      return judge(prepared, NO_TOKEN, await this.#attempt(prepared, NO_TOKEN, deadline))
+      return interpretAttempt(prepared, NO_TOKEN, await this.#attempt(prepared, NO_TOKEN, deadline))
     } finally {
       deadline.dispose()
     }
@@ -180,7 +181,7 @@ export class VaultClient implements LoginTransport {
   }
 
   #timeFor({ archive }: Partial<Prepared>): number {
-    return archive === undefined ? this.#timeoutMs : Math.max(this.#timeoutMs, ARCHIVE_MS)
+    return archive === undefined ? this.#timeoutMs : Math.max(this.#timeoutMs, ARCHIVE_TIMEOUT_MS)
   }
 
   async #currentToken(prepared: Prepared, deadline: Deadline): Promise<Sensitive<string>> {
@@ -196,10 +197,10 @@ export class VaultClient implements LoginTransport {
    * Sends the request, retrying until the response is final. Once any attempt may have changed something, the effect
    * stays 'unknown' regardless of later responses.
    */
-  async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<Attempted> {
+  async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<AttemptResult> {
     let effect: VaultEffect = 'none'
     const reads = prepared.verb === 'GET'
-    const waitBudget = new Patience(this.#maxRetries > 0, this.#random)
+    const waitBudget = new WaitBudget(this.#maxRetries > 0, this.#random)
     // The number of other addresses to try before backing off.
     let others = this.#addresses.length - 1
     for (let retry = 0; ; ) {
@@ -212,7 +213,7 @@ export class VaultClient implements LoginTransport {
       const turn =
         this.#addresses.length === 1 || call.archive !== undefined
           ? deadline
-          : new Deadline(TURN_MS, deadline.signal, this.#now())
+          : new Deadline(NODE_TIMEOUT_MS, deadline.signal, this.#now())
       let delay: number | undefined
       let isRedirected = false
       try {
@@ -290,7 +291,7 @@ export class VaultClient implements LoginTransport {
    * Requests `sys/health` without a token. Returns undefined if there is no response; the actual request will then fail
    * in the same way and report the cause.
    */
-  async #requestHealth(address: string, signal: AbortSignal): Promise<Answered | undefined> {
+  async #requestHealth(address: string, signal: AbortSignal): Promise<ExchangeResponse | undefined> {
     const { origin, pathname } = new URL(`${address}/v1/sys/health`)
     const headers = { 'x-vault-request': 'true', 'user-agent': 'plenum' }
     try {
@@ -331,11 +332,11 @@ export class VaultClient implements LoginTransport {
    * Never follows a redirect from HTTPS to HTTP.
    */
   async #exchange(
-    call: Addressed,
+    call: AddressedRequest,
     token: Sensitive<string>,
     signal: AbortSignal,
     onRedirect: () => void,
-  ): Promise<Answered> {
+  ): Promise<ExchangeResponse> {
     const url = new URL(`${call.address}/v1/${call.path}${call.query}`)
     const answered = await this.#send(call, url, token, signal)
     if (!REDIRECTS.has(answered.status) || answered.location === undefined) return answered
@@ -346,7 +347,7 @@ export class VaultClient implements LoginTransport {
     return this.#send(call, target, token, signal)
   }
 
-  async #send(prepared: Prepared, url: URL, token: Sensitive<string>, signal: AbortSignal): Promise<Answered> {
+  async #send(prepared: Prepared, url: URL, token: Sensitive<string>, signal: AbortSignal): Promise<ExchangeResponse> {
     const clear = token.reveal()
     const answered = await this.#carrier.exchange({
       origin: url.origin,
@@ -366,7 +367,7 @@ export class VaultClient implements LoginTransport {
 
   /** Builds the error for a failed attempt. `elsewhere` is true if the request may succeed on another node. */
   #attemptError(
-    call: Addressed,
+    call: AddressedRequest,
     deadline: Deadline,
     error: ExchangeError,
     { effect, isRedirected }: { readonly effect: VaultEffect; readonly isRedirected: boolean },
@@ -374,7 +375,7 @@ export class VaultClient implements LoginTransport {
   ): { error: unknown; retryable: boolean; elsewhere: boolean } {
     const where = `${call.method} ${call.path}`
     if (error.kind === 'aborted' && !deadline.signal.aborted) {
-      const text = `${where}: no response from ${call.address} within ${TURN_MS} ms`
+      const text = `${where}: no response from ${call.address} within ${NODE_TIMEOUT_MS} ms`
       return { error: new VaultError('vault-timeout', text, call, { effect }), retryable: true, elsewhere: true }
     }
     if (error.kind === 'aborted')
@@ -409,10 +410,10 @@ export class VaultClient implements LoginTransport {
   }
 }
 
-function judge(prepared: Prepared, token: Sensitive<string>, attempted: Attempted): VaultAnswer {
+function interpretAttempt(prepared: Prepared, token: Sensitive<string>, attempted: AttemptResult): VaultAnswer {
   const { call, answered, effect } = attempted
   if (answered.archive !== undefined) return { status: answered.status, body: null, archive: answered.archive }
-  return judgeAnswer(answered, call, effect, redactorFor(prepared, token), prepared.exactNumbers)
+  return interpretResponse(answered, call, effect, redactorFor(prepared, token), prepared.exactNumbers)
 }
 
 function isHarmless(error: ExchangeError): boolean {

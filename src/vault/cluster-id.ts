@@ -17,7 +17,7 @@ type Connection = Omit<VaultClientOptions, 'tokens'>
 const PROBE_TIMEOUT_MS = 3000
 
 /** The errors caused by a gateway that does not forward `sys/seal-status`. */
-const HIDDEN: ReadonlySet<VaultErrorCode> = new Set([
+const BLOCKED_BY_GATEWAY: ReadonlySet<VaultErrorCode> = new Set([
   'vault-denied',
   'vault-not-found',
   'vault-bad-request',
@@ -38,7 +38,7 @@ export async function readClusterId(connection: Connection): Promise<string | un
     const call = { method: 'GET', path: 'sys/seal-status', address: client.address } as const
     throw new VaultError('vault-sealed', `Vault at ${client.address} is sealed`, call)
   } catch (error) {
-    if (error instanceof VaultError && HIDDEN.has(error.code)) return undefined
+    if (error instanceof VaultError && BLOCKED_BY_GATEWAY.has(error.code)) return undefined
     throw error
   } finally {
     await client.close()

@@ -17,11 +17,11 @@ export interface Failure {
 }
 
 /** A placeholder for the setting that the address comes from (`addressFrom` of the client's options). */
-const PLACE = '<address>'
+const ADDRESS_PLACEHOLDER = '<address>'
 
 const CONNECTION: Readonly<Record<string, string>> = {
-  ECONNREFUSED: `connection refused; start the server, or correct ${PLACE}`,
-  ENOTFOUND: `the host name could not be resolved; check ${PLACE} and your DNS settings`,
+  ECONNREFUSED: `connection refused; start the server, or correct ${ADDRESS_PLACEHOLDER}`,
+  ENOTFOUND: `the host name could not be resolved; check ${ADDRESS_PLACEHOLDER} and your DNS settings`,
   EAI_AGAIN: 'the DNS server did not respond; check your DNS settings and try again',
   EHOSTUNREACH: 'no route to the host; check the network or VPN',
   ENETUNREACH: 'no route to the network; check the network or VPN',
@@ -74,21 +74,25 @@ const CLOSED: ReadonlySet<string> = new Set(['UND_ERR_DESTROYED', 'UND_ERR_CLOSE
  */
 export function explainFailure(cause: unknown, sent: boolean, addressFrom = 'the address'): Failure {
   const code = codeOf(cause)
-  const tls = lookUp(TLS, code)
-  if (tls !== undefined) return { code: 'vault-tls', text: told(code, tls), retryable: false, beforeEffect: true }
+  const tls = messageForCode(TLS, code)
+  if (tls !== undefined)
+    return { code: 'vault-tls', text: withErrorCode(code, tls), retryable: false, beforeEffect: true }
   if (/^(?:ERR_(?:SSL|TLS|OSSL)_|CERT_|UNABLE_TO_|EPROTO$)/.test(code)) {
-    const text = told(code, `the TLS connection failed (${messageOf(cause)}); check the client and server certificates`)
+    const text = withErrorCode(
+      code,
+      `the TLS connection failed (${messageOf(cause)}); check the client and server certificates`,
+    )
     return { code: 'vault-tls', text, retryable: false, beforeEffect: true }
   }
   if (code.startsWith('HPE_')) {
-    const text = told(code, `the response is not valid HTTP/1.1; check the port in ${addressFrom}`)
+    const text = withErrorCode(code, `the response is not valid HTTP/1.1; check the port in ${addressFrom}`)
     return { code: 'vault-malformed-answer', text, retryable: false, beforeEffect: false }
   }
   const text =
-    lookUp(CONNECTION, code)?.replace(PLACE, () => addressFrom) ??
+    messageForCode(CONNECTION, code)?.replace(ADDRESS_PLACEHOLDER, () => addressFrom) ??
     `${messageOf(cause)}; check the server and ${addressFrom}`
   const beforeEffect = !sent || NEVER_CONNECTED.has(code)
-  return { code: 'vault-unreachable', text: told(code, text), retryable: !CLOSED.has(code), beforeEffect }
+  return { code: 'vault-unreachable', text: withErrorCode(code, text), retryable: !CLOSED.has(code), beforeEffect }
 }
 
 /**
@@ -106,10 +110,10 @@ function messageOf(cause: unknown): string {
   return cause instanceof Error && cause.message !== '' ? cause.message.trim() : 'unknown cause'
 }
 
-function lookUp(table: Readonly<Record<string, string>>, code: string): string | undefined {
+function messageForCode(table: Readonly<Record<string, string>>, code: string): string | undefined {
   return Object.hasOwn(table, code) ? table[code] : undefined
 }
 
-function told(code: string, text: string): string {
+function withErrorCode(code: string, text: string): string {
   return code === '' ? text : `${text} (${code})`
 }

@@ -2,7 +2,7 @@
  * Manages external groups in Vault's identity store. An alias links a group to a name that an auth method reports at
  * login. Vault resolves a group's policies on every request, so changes also apply to existing tokens.
  */
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { JsonRecord } from './decode.ts'
 import { encodeName } from './path.ts'
 import type { VaultRequester } from './requester.ts'
@@ -30,7 +30,7 @@ export async function findGroup(
 ): Promise<IdentityGroup | undefined> {
   const body: JsonRecord =
     typeof by === 'string' ? { name: by } : { alias_name: by.name, alias_mount_accessor: by.accessor }
-  const reply = await ask(client, 'POST', 'identity/lookup/group', { body, signal })
+  const reply = await requestVault(client, 'POST', 'identity/lookup/group', { body, signal })
   if (reply.status !== 200) return undefined
   const group = reply.body.at('data')
   return {
@@ -51,7 +51,7 @@ export async function createGroup(
   group: Pick<IdentityGroup, 'name' | 'metadata'>,
   signal?: AbortSignal,
 ): Promise<string> {
-  const { body } = await ask(client, 'POST', 'identity/group', {
+  const { body } = await requestVault(client, 'POST', 'identity/group', {
     body: { ...group, type: 'external' },
     retry: false,
     signal,
@@ -66,7 +66,7 @@ export async function createGroupAlias(
   signal?: AbortSignal,
 ): Promise<void> {
   const body = { name, mount_accessor: accessor, canonical_id: id }
-  await ask(client, 'POST', 'identity/group-alias', { body, retry: 'checked', signal })
+  await requestVault(client, 'POST', 'identity/group-alias', { body, retry: 'checked', signal })
 }
 
 /** Replaces all policies of the group. */
@@ -76,10 +76,13 @@ export async function writeGroupPolicies(
   policies: readonly string[],
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', `identity/group/id/${encodeName(id)}`, { body: { type: 'external', policies }, signal })
+  await requestVault(client, 'POST', `identity/group/id/${encodeName(id)}`, {
+    body: { type: 'external', policies },
+    signal,
+  })
 }
 
 /** Deletes a group and its alias. */
 export async function deleteGroup(client: VaultRequester, id: string, signal?: AbortSignal): Promise<void> {
-  await ask(client, 'DELETE', `identity/group/id/${encodeName(id)}`, { signal })
+  await requestVault(client, 'DELETE', `identity/group/id/${encodeName(id)}`, { signal })
 }

@@ -1,5 +1,5 @@
 /** Looks up the role for an entity ID in Vault's identity engine. */
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 import { encodeName } from './path.ts'
@@ -10,7 +10,7 @@ import { encodeName } from './path.ts'
  */
 export async function roleOfEntity(client: VaultClient, id: string, signal?: AbortSignal): Promise<string | undefined> {
   try {
-    const { status, body } = await ask(client, 'GET', `identity/entity/id/${encodeName(id)}`, { signal })
+    const { status, body } = await requestVault(client, 'GET', `identity/entity/id/${encodeName(id)}`, { signal })
     const [alias, other] = status === 200 ? (body.at('data').at('aliases').optional()?.items() ?? []) : []
     if (alias?.at('mount_type').optional()?.string() !== 'approle' || other !== undefined) return undefined
     return alias.at('metadata').optional()?.at('role_name').optional()?.string()

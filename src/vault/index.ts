@@ -80,8 +80,8 @@ export {
 export { writeSecret } from './kv2-mount.ts'
 export { readVersions, writeSecretSettings } from './kv2-history.ts'
 export type { SecretSettings } from './kv2-settings.ts'
-export { listSecretVersions, patchSecret, readSubkeys } from './kv2-unread.ts'
-export { againAfterLostAnswer, isLostAnswer } from './lost-answer.ts'
+export { listSecretVersions, patchSecret, readSubkeys } from './kv2-no-read.ts'
+export { againAfterLostAnswer, isLostAnswer } from './lost-response.ts'
 export {
   type AppRoleCredentials,
   type LoginResult,
@@ -91,7 +91,7 @@ export {
   type PlatformCredentials,
 } from './login.ts'
 export { encodePath } from './path.ts'
-export type { VaultAnswer } from './refusals.ts'
+export type { VaultAnswer } from './responses.ts'
 export { joinRaft, type RaftMember, readLeader, readRaftMembers } from './raft.ts'
 export { generateRoot, listRootTokens } from './root-token.ts'
 export { enableAuditDevice, listAuditDevices, type RateLimit, readRateLimit, writeRateLimit } from './safeguards.ts'

@@ -6,7 +6,7 @@
 import { isSameJson, type Sensitive } from '../base/sensitive/index.ts'
 import type { JsonRecord } from './decode.ts'
 import type { SecretSettings } from './kv2-settings.ts'
-import { MAX_ATTEMPTS } from './lost-answer.ts'
+import { MAX_ATTEMPTS } from './lost-response.ts'
 
 export type SecretData = Sensitive<JsonRecord>
 

@@ -7,7 +7,7 @@
  * Not supported: writing and deleting. Plenum writes only to KV v2, because KV v1 has no check-and-set.
  */
 import { sensitive } from '../base/sensitive/index.ts'
-import { ask, askForChildren } from './ask.ts'
+import { requestVault, requestChildren } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import type { SecretData } from './kv-mount.ts'
 import { encodeFolder, encodePath } from './path.ts'
@@ -23,7 +23,10 @@ export async function readPlainSecret(
   signal?: AbortSignal,
   exactNumbers = false,
 ): Promise<SecretData | undefined> {
-  const reply = await ask(client, 'GET', `${encodeFolder(mount)}/${encodePath(path)}`, { exactNumbers, signal })
+  const reply = await requestVault(client, 'GET', `${encodeFolder(mount)}/${encodePath(path)}`, {
+    exactNumbers,
+    signal,
+  })
   return reply.status === 404 ? undefined : sensitive(reply.body.at('data').record())
 }
 
@@ -38,5 +41,5 @@ export async function listPlainSecrets(
   signal?: AbortSignal,
 ): Promise<string[]> {
   const path = prefix === '' ? encodeFolder(mount) : `${encodeFolder(mount)}/${encodeFolder(prefix)}`
-  return askForChildren(client, path, signal)
+  return requestChildren(client, path, signal)
 }

@@ -3,7 +3,7 @@
  * written.
  */
 import { sumUnits } from '../base/text/duration.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 import { readSecret, readSecretVersions, type SecretRead } from './kv2.ts'
@@ -25,7 +25,7 @@ export async function readMountExpiry(
   signal?: AbortSignal,
 ): Promise<number | undefined> {
   try {
-    const { body } = await ask(client, 'GET', `${encodeFolder(mount)}/config`, { signal })
+    const { body } = await requestVault(client, 'GET', `${encodeFolder(mount)}/config`, { signal })
     return sumUnits(body.at('data').at('delete_version_after').optional()?.string() ?? '0s') || undefined
   } catch (error) {
     if (error instanceof VaultError && error.code === 'vault-denied') return undefined

@@ -1,5 +1,5 @@
 /** Helpers for copying the history of a KV v2 secret: its versions and its retention settings. */
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import { type SecretSettings, settingsBody } from './kv2-settings.ts'
 import { inMount, readSecret, type SecretRead, type SecretVersion } from './kv2.ts'
 import type { VaultRequester } from './requester.ts'
@@ -35,7 +35,7 @@ export async function writeSecretSettings(
   path: string,
   settings: SecretSettings,
 ): Promise<void> {
-  await ask(client, 'POST', inMount(mount, 'metadata', path), { body: settingsBody(settings) })
+  await requestVault(client, 'POST', inMount(mount, 'metadata', path), { body: settingsBody(settings) })
 }
 
 export function stateOf({ destroyed, deletedAt, isScheduled }: SecretVersion): 'kept' | 'deleted' | 'destroyed' {

@@ -1,10 +1,10 @@
 /** The client's implementation of `KvMount`, and `writeSecret`, which is built on it. */
 import type { Json } from '../base/sensitive/index.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import { VaultError } from './errors.ts'
 import { type KvMount, type KvState, type SecretData, writeChecked } from './kv-mount.ts'
 import { stateOf, writeSecretSettings } from './kv2-history.ts'
-import { patchSecret } from './kv2-unread.ts'
+import { patchSecret } from './kv2-no-read.ts'
 import {
   decodeWritten,
   deleteSecretVersion,
@@ -53,7 +53,7 @@ export function kvMount(client: VaultRequester, mount: string, options: KvMountO
       const body = data.map((clear): Json => ({ data: clear, options: { cas } }))
       const reply = await changing(
         path,
-        ask(client, 'POST', inMount(mount, 'data', path), { body, signal, retry: 'checked' }),
+        requestVault(client, 'POST', inMount(mount, 'data', path), { body, signal, retry: 'checked' }),
       )
       return decodeWritten(reply.body.at('data'))
     },

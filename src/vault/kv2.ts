@@ -4,12 +4,12 @@
  *
  * Invariant: a secret's data is wrapped in `Sensitive` as soon as it is decoded.
  *
- * Data writes are in `kv2-mount.ts`, and operations that need no read permission are in `kv2-unread.ts`. Not supported:
+ * Data writes are in `kv2-mount.ts`, and operations that need no read permission are in `kv2-no-read.ts`. Not supported:
  * destroying versions, and mount settings.
  */
-import { type Bound, mapBounded } from '../base/concurrency/index.ts'
+import { type ConcurrencyLimit, mapBounded } from '../base/concurrency/index.ts'
 import { sensitive } from '../base/sensitive/index.ts'
-import { ask, askForChildren } from './ask.ts'
+import { requestVault, requestChildren } from './typed-request.ts'
 import type { Field } from './decode.ts'
 import { VaultError } from './errors.ts'
 import type { KvWritten, SecretData } from './kv-mount.ts'
@@ -102,7 +102,7 @@ export async function readSecret(
 ): Promise<SecretRead> {
   const { version, exactNumbers, signal } = options
   const query = version === undefined ? {} : { version: String(version) }
-  const reply = await ask(client, 'GET', inMount(mount, 'data', path), { query, exactNumbers, signal })
+  const reply = await requestVault(client, 'GET', inMount(mount, 'data', path), { query, exactNumbers, signal })
   const data = reply.body.at('data')
   const read = data.optional()
   if (reply.status === 404) return read === undefined ? { kind: 'absent' } : decodeDeleted(data.at('metadata'))
@@ -158,7 +158,7 @@ export async function deleteSecret(
   path: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'DELETE', inMount(mount, 'data', path), { signal, retry: false })
+  await requestVault(client, 'DELETE', inMount(mount, 'data', path), { signal, retry: false })
 }
 
 /** Soft-deletes only the specified versions, so a newer version written in the meantime is not affected. */
@@ -169,7 +169,7 @@ export async function deleteSecretVersion(
   version: number | readonly number[],
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', inMount(mount, 'delete', path), { body: { versions: [version].flat() }, signal })
+  await requestVault(client, 'POST', inMount(mount, 'delete', path), { body: { versions: [version].flat() }, signal })
 }
 
 /** Undoes a soft delete. A destroyed version stays destroyed, without an error. */
@@ -180,7 +180,7 @@ export async function undeleteSecretVersion(
   version: number,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', inMount(mount, 'undelete', path), { body: { versions: [version] }, signal })
+  await requestVault(client, 'POST', inMount(mount, 'undelete', path), { body: { versions: [version] }, signal })
 }
 
 /** Permanently deletes all versions and metadata of a secret. Does nothing if the secret does not exist. */
@@ -190,7 +190,7 @@ export async function removeSecret(
   path: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'DELETE', inMount(mount, 'metadata', path), { signal })
+  await requestVault(client, 'DELETE', inMount(mount, 'metadata', path), { signal })
 }
 
 /**
@@ -203,7 +203,7 @@ export async function writeCustomMetadata(
   metadata: Readonly<Record<string, string>>,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', inMount(mount, 'metadata', path), { body: { custom_metadata: metadata }, signal })
+  await requestVault(client, 'POST', inMount(mount, 'metadata', path), { body: { custom_metadata: metadata }, signal })
 }
 
 /**
@@ -216,7 +216,7 @@ export async function createMetadata(
   path: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', inMount(mount, 'metadata', path), { body: { cas_required: false }, signal })
+  await requestVault(client, 'POST', inMount(mount, 'metadata', path), { body: { cas_required: false }, signal })
 }
 
 /**
@@ -232,7 +232,7 @@ export async function patchCustomMetadata(
   signal?: AbortSignal,
 ): Promise<boolean> {
   const body = { custom_metadata: changes }
-  const reply = await ask(client, 'PATCH', inMount(mount, 'metadata', path), { body, signal })
+  const reply = await requestVault(client, 'PATCH', inMount(mount, 'metadata', path), { body, signal })
   return reply.status !== 404
 }
 
@@ -242,7 +242,7 @@ export async function readMetadata(
   path: string,
   signal?: AbortSignal,
 ): Promise<SecretMetadata | undefined> {
-  const data = await askForMetadata(client, mount, path, signal)
+  const data = await requestMetadata(client, mount, path, signal)
   return data === undefined ? undefined : decodeMetadata(data)
 }
 
@@ -253,7 +253,7 @@ export async function readSecretVersions(
   path: string,
   signal?: AbortSignal,
 ): Promise<SecretVersions | undefined> {
-  const data = await askForMetadata(client, mount, path, signal)
+  const data = await requestMetadata(client, mount, path, signal)
   return data === undefined ? undefined : decodeVersions(data)
 }
 
@@ -275,7 +275,7 @@ export async function listSecrets(
   signal?: AbortSignal,
 ): Promise<string[]> {
   const path = prefix === '' ? `${encodeFolder(mount)}/metadata` : inMount(mount, 'metadata', prefix)
-  return askForChildren(client, path, signal)
+  return requestChildren(client, path, signal)
 }
 
 /**
@@ -286,7 +286,7 @@ export async function listAllSecrets(
   client: VaultRequester,
   mount: string,
   prefix: string,
-  options: { readonly concurrency: Bound; readonly signal?: AbortSignal | undefined },
+  options: { readonly concurrency: ConcurrencyLimit; readonly signal?: AbortSignal | undefined },
 ): Promise<string[]> {
   const base = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`
   const found: string[] = []
@@ -312,13 +312,13 @@ export function inMount(
   return `${encodeFolder(mount)}/${kind}/${below}`
 }
 
-async function askForMetadata(
+async function requestMetadata(
   client: VaultRequester,
   mount: string,
   path: string,
   signal: AbortSignal | undefined,
 ): Promise<Field | undefined> {
-  const reply = await ask(client, 'GET', inMount(mount, 'metadata', path), { signal })
+  const reply = await requestVault(client, 'GET', inMount(mount, 'metadata', path), { signal })
   return reply.status === 404 ? undefined : reply.body.at('data')
 }
 
@@ -366,7 +366,7 @@ function decodeVersion(name: string, version: Field): SecretVersion {
 function decodeDeleted(metadata: Field): SecretRead {
   const deletion = metadata.at('deletion_time').string()
   return {
-    ...(deletion !== '' && isTimed(metadata.at('created_time'), metadata.at('deletion_time'))
+    ...(deletion !== '' && isScheduledDeletion(metadata.at('created_time'), metadata.at('deletion_time'))
       ? { isExpired: true }
       : {}),
     kind: 'deleted',
@@ -381,7 +381,7 @@ function decodeDeleted(metadata: Field): SecretRead {
  * Checks whether the timestamps indicate a scheduled deletion. With only millisecond precision (as on the embedded
  * server), a whole-second difference could be a coincidence, so a whole-minute difference is required.
  */
-function isTimed(created: Field, deleted: Field): boolean {
+function isScheduledDeletion(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()
   return isWholeSecondsLater(created, deleted) && (fractionOf(created).length > 3 || life % 60_000 === 0)
 }

@@ -1,5 +1,11 @@
 /** Connects a client to an in-process server, using the same requests and responses as HTTP but no sockets. */
-import { type Answered, type Carrier, type Exchange, ExchangeError, type TransportOptions } from './transport.ts'
+import {
+  type ExchangeResponse,
+  type Carrier,
+  type Exchange,
+  ExchangeError,
+  type TransportOptions,
+} from './transport.ts'
 
 /** A server that handles HTTP requests passed as objects. Its `answer` method never rejects. */
 export interface LocalServer {
@@ -20,7 +26,7 @@ export class LocalCarrier implements Carrier {
     this.#options = options
   }
 
-  async exchange({ method, path, headers, body, signal }: Exchange): Promise<Answered> {
+  async exchange({ method, path, headers, body, signal }: Exchange): Promise<ExchangeResponse> {
     if (signal.aborted) throw new ExchangeError('aborted', false, signal.reason)
     const { maxResponseBytes, now } = this.#options
     const sentAt = now()

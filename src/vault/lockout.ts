@@ -2,7 +2,7 @@
  * Manages user lockout. After repeated failed logins, Vault temporarily rejects a user even with valid credentials. For
  * AppRole, failures are counted per role ID.
  */
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import { encodeFolder } from './path.ts'
 
@@ -11,7 +11,7 @@ import { encodeFolder } from './path.ts'
  * lockout expires.
  */
 export async function listLockedOut(client: VaultClient, accessor: string, signal?: AbortSignal): Promise<string[]> {
-  const { status, body } = await ask(client, 'GET', 'sys/locked-users', { signal })
+  const { status, body } = await requestVault(client, 'GET', 'sys/locked-users', { signal })
   // Vault before 1.13 has no lockout.
   if (status === 404) return []
   return (body.at('data').at('by_namespace').optional()?.items() ?? [])
@@ -26,7 +26,7 @@ export async function listLockedOut(client: VaultClient, accessor: string, signa
  */
 export async function disableLockout(client: VaultClient, mount: string, signal?: AbortSignal): Promise<void> {
   const body = { user_lockout_config: { lockout_disable: true } }
-  await ask(client, 'POST', `sys/auth/${encodeFolder(mount)}/tune`, { body, signal })
+  await requestVault(client, 'POST', `sys/auth/${encodeFolder(mount)}/tune`, { body, signal })
 }
 
 /** Returns the `vault` command that is equivalent to `disableLockout`, for an administrator to run. */

@@ -46,7 +46,7 @@ export class LoginGuard {
     const file = this.#folder === undefined ? undefined : join(this.#folder, `plenum-refused-${digest.slice(0, 32)}`)
     const refusedAt = file === undefined ? undefined : recordedAt(file)
     if (file !== undefined && refusedAt !== undefined && this.#isRecent(refusedAt))
-      throw heldBack(address, mount, file, refusedAt)
+      throw loginPausedError(address, mount, file, refusedAt)
     try {
       return await loginAppRole(transport, { mount, roleId, secretId })
     } catch (error) {
@@ -90,7 +90,7 @@ function record(file: string, at: number): boolean {
   }
 }
 
-function heldBack(address: string, mount: string, file: string, refusedAt: number): VaultError {
+function loginPausedError(address: string, mount: string, file: string, refusedAt: number): VaultError {
   const path = `auth/${encodeFolder(mount)}/login`
   const until = `${new Date(refusedAt + PAUSE_MS).toISOString().slice(11, 19)} UTC`
   const message = `POST ${path}: Vault rejected this role ID and secret ID. To avoid locking out the role, they will not be retried until ${until}. Install a new secret ID, or delete ${file} to retry now`

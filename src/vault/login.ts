@@ -5,7 +5,7 @@
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { Field } from './decode.ts'
 import { encodeFolder, encodeName } from './path.ts'
-import type { VaultAnswer } from './refusals.ts'
+import type { VaultAnswer } from './responses.ts'
 
 /** The minimal interface that a token provider needs to log in: a POST without a token. `VaultClient` implements it. */
 export interface LoginTransport {

@@ -2,9 +2,9 @@
  * Determines a node's role in its cluster, which affects what it writes to its audit log. None of these requests needs
  * a token.
  */
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
-import { askHealth } from './sys.ts'
+import { requestHealth } from './sys.ts'
 
 export interface NodeRole {
   readonly isStandby: boolean
@@ -15,14 +15,14 @@ export interface NodeRole {
 }
 
 export async function readNodeRole(client: VaultClient, signal?: AbortSignal): Promise<NodeRole> {
-  const health = await askHealth(client, signal)
+  const health = await requestHealth(client, signal)
   const [sealed, standby] = [health.at('sealed').boolean(), health.at('standby').boolean()]
   const version = health.at('version').string()
   const enterprise = health.at('enterprise').optional()?.boolean()
   // Only HashiCorp Vault reports `enterprise`. In OpenBao 2.5 and later, standbys serve reads themselves.
   const standbysForward = enterprise === undefined ? /^2\.[0-4]\./.test(version) : !enterprise
   if (sealed || standby || !standbysForward) return { isStandby: standby && !sealed, standbysForward }
-  const { body } = await ask(client, 'GET', 'sys/leader', { signal })
+  const { body } = await requestVault(client, 'GET', 'sys/leader', { signal })
   const isLeader = body.at('is_self').optional()?.boolean() === true
   const activeSince = isLeader ? body.at('active_time').optional()?.time() : undefined
   // Go's zero time means that the value is not set.
@@ -33,5 +33,5 @@ export const HEARTBEAT_PATH = 'sys/internal/ui/mounts'
 
 /** Sends a request that a standby handles locally and records in its own audit log. */
 export async function sendHeartbeat(client: VaultClient, signal?: AbortSignal): Promise<void> {
-  await ask(client, 'GET', HEARTBEAT_PATH, { signal })
+  await requestVault(client, 'GET', HEARTBEAT_PATH, { signal })
 }

@@ -9,10 +9,10 @@
  */
 
 /** Returns the HTTP status of `sys/health`, or undefined if the node does not respond. */
-export type AskHealth = (address: string, signal: AbortSignal) => Promise<number | undefined>
+export type NodeHealthCheck = (address: string, signal: AbortSignal) => Promise<number | undefined>
 
 /** The timeout for a health check. A hung process accepts connections but never responds. */
-const MAX_LOOK_MS = 2000
+const HEALTH_TIMEOUT_MS = 2000
 
 const ACTIVE = 200
 /** The `sys/health` statuses of a standby (429) and of a Vault Enterprise performance standby (473). */
@@ -24,7 +24,7 @@ export class Nodes {
   #search: Promise<string> | undefined
 
   /** Returns the address to send the next request to. */
-  async current(addresses: readonly string[], ask: AskHealth): Promise<string> {
+  async current(addresses: readonly string[], ask: NodeHealthCheck): Promise<string> {
     if (this.#current !== undefined) return this.#current
     // Concurrent requests share a single search.
     this.#search ??= findServing(addresses, ask)
@@ -49,9 +49,9 @@ function nextOf(addresses: readonly string[], left: string | undefined): string 
 }
 
 /** Returns the active node as soon as it responds. If there is none, returns the first standby in `addresses`. */
-async function findServing(addresses: readonly string[], ask: AskHealth): Promise<string | undefined> {
+async function findServing(addresses: readonly string[], ask: NodeHealthCheck): Promise<string | undefined> {
   const controller = new AbortController()
-  const timer = setTimeout(() => controller.abort(), MAX_LOOK_MS)
+  const timer = setTimeout(() => controller.abort(), HEALTH_TIMEOUT_MS)
   try {
     return await new Promise<string | undefined>((resolve, reject) => {
       const checks = addresses.map(async (address) => {

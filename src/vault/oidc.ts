@@ -1,6 +1,6 @@
 /** The two requests that make up a browser login with the OIDC auth method at `auth/<mount>`. */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import { type LoginResult, loginResultOf } from './login.ts'
 import { encodeFolder } from './path.ts'
@@ -24,7 +24,7 @@ export async function startOidcLogin(
   { mount, role, nonce }: OidcRequest,
   signal: AbortSignal,
 ): Promise<string> {
-  const { body } = await ask(client, 'POST', `auth/${encodeFolder(mount)}/oidc/auth_url`, {
+  const { body } = await requestVault(client, 'POST', `auth/${encodeFolder(mount)}/oidc/auth_url`, {
     body: sensitive({ role, redirect_uri: CLI_CALLBACK, client_nonce: nonce.reveal() }),
     signal,
   })
@@ -39,6 +39,6 @@ export async function finishOidcLogin(
   code: Sensitive<string>,
 ): Promise<LoginResult> {
   const query = { state, code: code.reveal(), client_nonce: nonce.reveal() }
-  const { body } = await ask(client, 'GET', `auth/${encodeFolder(mount)}/oidc/callback`, { query })
+  const { body } = await requestVault(client, 'GET', `auth/${encodeFolder(mount)}/oidc/callback`, { query })
   return loginResultOf(body)
 }

@@ -1,5 +1,5 @@
 /** Concurrency limits for a client's requests, either fixed or adapted to the server. */
-import { Pace } from '../base/concurrency/index.ts'
+import { AdaptiveLimit } from '../base/concurrency/index.ts'
 
 export const CONNECTIONS = 32
 /**
@@ -8,10 +8,10 @@ export const CONNECTIONS = 32
 const MAX_CONNECTIONS = 256
 
 /** Creates an adaptive `pace` for clients that send many requests to a server that may have high latency. */
-export function newPace(): Pace {
-  return new Pace({ least: CONNECTIONS, most: MAX_CONNECTIONS })
+export function newPace(): AdaptiveLimit {
+  return new AdaptiveLimit({ least: CONNECTIONS, most: MAX_CONNECTIONS })
 }
 
-export function fixedPace(connections: number): Pace {
-  return new Pace({ least: connections, most: connections })
+export function fixedPace(connections: number): AdaptiveLimit {
+  return new AdaptiveLimit({ least: connections, most: connections })
 }

@@ -21,7 +21,7 @@ export function encodeFolder(path: string): string {
 
 /** Encodes a name that must not contain `/`, such as a policy or role name. */
 export function encodeName(name: string): string {
-  if (name.includes('/')) throw refused(name, 'a name must not contain "/"')
+  if (name.includes('/')) throw invalidPathError(name, 'a name must not contain "/"')
   return encodeSegment(name, name)
 }
 
@@ -31,18 +31,18 @@ export function encodeName(name: string): string {
  */
 export function checkEncoded(path: string): void {
   if (!/^[\w\-.!~*'()%:@+,;=$&]+(?:\/[\w\-.!~*'()%:@+,;=$&]+)*$/.test(path)) {
-    throw refused(path, 'it is empty or not percent-encoded; use encodePath')
+    throw invalidPathError(path, 'it is empty or not percent-encoded; use encodePath')
   }
-  if (/(?:^|\/)(?:\.|%2e){1,2}(?:\/|$)/i.test(path)) throw refused(path, 'it contains a "." or ".." segment')
+  if (/(?:^|\/)(?:\.|%2e){1,2}(?:\/|$)/i.test(path)) throw invalidPathError(path, 'it contains a "." or ".." segment')
 }
 
 function encodeSegment(segment: string, path: string): string {
-  if (segment === '') throw refused(path, 'it must not be empty, start or end with "/", or contain "//"')
-  if (segment === '.' || segment === '..') throw refused(path, 'it contains a "." or ".." segment')
-  if (/\p{Surrogate}/u.test(segment)) throw refused(path, 'it contains an unpaired Unicode surrogate')
+  if (segment === '') throw invalidPathError(path, 'it must not be empty, start or end with "/", or contain "//"')
+  if (segment === '.' || segment === '..') throw invalidPathError(path, 'it contains a "." or ".." segment')
+  if (/\p{Surrogate}/u.test(segment)) throw invalidPathError(path, 'it contains an unpaired Unicode surrogate')
   return encodeURIComponent(segment)
 }
 
-function refused(path: string, why: string): VaultUsageError {
+function invalidPathError(path: string, why: string): VaultUsageError {
   return new VaultUsageError('vault-path', path, `invalid Vault path ${JSON.stringify(path)}: ${why}`)
 }

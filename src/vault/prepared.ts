@@ -4,7 +4,7 @@ import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultCall, VaultMethod } from './errors.ts'
 import { namespaceHeader } from './namespace.ts'
 import { checkEncoded } from './path.ts'
-import type { Redact } from './refusals.ts'
+import type { Redact } from './responses.ts'
 
 /** The values that a client adds to every request. */
 export interface Sender {

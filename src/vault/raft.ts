@@ -1,6 +1,6 @@
 /** Reads the members and the leader of a Raft cluster, and joins nodes to it. */
 import { parseUrl } from './address.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 
 export interface RaftMember {
@@ -21,9 +21,9 @@ export async function readLeader(
   client: VaultClient,
   signal?: AbortSignal,
 ): Promise<{ readonly address: string; readonly isSelf: boolean; readonly logIndex?: number | undefined } | undefined> {
-  const { body } = await ask(client, 'GET', 'sys/leader', { signal })
+  const { body } = await requestVault(client, 'GET', 'sys/leader', { signal })
   if (!body.at('ha_enabled').boolean()) return { address: client.address, isSelf: true }
-  const address = asClientsWrite(body.at('leader_address').optional()?.string() ?? '')
+  const address = normalizeApiAddress(body.at('leader_address').optional()?.string() ?? '')
   const logIndex = body.at('raft_committed_index').optional()?.count()
   return address === '' ? undefined : { address, logIndex, isSelf: body.at('is_self').optional()?.boolean() ?? false }
 }
@@ -33,7 +33,7 @@ export async function readLeader(
  * responding like a standby.
  */
 export async function readRaftMembers(client: VaultClient, signal?: AbortSignal): Promise<RaftMember[]> {
-  const read = async (path: string) => (await ask(client, 'GET', path, { signal })).body.at('data')
+  const read = async (path: string) => (await requestVault(client, 'GET', path, { signal })).body.at('data')
   const members = (await read('sys/storage/raft/configuration')).at('config').at('servers').items()
   const states = (await read('sys/storage/raft/autopilot/state')).at('servers').optional()
   const heard = (await read('sys/ha-status')).at('nodes').items()
@@ -48,7 +48,7 @@ export async function readRaftMembers(client: VaultClient, signal?: AbortSignal)
     )
     return {
       name,
-      address: node && asClientsWrite(node.at('api_address').string()),
+      address: node && normalizeApiAddress(node.at('api_address').string()),
       isVoter: member.at('voter').boolean(),
       isHealthy: state?.at('healthy').boolean() ?? false,
       index: state?.at('last_index').count() ?? 0,
@@ -62,7 +62,7 @@ export async function readRaftMembers(client: VaultClient, signal?: AbortSignal)
  * Normalises an `api_addr` to match a client's `address`, by removing a default port such as `:443` and any trailing
  * slash.
  */
-function asClientsWrite(address: string): string {
+function normalizeApiAddress(address: string): string {
   return (parseUrl(address)?.href ?? address).replace(/\/+$/, '')
 }
 
@@ -74,5 +74,5 @@ export async function joinRaft(
   signal?: AbortSignal,
 ): Promise<void> {
   const body = { leader_api_addr: leader, leader_ca_cert: caCert ?? '' }
-  await ask(client, 'POST', 'sys/storage/raft/join', { body, signal })
+  await requestVault(client, 'POST', 'sys/storage/raft/join', { body, signal })
 }

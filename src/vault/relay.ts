@@ -12,8 +12,8 @@ import { explainFailure } from './failures.ts'
 import { namespaceHeader } from './namespace.ts'
 import { Nodes } from './nodes.ts'
 import { CONNECTIONS } from './paces.ts'
-import { isSealed } from './refusals.ts'
-import { type Answered, ExchangeError, Transport } from './transport.ts'
+import { isSealed } from './responses.ts'
+import { type ExchangeResponse, ExchangeError, Transport } from './transport.ts'
 
 export interface Relayed {
   readonly method: VaultMethod
@@ -26,7 +26,7 @@ export interface Relayed {
   readonly signal: AbortSignal
 }
 
-const MAX_ANSWER_BYTES = 32 * 1024 * 1024
+const MAX_RESPONSE_BYTES = 32 * 1024 * 1024
 
 export class Relay {
   readonly #addresses: readonly [string, ...string[]]
@@ -39,12 +39,12 @@ export class Relay {
     this.#addresses = [parseAddress(address), ...otherAddresses.map(parseAddress)]
     this.#options = options
     const tls = { caCert, clientCert, clientKey, tlsServerName, skipVerify }
-    const limits = { connections: CONNECTIONS, connectTimeoutMs: 10_000, maxResponseBytes: MAX_ANSWER_BYTES }
+    const limits = { connections: CONNECTIONS, connectTimeoutMs: 10_000, maxResponseBytes: MAX_RESPONSE_BYTES }
     this.#transport = new Transport({ ...tls, ...limits, now: Date.now })
   }
 
   /** @throws {VaultError} if no node responds */
-  async pass(request: Relayed): Promise<Answered> {
+  async pass(request: Relayed): Promise<ExchangeResponse> {
     for (let others = this.#addresses.length - 1; ; others -= 1) {
       const address = await this.#servingAddress()
       try {
@@ -67,7 +67,7 @@ export class Relay {
     return this.#transport.close()
   }
 
-  async #follow(address: string, request: Relayed): Promise<Answered> {
+  async #follow(address: string, request: Relayed): Promise<ExchangeResponse> {
     const answered = await this.#send(address, request)
     if (answered.location === undefined) return answered
     const origin = parseUrl(answered.location)?.origin
@@ -79,7 +79,7 @@ export class Relay {
     throw new VaultError('vault-unreachable', message, { ...request, address })
   }
 
-  #send(address: string, { path, query, headers, ...rest }: Relayed): Promise<Answered> {
+  #send(address: string, { path, query, headers, ...rest }: Relayed): Promise<ExchangeResponse> {
     const { origin, pathname } = new URL(`${address}/v1/`)
     const { namespace } = this.#options
     return this.#transport.exchange({
@@ -112,7 +112,7 @@ export class Relay {
   #explain({ kind, cause, sent }: ExchangeError): { readonly code: VaultErrorCode; readonly text: string } {
     if (kind === 'aborted') return { code: 'vault-timeout', text: 'the request timed out' }
     if (kind === 'too-large')
-      return { code: 'vault-too-large', text: `the response is larger than ${MAX_ANSWER_BYTES} bytes` }
+      return { code: 'vault-too-large', text: `the response is larger than ${MAX_RESPONSE_BYTES} bytes` }
     return explainFailure(cause, sent, this.#options.addressFrom)
   }
 }

@@ -2,15 +2,15 @@
  * The interface that the typed functions in this folder use to send requests. `VaultClient` implements it, and the web
  * UI has its own implementation.
  */
-import type { Bound } from '../base/concurrency/index.ts'
+import type { ConcurrencyLimit } from '../base/concurrency/index.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultMethod } from './errors.ts'
-import type { VaultAnswer } from './refusals.ts'
+import type { VaultAnswer } from './responses.ts'
 
 export interface VaultRequester {
   readonly address: string
   /** The maximum number of concurrent requests. */
-  readonly pace: Bound
+  readonly pace: ConcurrencyLimit
   /** Whether `writeSecret` retries after a lost response if the secret is unchanged. */
   readonly repeatsCheckedWrites: boolean
   /**

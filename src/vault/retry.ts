@@ -7,7 +7,7 @@
  */
 import { TIMEOUT_MS } from './cluster.ts'
 
-const SHORTEST_WAIT_MS = 1000
+const MIN_WAIT_MS = 1000
 const MAX_WAIT_MS = 1500
 
 /**
@@ -43,12 +43,12 @@ export function isLeaderless(status: number, text: string): boolean {
  * Returns the delay in ms before polling a temporary condition again, such as an election. The delay grows from 50-100
  * ms to 0.5-1 s. `polls` is the number of polls so far.
  */
-export function lookAgainDelay(polls: number, random: number): number {
+export function pollBackoffDelay(polls: number, random: number): number {
   return Math.min(1000, 100 * 2 ** polls) * (0.5 + random / 2)
 }
 
 /** Limits how long one request waits for a temporary condition, such as an election. */
-export class Patience {
+export class WaitBudget {
   readonly #isEnabled: boolean
   readonly #random: () => number
   #polls = 0
@@ -62,14 +62,14 @@ export class Patience {
   /** Returns the delay in ms before the next attempt, or undefined once the time limit is reached. */
   next(): number | undefined {
     if (!this.#isEnabled || this.#waited >= TIMEOUT_MS) return undefined
-    const delay = lookAgainDelay(this.#polls, this.#random())
+    const delay = pollBackoffDelay(this.#polls, this.#random())
     this.#polls += 1
     this.#waited += delay
     return delay
   }
 }
 
-export interface RetryMoment {
+export interface RetryContext {
   /** The number of retries so far. */
   readonly retry: number
   readonly status: number | undefined
@@ -84,12 +84,12 @@ export interface RetryMoment {
  * Returns the delay in ms before a retry: the `Retry-After` value of a 429 or 503, or otherwise 1-1.5 s multiplied by
  * the retry number.
  */
-export function retryDelay(moment: RetryMoment): number {
+export function retryDelay(moment: RetryContext): number {
   if (moment.status === 429 || moment.status === 503) {
     const requested = parseRetryAfter(moment.retryAfter, moment.now)
     if (requested !== undefined) return requested
   }
-  return (SHORTEST_WAIT_MS + moment.random * (MAX_WAIT_MS - SHORTEST_WAIT_MS)) * (moment.retry + 1)
+  return (MIN_WAIT_MS + moment.random * (MAX_WAIT_MS - MIN_WAIT_MS)) * (moment.retry + 1)
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Generates a root token from a quorum of key shares, and lists the valid root tokens. */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { listTokens } from './accessors.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 
 /**
@@ -15,7 +15,7 @@ export async function generateRoot(
   shares: readonly Sensitive<string>[],
 ): Promise<Sensitive<string> | undefined> {
   const post = async (step: string, sent: Json) => {
-    const { body } = await ask(client, 'POST', `sys/${api}/${step}`, { body: sensitive(sent), retry: false })
+    const { body } = await requestVault(client, 'POST', `sys/${api}/${step}`, { body: sensitive(sent), retry: false })
     return body.at('data').optional() ?? body
   }
   const attempt = await post('attempt', {})
@@ -31,7 +31,7 @@ export async function generateRoot(
     }
     return undefined
   } finally {
-    if (isOpen) await ask(client, 'DELETE', `sys/${api}/attempt`)
+    if (isOpen) await requestVault(client, 'DELETE', `sys/${api}/attempt`)
   }
 }
 

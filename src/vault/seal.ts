@@ -3,7 +3,7 @@
  * sealed.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
 
@@ -35,7 +35,7 @@ export interface InitialKeys {
 }
 
 export async function sealStatus(client: VaultClient, signal?: AbortSignal): Promise<SealStatus> {
-  const { body } = await ask(client, 'GET', 'sys/seal-status', { signal })
+  const { body } = await requestVault(client, 'GET', 'sys/seal-status', { signal })
   return decodeStatus(body)
 }
 
@@ -51,7 +51,7 @@ export async function initialize(
   const body = recovery
     ? { recovery_shares: shares, recovery_threshold: threshold }
     : { secret_shares: shares, secret_threshold: threshold }
-  const reply = await ask(client, 'POST', 'sys/init', { body, signal, retry: false })
+  const reply = await requestVault(client, 'POST', 'sys/init', { body, signal, retry: false })
   return {
     keys: reply.body
       .at(recovery ? 'recovery_keys' : 'keys')
@@ -69,14 +69,14 @@ export async function makeRecoveryKeys(
   { shares, threshold }: KeySplit,
 ): Promise<Sensitive<string>[]> {
   const body = { secret_shares: shares, secret_threshold: threshold }
-  const reply = await ask(client, 'POST', 'sys/rotate/recovery/init', { body, retry: false })
+  const reply = await requestVault(client, 'POST', 'sys/rotate/recovery/init', { body, retry: false })
   return reply.body.at('data').at('keys').strings().map(sensitive)
 }
 
 /** Submits one key share (hexadecimal or base64). The returned status stays sealed until the threshold is reached. */
 export async function unseal(client: VaultClient, key: Sensitive<string>, signal?: AbortSignal): Promise<SealStatus> {
   const body = key.map((clear): Json => ({ key: clear }))
-  const reply = await ask(client, 'POST', 'sys/unseal', { body, signal, retry: false })
+  const reply = await requestVault(client, 'POST', 'sys/unseal', { body, signal, retry: false })
   return decodeStatus(reply.body)
 }
 

@@ -1,7 +1,7 @@
 /**
  * Reads the status of Plenum's embedded server from `sys/plenum/status`. Other Vault servers do not have this endpoint.
  */
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
 
@@ -42,7 +42,7 @@ export interface AuditDeviceHealth {
  * server
  */
 export async function serverStatus(client: VaultClient, signal?: AbortSignal): Promise<ServerStatus> {
-  const reply = await ask(client, 'GET', 'sys/plenum/status', { signal })
+  const reply = await requestVault(client, 'GET', 'sys/plenum/status', { signal })
   const data = reply.body.at('data')
   const audit = data.at('audit')
   const key = data.at('key')

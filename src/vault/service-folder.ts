@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path'
 import { sensitive } from '../base/sensitive/index.ts'
-import { readBytes, textWithGaps } from '../base/text/index.ts'
+import { readBytes, decodeLossy } from '../base/text/index.ts'
 import { readCertificates } from './certificates.ts'
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'
@@ -107,7 +107,7 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
       return sensitive(readIn(folder, 'secret_id'))
     },
   })
-  return new VaultClient({ ...connection, tokens: afterCheck(() => refuseOtherVault(folder, connection), tokens) })
+  return new VaultClient({ ...connection, tokens: afterCheck(() => assertIssuingVault(folder, connection), tokens) })
 }
 
 /**
@@ -115,7 +115,7 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
  * check is skipped if their addresses are unreachable. Otherwise an upgrade could break a container that relies on
  * VAULT_ADDR.
  */
-async function refuseOtherVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
+async function assertIssuingVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
   const { addresses, clusterId } = readServiceFile(folder)
   if (connection.addressFrom !== 'VAULT_ADDR' || addresses.includes(connection.address)) return
   const known = clusterId === undefined ? await clusterIdsAt(addresses, connection) : [clusterId]
@@ -127,7 +127,7 @@ async function refuseOtherVault(folder: string, connection: Omit<VaultClientOpti
 /** Returns the trimmed contents of a file in the folder. @throws {VaultUsageError} */
 export function readIn(folder: string, name: string): string {
   try {
-    return textWithGaps({ bytes: readBytes(join(folder, name)) }).trim()
+    return decodeLossy({ bytes: readBytes(join(folder, name)) }).trim()
   } catch (cause) {
     throw unusable(folder, name, 'is missing or not readable by the current user', cause)
   }

@@ -102,7 +102,7 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
     await wait(Math.min(refreshMs, MAX_PAUSE_MS), undefined, { ref: false })
     if (!isOpen()) return
     const fresh = await read()
-    for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) unreported.add(name)
+    for (const name of [...changedSecretNames(held, fresh), ...changedSecretNames(fresh, held)]) unreported.add(name)
     held = fresh
     if (unreported.size > 0 && isOpen()) await onChange?.([...unreported])
     unreported.clear()
@@ -161,7 +161,7 @@ async function readAll(
 }
 
 /** Returns the secret name of each item in `fields` that is missing from `others` or has a different value there. */
-function notIn(others: readonly ServiceField[], fields: readonly ServiceField[]): string[] {
+function changedSecretNames(others: readonly ServiceField[], fields: readonly ServiceField[]): string[] {
   const whole = (one: ServiceField) => JSON.stringify({ ...one, value: one.value.reveal() })
   const known = new Set(others.map(whole))
   return fields.filter((one) => !known.has(whole(one))).map(({ secret }) => secret)

@@ -7,13 +7,13 @@ import { exactJsonText, type Json } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 import type { SecretData } from './kv-mount.ts'
-import { limitNamedIn } from './refusals.ts'
+import { describeSizeLimit } from './responses.ts'
 
 /**
  * Shorter JSON is not tested. The smallest JSON that exceeds a default limit (other than depth) is a list of 10,000
  * digits.
  */
-const SMALL = 20_000
+const MIN_TESTED_LENGTH = 20_000
 
 /**
  * Returns a description of the limit that the data exceeds, if any. Sends no request for small data, and never sends
@@ -26,7 +26,7 @@ export async function exceededLimit(
   signal?: AbortSignal,
 ): Promise<string | undefined> {
   const text = exactJsonText(data.reveal())
-  if (text.length < SMALL) return undefined
+  if (text.length < MIN_TESTED_LENGTH) return undefined
   const body = { paths: ['sys/health'], filler: fillerFor(JSON.parse(text) as Json) }
   try {
     await client.request('POST', 'sys/capabilities-self', { body, signal })
@@ -34,7 +34,7 @@ export async function exceededLimit(
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     if (error.code === 'vault-too-large')
-      return `${Buffer.byteLength(text)} bytes, ${limitNamedIn(error.errors.join())}`
+      return `${Buffer.byteLength(text)} bytes, ${describeSizeLimit(error.errors.join())}`
     // Vault checks size limits before the token, so a denial means that no limit was exceeded.
     if (error.code === 'vault-denied') return undefined
     throw error

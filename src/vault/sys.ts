@@ -6,7 +6,7 @@
  * Not supported: tuning, remounting and disabling. Audit devices and quotas are in `safeguards.ts`.
  */
 import type { Json } from '../base/sensitive/index.ts'
-import { ask, askForKeys } from './ask.ts'
+import { requestVault, requestKeys } from './typed-request.ts'
 import type { Field } from './decode.ts'
 import { VaultError, type VaultErrorCode } from './errors.ts'
 import { encodeFolder, encodeName } from './path.ts'
@@ -55,7 +55,7 @@ export interface EnableEngineOptions extends EnableOptions {
  * result, without throwing or retrying.
  */
 export async function health(client: VaultRequester, signal?: AbortSignal): Promise<VaultHealth> {
-  const body = await askHealth(client, signal)
+  const body = await requestHealth(client, signal)
   return {
     initialized: body.at('initialized').boolean(),
     sealed: body.at('sealed').boolean(),
@@ -70,14 +70,18 @@ export async function health(client: VaultRequester, signal?: AbortSignal): Prom
  */
 export async function ignoresNamespaces(client: VaultRequester, signal?: AbortSignal): Promise<boolean> {
   try {
-    return (await askHealth(client, signal)).at('enterprise').optional()?.boolean() === false
+    return (await requestHealth(client, signal)).at('enterprise').optional()?.boolean() === false
   } catch (error) {
-    if (error instanceof VaultError && (UNTOLD.has(error.code) || error.code === 'vault-malformed-answer')) return false
+    if (
+      error instanceof VaultError &&
+      (ENDPOINT_UNAVAILABLE.has(error.code) || error.code === 'vault-malformed-answer')
+    )
+      return false
     throw error
   }
 }
 
-export async function askHealth(client: VaultRequester, signal: AbortSignal | undefined): Promise<Field> {
+export async function requestHealth(client: VaultRequester, signal: AbortSignal | undefined): Promise<Field> {
   const codes = [
     'standbycode',
     'sealedcode',
@@ -88,12 +92,12 @@ export async function askHealth(client: VaultRequester, signal: AbortSignal | un
     'removedcode',
   ]
   const query = Object.fromEntries(codes.map((code) => [code, '299']))
-  return (await ask(client, 'GET', 'sys/health', { query, signal })).body
+  return (await requestVault(client, 'GET', 'sys/health', { query, signal })).body
 }
 
 /** Returns the server's current time in Unix ms, with one-second precision. */
 export async function serverTime(client: VaultRequester, signal?: AbortSignal): Promise<number> {
-  const { body } = await ask(client, 'GET', 'sys/health', {
+  const { body } = await requestVault(client, 'GET', 'sys/health', {
     query: { standbyok: 'true', perfstandbyok: 'true' },
     signal,
   })
@@ -104,7 +108,7 @@ export async function serverTime(client: VaultRequester, signal?: AbortSignal): 
  * Errors that mean an endpoint is unavailable: the server does not have it, or this token or namespace cannot access
  * it.
  */
-const UNTOLD: ReadonlySet<VaultErrorCode> = new Set([
+const ENDPOINT_UNAVAILABLE: ReadonlySet<VaultErrorCode> = new Set([
   'vault-denied',
   'vault-not-found',
   'vault-unsupported',
@@ -114,19 +118,19 @@ const UNTOLD: ReadonlySet<VaultErrorCode> = new Set([
 /** Returns the advertised address of each cluster node, or an empty list if the server does not list its nodes. */
 export async function nodeAddresses(client: VaultRequester, signal?: AbortSignal): Promise<string[]> {
   try {
-    const { status, body } = await ask(client, 'GET', 'sys/ha-status', { signal })
+    const { status, body } = await requestVault(client, 'GET', 'sys/ha-status', { signal })
     if (status === 404) return []
     const nodes = body.at('data').at('nodes').items()
     return nodes.map((node) => node.at('api_address').string().replace(/\/+$/, ''))
   } catch (error) {
-    if (error instanceof VaultError && UNTOLD.has(error.code)) return []
+    if (error instanceof VaultError && ENDPOINT_UNAVAILABLE.has(error.code)) return []
     throw error
   }
 }
 
 /** Returns the secrets engines, keyed by path (such as `secret/`). */
 export async function readMounts(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, MountInfo>> {
-  const { body } = await ask(client, 'GET', 'sys/mounts', { signal })
+  const { body } = await requestVault(client, 'GET', 'sys/mounts', { signal })
   return decodeTable(body.at('data'), decodeMount)
 }
 
@@ -137,7 +141,7 @@ export interface Engine {
 
 /** Returns the secrets engines, keyed by the UUID under which their data is stored. */
 export async function readEngines(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, Engine>> {
-  const { body } = await ask(client, 'GET', 'sys/mounts', { signal })
+  const { body } = await requestVault(client, 'GET', 'sys/mounts', { signal })
   const mounts = decodeTable(body.at('data'), (mount) => mount)
   return new Map(
     [...mounts].map(([path, mount]) => [mount.at('uuid').string(), { path, type: mount.at('type').string() }]),
@@ -153,7 +157,7 @@ export async function readMount(
   path: string,
   signal?: AbortSignal,
 ): Promise<MountInfo | undefined> {
-  const { status, body } = await ask(client, 'GET', `sys/internal/ui/mounts/${encodeFolder(path)}`, { signal })
+  const { status, body } = await requestVault(client, 'GET', `sys/internal/ui/mounts/${encodeFolder(path)}`, { signal })
   if (status === 404) return undefined
   const mount = body.at('data')
   // Vault returns an auth method's path without the `auth/` prefix, while the embedded server includes it.
@@ -169,7 +173,7 @@ export async function enableSecretsEngine(
   signal?: AbortSignal,
 ): Promise<void> {
   const body = { type: options.type, description: options.description ?? '', options: options.options ?? {} }
-  await ask(client, 'POST', `sys/mounts/${encodeFolder(path)}`, { body, signal, retry: 'checked' })
+  await requestVault(client, 'POST', `sys/mounts/${encodeFolder(path)}`, { body, signal, retry: 'checked' })
 }
 
 /** Returns the auth methods, keyed by path (such as `approle/`). */
@@ -177,7 +181,7 @@ export async function readAuthMounts(
   client: VaultRequester,
   signal?: AbortSignal,
 ): Promise<Map<string, AuthMountInfo>> {
-  const { body } = await ask(client, 'GET', 'sys/auth', { signal })
+  const { body } = await requestVault(client, 'GET', 'sys/auth', { signal })
   return decodeTable(body.at('data'), (mount) => ({
     type: mount.at('type').string(),
     accessor: mount.at('accessor').string(),
@@ -201,12 +205,12 @@ export async function enableAuth(
     ...(isListed ? { listing_visibility: 'unauth' } : {}),
   }
   const body = { type, description, ...(Object.keys(config).length === 0 ? {} : { config }) }
-  await ask(client, 'POST', `sys/auth/${encodeFolder(path)}`, { body, signal, retry: 'checked' })
+  await requestVault(client, 'POST', `sys/auth/${encodeFolder(path)}`, { body, signal, retry: 'checked' })
 }
 
 /** Returns the sorted policy names, including the built-in `default` and `root`. */
 export async function listPolicies(client: VaultRequester, signal?: AbortSignal): Promise<string[]> {
-  return askForKeys(client, 'sys/policies/acl', signal)
+  return requestKeys(client, 'sys/policies/acl', signal)
 }
 
 /** Returns the policy's text, or undefined if the policy does not exist. */
@@ -215,7 +219,7 @@ export async function readPolicy(
   name: string,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
-  const reply = await ask(client, 'GET', policyPath(name), { signal })
+  const reply = await requestVault(client, 'GET', policyPath(name), { signal })
   return reply.status === 404 ? undefined : reply.body.at('data').at('policy').string()
 }
 
@@ -226,12 +230,12 @@ export async function writePolicy(
   text: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'PUT', policyPath(name), { body: { policy: text }, signal })
+  await requestVault(client, 'PUT', policyPath(name), { body: { policy: text }, signal })
 }
 
 /** Deletes a policy. Does nothing if it does not exist. */
 export async function deletePolicy(client: VaultRequester, name: string, signal?: AbortSignal): Promise<void> {
-  await ask(client, 'DELETE', policyPath(name), { signal })
+  await requestVault(client, 'DELETE', policyPath(name), { signal })
 }
 
 /** The maximum number of paths per request. OpenBao rejects JSON that contains more than 1,000 strings. */
@@ -249,7 +253,7 @@ export async function capabilitiesSelf(
   const capabilities = new Map<string, string[]>()
   for (let start = 0; start < paths.length; start += PATHS_PER_REQUEST) {
     const part = paths.slice(start, start + PATHS_PER_REQUEST)
-    const { body } = await ask(client, 'POST', 'sys/capabilities-self', { body: { paths: part }, signal })
+    const { body } = await requestVault(client, 'POST', 'sys/capabilities-self', { body: { paths: part }, signal })
     for (const path of part) capabilities.set(path, body.at('data').at(path).strings())
   }
   return capabilities
@@ -284,7 +288,7 @@ function decodeTable<T>(data: Field, decode: (mount: Field) => T): Map<string, T
 export async function readMountAccessors(client: VaultRequester, signal?: AbortSignal): Promise<Set<string>> {
   const accessors = new Set<string>()
   for (const path of ['sys/mounts', 'sys/auth']) {
-    const mounts = (await ask(client, 'GET', path, { signal })).body.at('data')
+    const mounts = (await requestVault(client, 'GET', path, { signal })).body.at('data')
     for (const name of Object.keys(mounts.record())) accessors.add(mounts.at(name).at('accessor').string())
   }
   return accessors

@@ -11,7 +11,7 @@ const DEFAULT_PAUSE_MS = 1000
 /** The minimum pause, needed because `Retry-After` is in whole seconds and can be 0. */
 const MIN_PAUSE_MS = 250
 /** If the server returns only 429s for this long, pending requests fail and later requests fail without waiting. */
-const PATIENCE_MS = 60_000
+const MAX_WAIT_MS = 60_000
 
 export class Throttle {
   #pausedUntil = 0
@@ -31,7 +31,7 @@ export class Throttle {
   refused(retryAfterMs: number | undefined, now: number): number | undefined {
     this.#refusingSince ??= now
     const pause = Math.max(MIN_PAUSE_MS, retryAfterMs ?? DEFAULT_PAUSE_MS)
-    if (now + pause - this.#refusingSince > PATIENCE_MS) return undefined
+    if (now + pause - this.#refusingSince > MAX_WAIT_MS) return undefined
     this.#pausedUntil = Math.max(this.#pausedUntil, now + pause)
     return this.remaining(now)
   }

@@ -5,7 +5,7 @@
  * triggers at most one new login per token. This prevents a policy denial from causing a login for every request.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { readBytes, textWithGaps } from '../base/text/index.ts'
+import { readBytes, decodeLossy } from '../base/text/index.ts'
 import { VaultUsageError } from './errors.ts'
 import { LoginGuard } from './login-guard.ts'
 import {
@@ -188,7 +188,7 @@ class LoginTokens implements TokenProvider {
 function readToken(path: string): Sensitive<string> {
   let text: string
   try {
-    text = textWithGaps({ bytes: readBytes(path) }).trim()
+    text = decodeLossy({ bytes: readBytes(path) }).trim()
   } catch (error) {
     const message = `cannot read the token file ${path}; check its path and permissions`
     throw new VaultUsageError('vault-setting', path, message, error)

@@ -1,6 +1,6 @@
 /** Operations on the client's own token. */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { JsonRecord } from './decode.ts'
 import { type LoginResult, loginResultOf } from './login.ts'
 import type { VaultRequester } from './requester.ts'
@@ -26,7 +26,7 @@ export interface TokenInfo {
  * Looks up the client's token. Throws 'vault-denied' if it is invalid. Consumes one use if the token has limited uses.
  */
 export async function lookupSelf(client: VaultRequester, signal?: AbortSignal): Promise<TokenInfo> {
-  const { body } = await ask(client, 'GET', 'auth/token/lookup-self', { signal })
+  const { body } = await requestVault(client, 'GET', 'auth/token/lookup-self', { signal })
   const data = body.at('data')
   return {
     accessor: data.at('accessor').string(),
@@ -43,12 +43,12 @@ export async function lookupSelf(client: VaultRequester, signal?: AbortSignal): 
 
 /** Renews the client's token for its default TTL, up to its maximum TTL. */
 export async function renewSelf(client: VaultRequester): Promise<LoginResult> {
-  return loginResultOf((await ask(client, 'POST', 'auth/token/renew-self', { body: {} })).body)
+  return loginResultOf((await requestVault(client, 'POST', 'auth/token/renew-self', { body: {} })).body)
 }
 
 /** Immediately revokes the client's token and its children. A job that logs in should call this when it finishes. */
 export async function revokeSelf(client: VaultRequester, signal?: AbortSignal): Promise<void> {
-  await ask(client, 'POST', 'auth/token/revoke-self', { signal })
+  await requestVault(client, 'POST', 'auth/token/revoke-self', { signal })
 }
 
 /**
@@ -60,6 +60,6 @@ export async function createChildToken(
   settings: JsonRecord,
   signal?: AbortSignal,
 ): Promise<Sensitive<string>> {
-  const { body } = await ask(client, 'POST', 'auth/token/create', { body: settings, signal })
+  const { body } = await requestVault(client, 'POST', 'auth/token/create', { body: settings, signal })
   return sensitive(body.at('auth').at('client_token').string())
 }

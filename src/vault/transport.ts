@@ -44,11 +44,11 @@ export interface Exchange {
 
 /** Sends requests, either over the network (`Transport`) or to an in-process server (`LocalCarrier`). */
 export interface Carrier {
-  exchange(exchange: Exchange): Promise<Answered>
+  exchange(exchange: Exchange): Promise<ExchangeResponse>
   close(): Promise<void>
 }
 
-export interface Answered {
+export interface ExchangeResponse {
   readonly status: number
   readonly retryAfter: string | undefined
   readonly location: string | undefined
@@ -82,7 +82,7 @@ export class Transport implements Carrier {
     this.#options = options
   }
 
-  async exchange(exchange: Exchange): Promise<Answered> {
+  async exchange(exchange: Exchange): Promise<ExchangeResponse> {
     this.#agent ??= openAgent(this.#options)
     const agent = await this.#agent
     return new Promise((resolve, reject) => {
@@ -132,7 +132,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
   readonly #maxBytes: number
   readonly #wantsArchive: boolean
   readonly #now: () => number
-  readonly #resolve: (answered: Answered) => void
+  readonly #resolve: (answered: ExchangeResponse) => void
   readonly #reject: (error: ExchangeError) => void
   readonly #onAbort = (): void => this.#fail('aborted', this.#signal.reason)
   #controller: Dispatcher.DispatchController | undefined
@@ -145,7 +145,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
   constructor(
     { signal, archive }: Exchange,
     { maxResponseBytes, now }: Pick<TransportOptions, 'maxResponseBytes' | 'now'>,
-    resolve: (answered: Answered) => void,
+    resolve: (answered: ExchangeResponse) => void,
     reject: (error: ExchangeError) => void,
   ) {
     this.#signal = signal

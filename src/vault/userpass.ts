@@ -1,6 +1,6 @@
 /** Manages the users of a userpass auth method at `auth/<mount>`, and their login tokens. */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
-import { ask, askForKeys } from './ask.ts'
+import { requestVault, requestKeys } from './typed-request.ts'
 import { VaultError } from './errors.ts'
 import { encodeFolder, encodeName } from './path.ts'
 import type { VaultRequester } from './requester.ts'
@@ -12,7 +12,7 @@ export interface UserPlace {
 }
 
 export async function listUsers(client: VaultRequester, mount: string, signal?: AbortSignal): Promise<string[]> {
-  return askForKeys(client, `auth/${encodeFolder(mount)}/users`, signal)
+  return requestKeys(client, `auth/${encodeFolder(mount)}/users`, signal)
 }
 
 /** Returns a user's policies, or undefined if the user or the mount does not exist. */
@@ -22,7 +22,7 @@ export async function readUserPolicies(
   signal?: AbortSignal,
 ): Promise<string[] | undefined> {
   try {
-    const { status, body } = await ask(client, 'GET', pathOf(user), { signal })
+    const { status, body } = await requestVault(client, 'GET', pathOf(user), { signal })
     return status === 404 ? undefined : (body.at('data').at('token_policies').optional()?.strings() ?? [])
   } catch (error) {
     if (error instanceof VaultError && error.errors.join().includes('no handler for route')) return undefined
@@ -37,7 +37,7 @@ export async function writeUser(
   settings: Sensitive<Json>,
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', pathOf(user), { body: settings, signal })
+  await requestVault(client, 'POST', pathOf(user), { body: settings, signal })
 }
 
 /** Changes a user's password. Requires only the permission to change that user's password. */
@@ -46,12 +46,12 @@ export async function setOwnPassword(
   user: UserPlace,
   password: Sensitive<string>,
 ): Promise<void> {
-  await ask(client, 'POST', `${pathOf(user)}/password`, { body: password.map((text) => ({ password: text })) })
+  await requestVault(client, 'POST', `${pathOf(user)}/password`, { body: password.map((text) => ({ password: text })) })
 }
 
 /** Deletes a user. The user's existing tokens remain valid. */
 export async function deleteUser(client: VaultRequester, user: UserPlace, signal?: AbortSignal): Promise<void> {
-  await ask(client, 'DELETE', pathOf(user), { signal })
+  await requestVault(client, 'DELETE', pathOf(user), { signal })
 }
 
 /**
@@ -64,9 +64,9 @@ export async function revokeLogins(
   signal?: AbortSignal,
 ): Promise<void> {
   const logins = `auth/${encodeFolder(mount)}/login`
-  for (const folder of await askForKeys(client, `sys/leases/lookup/${logins}`, signal)) {
+  for (const folder of await requestKeys(client, `sys/leases/lookup/${logins}`, signal)) {
     if (folder.toLowerCase() !== `${name}/`) continue
-    await ask(client, 'PUT', `sys/leases/revoke-prefix/${logins}/${encodeFolder(folder)}`, {
+    await requestVault(client, 'PUT', `sys/leases/revoke-prefix/${logins}/${encodeFolder(folder)}`, {
       body: { sync: true },
       signal,
     })
@@ -75,7 +75,7 @@ export async function revokeLogins(
 
 /** Returns the users who have an unexpired token. Requires `sudo`. */
 export async function listSignedIn(client: VaultRequester, mount: string): Promise<string[]> {
-  const folders = await askForKeys(client, `sys/leases/lookup/auth/${encodeFolder(mount)}/login`)
+  const folders = await requestKeys(client, `sys/leases/lookup/auth/${encodeFolder(mount)}/login`)
   return folders.map((folder) => folder.slice(0, -1).toLowerCase())
 }
 

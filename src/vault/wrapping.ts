@@ -1,6 +1,6 @@
 /** Response wrapping: Vault stores data and returns a single-use token for retrieving it. */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { ask } from './ask.ts'
+import { requestVault } from './typed-request.ts'
 import type { Field } from './decode.ts'
 import type { VaultRequester } from './requester.ts'
 
@@ -20,7 +20,7 @@ export async function wrapData(
   wrapSeconds: number,
   signal?: AbortSignal,
 ): Promise<Wrapped> {
-  const { body } = await ask(client, 'POST', 'sys/wrapping/wrap', { body: data, wrapSeconds, signal })
+  const { body } = await requestVault(client, 'POST', 'sys/wrapping/wrap', { body: data, wrapSeconds, signal })
   const info = body.at('wrap_info')
   const expiresAt = info.at('creation_time').time() + info.at('ttl').count() * 1000
   return { token: sensitive(info.at('token').string()), expiresAt }
@@ -32,10 +32,10 @@ export async function lookupWrapped(
   token: Sensitive<string>,
   signal: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', 'sys/wrapping/lookup', { body: token.map((text) => ({ token: text })), signal })
+  await requestVault(client, 'POST', 'sys/wrapping/lookup', { body: token.map((text) => ({ token: text })), signal })
 }
 
 /** Returns the wrapped data. The client must use the wrapping token as its token. */
 export async function unwrapData(client: VaultRequester): Promise<Field> {
-  return (await ask(client, 'POST', 'sys/wrapping/unwrap')).body.at('data')
+  return (await requestVault(client, 'POST', 'sys/wrapping/unwrap')).body.at('data')
 }

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { renderComposeService } from '../../src/airflow/index.ts'
-import { filesNamed, openText } from '../../src/features/import/files.ts'
+import { diskFilesWith, openText } from '../../src/features/import/files.ts'
 import { filesOfFolder } from '../../src/features/import/folder.ts'
 import { readCompose } from '../../src/sources/read/index.ts'
 import { run } from '../airflow/airflow.helper.ts'
@@ -46,7 +46,7 @@ it.for([
   const { texts, calledIn } = filesOfFolder(folder, { environment: 'dev' })
   const chosen = texts.find(({ source }) => source === 'compose')?.files ?? []
   const env = { get: () => undefined }
-  const { found } = readCompose(chosen.map(openText), { env, files: filesNamed(new Map()), calledIn })
+  const { found } = readCompose(chosen.map(openText), { env, files: diskFilesWith(new Map()), calledIn })
   expect({ a: Object.fromEntries(found.map(({ id, data }) => [id, data.reveal()['value']])) }).toEqual(JSON.parse(out))
 })
 

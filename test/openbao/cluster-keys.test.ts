@@ -22,7 +22,7 @@ import {
 import { issueCertificate } from '../../src/base/system/issue-certificate.ts'
 import { decryptWith } from '../../src/base/encryption/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
-import { ask } from '../../src/vault/ask.ts'
+import { requestVault } from '../../src/vault/typed-request.ts'
 import {
   appRoleToken,
   capabilitiesSelf,
@@ -290,11 +290,11 @@ describe('a node that unseals itself', () => {
     await changeGroup(c.hub, 'desk', EDIT, how)
     issuer.signInAs('member@example.com', ['desk'])
     const member = await c.ask(async (client) => {
-      const begun = await ask(client, 'POST', 'auth/oidc/oidc/auth_url', {
+      const begun = await requestVault(client, 'POST', 'auth/oidc/oidc/auth_url', {
         body: { role: 'plenum-keys', redirect_uri: 'http://localhost:8250/oidc/callback' },
       })
       const { headers } = await fetch(begun.body.at('data').at('auth_url').string(), { redirect: 'manual' })
-      return ask(client, 'GET', 'auth/oidc/oidc/callback', {
+      return requestVault(client, 'GET', 'auth/oidc/oidc/callback', {
         query: Object.fromEntries(new URL(headers.get('location') ?? '').searchParams),
       })
     })

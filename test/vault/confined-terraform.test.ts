@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { installed } from '../../src/base/system/programs.ts'
+import { findProgramOutside } from '../../src/base/system/programs.ts'
 import { readPolicy, readRole } from '../../src/vault/index.ts'
 import { usePlaces, work } from '../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
@@ -15,7 +15,7 @@ import { makeIssuer } from './platform.helper.ts'
 usePlaces()
 vi.setConfig({ testTimeout: 300_000 })
 
-const NO_TERRAFORM = installed('terraform', work, process.env) === undefined
+const NO_TERRAFORM = findProgramOutside('terraform', work, process.env) === undefined
 const PLUGINS = process.env['PLENUM_TEST_TERRAFORM_PLUGINS']
 const YARD = { variables: { limit: '5' } }
 let vault: Target

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parse, stringify } from 'yaml'
-import { installed } from '../../src/base/system/programs.ts'
+import { findProgramOutside } from '../../src/base/system/programs.ts'
 import { Monitor } from '../../src/features/monitor/monitor.ts'
 import { reviewAccess } from '../../src/index.ts'
 import { enableAuditDevice, readPolicy } from '../../src/vault/index.ts'
@@ -110,7 +110,7 @@ describe('delete_version_after', () => {
 
   it("is cleared by the manual's script with a confined operator's token, or the script fails", async ({ skip }) => {
     const { target, folder } = smallHub()
-    skip(installed('jq', folder, process.env) === undefined, 'jq is not installed')
+    skip(findProgramOutside('jq', folder, process.env) === undefined, 'jq is not installed')
     const hub = new ConfinedHub(target, 'quay').declare({ yard: { connections: { db: { conn_type: 'http' } } } })
     hub.execute(await hub.ok('admin --offline'))
     await hub.signIn()

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { installed } from '../../src/base/system/programs.ts'
+import { findProgramOutside } from '../../src/base/system/programs.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { applyMerged } from '../../src/features/ci/apply.ts'
@@ -129,7 +129,8 @@ describe.each([
   })
 
   it('is valid by its schema', async ({ skip }) => {
-    if (installed('check-jsonschema', work, process.env) === undefined) skip('check-jsonschema is not installed')
+    if (findProgramOutside('check-jsonschema', work, process.env) === undefined)
+      skip('check-jsonschema is not installed')
     const files = system === 'gitlab' ? `${at.file} .gitlab-ci.yml` : at.file
     expect(await as(system, `check-jsonschema --builtin-schema vendor.${schema} ${files}`)).toContain('ok')
   })
@@ -294,6 +295,6 @@ it('writes nothing for wrong input, and replaces a file only with a yes', async 
 })
 
 it('writes workflows that actionlint accepts', async ({ skip }) => {
-  if (installed('actionlint', work, process.env) === undefined) skip('actionlint is not installed')
+  if (findProgramOutside('actionlint', work, process.env) === undefined) skip('actionlint is not installed')
   expect(await as('.', 'actionlint {github,walls,plain}/.github/workflows/*.yml')).toBe('')
 })

@@ -11,8 +11,8 @@ import { entryName } from '../../src/hub/entry-name.ts'
 import { affectsLogin } from '../../src/hub/login-mark.ts'
 import { objectIn } from '../../src/hub/stored-fields.ts'
 import { FERNET_KEY_WARNINGS, misspeltType, problemsOfFields } from '../../src/hub/value-problems.ts'
-import { sentence } from '../words.ts'
-import { type Catalogs, declaredEntries, type Entry, isDecided } from './entry.ts'
+import { sentence } from '../format.ts'
+import { type Catalogs, declaredEntries, type Entry, isDefinedInConfig } from './entry.ts'
 
 export interface Findings {
   /** Problems that block the write. */
@@ -94,7 +94,7 @@ export function idErrors({ kind, id, declared }: Entry, catalogs: Catalogs): str
     if (other.kind !== kind || other.id === id) return []
     if (id.startsWith(`${other.id}/`) || other.id.startsWith(`${id}/`))
       return `${other.id} already exists, and one id cannot be a parent folder of another. Use _ instead of /.`
-    return kind !== 'secret' && isDecided(other) && other.id.toLowerCase() === id.toLowerCase()
+    return kind !== 'secret' && isDefinedInConfig(other) && other.id.toLowerCase() === id.toLowerCase()
       ? `This id differs only in case from ${other.id}, so Airflow would use the same environment variable for both. Choose another id.`
       : []
   })

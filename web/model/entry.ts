@@ -8,7 +8,7 @@ import type { Catalog, CatalogEntry } from '../../src/hub/catalog-format.ts'
 import type { Reference } from '../../src/hub/hub.ts'
 import { objectFolder } from '../../src/hub/layout.ts'
 import { type CustomMetadata, PENDING_SET, PROJECT, wasApplied, writtenVersion } from '../../src/hub/marks.ts'
-import { applyCommand } from '../words.ts'
+import { applyCommand } from '../format.ts'
 
 export type Kind = CatalogEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
@@ -75,7 +75,7 @@ export function hasOwnFolder({ teams }: Catalog, kind: Kind): boolean {
 }
 
 /** Returns whether a value meant for the `chosen` project would be written to another project's folder. */
-export function isElsewhere({ kind, catalog }: Entry, chosen: Catalog): boolean {
+export function belongsToOtherProject({ kind, catalog }: Entry, chosen: Catalog): boolean {
   return hasOwnFolder(chosen, kind) && catalog?.vaultName !== chosen.vaultName
 }
 
@@ -123,7 +123,7 @@ export function nameProblem(kind: Kind, name: string): string | undefined {
 }
 
 /** Returns whether plenum.yaml defines the entry's fields. */
-export function isDecided({ declared }: Entry): boolean {
+export function isDefinedInConfig({ declared }: Entry): boolean {
   return declared?.external === false
 }
 
@@ -138,7 +138,7 @@ export function sourceOf({ declared, kind }: Entry, field: string): Reference | 
 
 export function isEditable(entry: Entry, field: string): boolean {
   const kind = sourceOf(entry, field)?.kind
-  return !isDecided(entry) || kind === 'generate' || kind === 'prompt'
+  return !isDefinedInConfig(entry) || kind === 'generate' || kind === 'prompt'
 }
 
 export function editedIn(entry: Entry): 'here' | 'both' | 'plenum.yaml' {
@@ -180,14 +180,14 @@ export function attentionOf(
 ): Attention | undefined {
   if (history?.state !== 'there') {
     const label = history?.state ?? 'missing'
-    const fix = isDecided(entry) ? `Run ${applyCommand(env)}.` : 'Open it to add it.'
+    const fix = isDefinedInConfig(entry) ? `Run ${applyCommand(env)}.` : 'Open it to add it.'
     return entry.declared && { tone: 'warn', label, text: `Declared, but ${label} in ${env}. ${fix}` }
   }
   if (loss !== undefined) {
     const text = `Airflow cannot use this entry in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
     return { tone: 'bad', label: 'invalid', text }
   }
-  if (!isDecided(entry) || isWrittenByPlenum(history)) return undefined
+  if (!isDefinedInConfig(entry) || isWrittenByPlenum(history)) return undefined
   return wasApplied(history.marks)
     ? { tone: 'warn', label: 'drift', text: `Changed outside Plenum in ${env} since the last apply.` }
     : { tone: 'warn', label: 'pending', text: `Not applied in ${env} yet. Run plenum plan -e ${env}.` }

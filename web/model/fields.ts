@@ -84,7 +84,7 @@ export function overlap(a: string, b: string): boolean {
  * Returns the reason why Airflow cannot use this data. Returns undefined if the data is valid, or if Airflow never
  * reads it.
  */
-export function lossOf({ kind, id, airflow }: Entry, data: JsonObject): string | undefined {
+export function unusableReason({ kind, id, airflow }: Entry, data: JsonObject): string | undefined {
   if (kind === 'secret') return undefined
   const plain = sensitive(JSON.parse(exactJsonText(data)) as JsonObject)
   const reading =
@@ -94,11 +94,15 @@ export function lossOf({ kind, id, airflow }: Entry, data: JsonObject): string |
   return reading.kind === 'lost' ? reading.reason : undefined
 }
 
-/** Like `lossOf`, for when only the field names are known. Each field gets a valid placeholder value. */
-export function lossByNames(entry: Entry, names: readonly string[], patch: Fields = new Map()): string | undefined {
+/** Like `unusableReason`, for when only the field names are known. Each field gets a valid placeholder value. */
+export function unusableReasonFromNames(
+  entry: Entry,
+  names: readonly string[],
+  patch: Fields = new Map(),
+): string | undefined {
   const standIns = names.map((name): [string, Json] => [
     name,
     name === 'port' ? 1 : name === 'extra' ? '{}' : 'http://host',
   ])
-  return lossOf(entry, dataOf([...new Map([...standIns, ...patch])].filter(([, value]) => value !== null)))
+  return unusableReason(entry, dataOf([...new Map([...standIns, ...patch])].filter(([, value]) => value !== null)))
 }

@@ -3,7 +3,7 @@ import { CONNECTION_FIELDS } from '../../src/airflow/connection.ts'
 import { formOf, isSecretField } from '../../src/airflow/connection-types.ts'
 import { isSensitiveName } from '../../src/airflow/sensitive-names.ts'
 import { joinFieldPath, splitFieldPath } from '../../src/hub/field-path.ts'
-import { type Entry, isDecided } from './entry.ts'
+import { type Entry, isDefinedInConfig } from './entry.ts'
 
 export interface FormRow {
   readonly name: string
@@ -46,7 +46,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
       isUsual: one.isUsual && !names.includes('extra'),
     })),
   ]
-  const offersMore = !isDecided(entry) && !isUri(names)
+  const offersMore = !isDefinedInConfig(entry) && !isUri(names)
   const ordered = known
     .filter(({ name, isUsual }) => names.includes(name) || (offersMore && isUsual))
     .map(({ name }) => name)

@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { parseDotenv } from '../../src/hub/dotenv.ts'
-import { messageOf } from '../words.ts'
+import { messageOf } from '../format.ts'
 import {
   type Catalogs,
   declaredElsewhere,
@@ -10,11 +10,11 @@ import {
   type Entry,
   entryIn,
   findDeclared,
-  isDecided,
-  isElsewhere,
+  isDefinedInConfig,
+  belongsToOtherProject,
   nameProblem,
 } from './entry.ts'
-import { connectionFrom, envNameOf } from './texts.ts'
+import { connectionFrom, envNameOf } from './formats.ts'
 
 type Outcome = { readonly entry: Entry; readonly data: JsonObject } | { readonly leftOut: string }
 export type PastedLine = { readonly line: number; readonly name: string } & Outcome
@@ -48,8 +48,8 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
     const fresh = entryIn(catalog, kind, id)
     const entry =
       (kind === 'secret' ? findDeclared(catalogs, kind, fresh.id) : byEnvName.get(envNameOf(fresh))) ?? fresh
-    if (isElsewhere(entry, catalog)) return { leftOut: declaredElsewhere(entry) }
-    if (isDecided(entry)) return { leftOut: `${entry.id} is set in plenum.yaml.` }
+    if (belongsToOtherProject(entry, catalog)) return { leftOut: declaredElsewhere(entry) }
+    if (isDefinedInConfig(entry)) return { leftOut: `${entry.id} is set in plenum.yaml.` }
     if (kind === 'secret' && value === '') return { leftOut: 'The value is empty.' }
     if (kind !== 'connection') return { entry, data: { [kind === 'secret' ? name : 'value']: value } }
     try {

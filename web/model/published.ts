@@ -2,8 +2,8 @@
 import { type ConnectionSummary, readSummaryRecord, summarize } from '../../src/hub/connection-summary.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import type { ComputedUses, IndexedEntry, IndexedNeed, IndexedVersion } from '../../src/hub/entry-index.ts'
-import { ageText, agoText, MINUTE } from '../words.ts'
-import { type Entry, type History, isDecided, matchesCatalog } from './entry.ts'
+import { ageText, agoText, MINUTE } from '../format.ts'
+import { type Entry, type History, isDefinedInConfig, matchesCatalog } from './entry.ts'
 
 /** The information about an entry in its project's index. Times are Unix milliseconds. */
 export interface Indexed {
@@ -47,7 +47,7 @@ export function summaryOf(
     (readSummaryRecord(history.marks, { version: history.number, at: history.at }) ??
       indexedVersion(row, history)?.connection)
   if (recorded) return recorded
-  if (!isDecided(entry) || (history !== undefined && !matchesCatalog(history))) return undefined
+  if (!isDefinedInConfig(entry) || (history !== undefined && !matchesCatalog(history))) return undefined
   const sources = ['conn_type', 'host', 'port', 'uri'].flatMap((name) => {
     const source = entry.declared?.fields[name]
     return source ? [{ name, source }] : []

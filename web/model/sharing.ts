@@ -2,7 +2,7 @@
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { objectFolder, SHARED } from '../../src/hub/layout.ts'
 import { copiedFrom, isCopy, isUnchangedCopy } from '../../src/hub/marks.ts'
-import { applyCommand } from '../words.ts'
+import { applyCommand } from '../format.ts'
 import type { Attention, Entry, History } from './entry.ts'
 import { type Indexed, indexedVersion } from './published.ts'
 

@@ -1,7 +1,7 @@
 /** Messages about which DAGs use an entry, and about the limits of the DAG code scan. Pure. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import type { EntryIndex } from '../../src/hub/entry-index.ts'
-import { agoText } from '../words.ts'
+import { agoText } from '../format.ts'
 import type { Findings } from './checks.ts'
 import type { Kind } from './entry.ts'
 import { type DagUsage, dagsOf, type Indexed } from './published.ts'

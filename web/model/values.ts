@@ -3,11 +3,11 @@
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
-import { type ConnectionSummary, LEFT_OUT, summarize } from '../../src/hub/connection-summary.ts'
+import { type ConnectionSummary, OMISSION_MARKER, summarize } from '../../src/hub/connection-summary.ts'
 import { isShowable } from '../../src/hub/field-secrecy.ts'
 import { fieldsOf as unpackedFields } from '../../src/hub/stored-fields.ts'
-import { type Entry, type History, isDecided, matchesCatalog } from './entry.ts'
-import { type Fields, fieldsOf, lossOf } from './fields.ts'
+import { type Entry, type History, isDefinedInConfig, matchesCatalog } from './entry.ts'
+import { type Fields, fieldsOf, unusableReason } from './fields.ts'
 import { isUri } from './form.ts'
 
 /** The information that stays in memory after an entry's values are read. Contains no secrets. */
@@ -20,7 +20,7 @@ export interface Reading {
 
 export function readingOf(entry: Entry, data: JsonObject): Reading {
   const summary = entry.kind === 'connection' ? summarize(sensitive(data)) : undefined
-  const loss = lossOf(entry, data)
+  const loss = unusableReason(entry, data)
   // Do not unpack a URI that Airflow cannot parse, because any part of it might be the password.
   const unpacked = summary ? [...unpackedFields(entry, sensitive(data))] : []
   const all = [...fieldsOf(data), ...unpacked.map(([name, value]) => [name, value.reveal()] as const)]
@@ -70,9 +70,9 @@ interface Sources {
 export function knownValues({ entry, history, names, summary, settings }: Sources): KnownValues {
   if (history?.state !== 'there') return new Map()
   const summarized = Object.entries(summaryFields(summary)).flatMap(([name, value]) =>
-    value === undefined || value === LEFT_OUT || names.includes(name) === isUri(names)
+    value === undefined || value === OMISSION_MARKER || names.includes(name) === isUri(names)
       ? []
-      : known(name, value, name === 'host' && String(value).endsWith(LEFT_OUT) ? 'shortened' : 'reported'),
+      : known(name, value, name === 'host' && String(value).endsWith(OMISSION_MARKER) ? 'shortened' : 'reported'),
   )
   const exact = settings
     ? [...settings].flatMap(([name, value]) => known(name, value, 'read'))
@@ -99,7 +99,7 @@ function summaryFields(summary: ConnectionSummary | undefined): Record<string, s
 
 /** Returns the literal values declared in plenum.yaml, or an empty list if Vault may contain different values. */
 function appliedLiterals(entry: Entry, history: History, summary: ConnectionSummary | undefined): [string, Json][] {
-  if (!isDecided(entry) || !matchesCatalog(history)) return []
+  if (!isDefinedInConfig(entry) || !matchesCatalog(history)) return []
   const literals = Object.entries(entry.declared?.fields ?? {}).flatMap(([name, source]): [string, Json][] =>
     source.kind === 'literal' ? [[name, source.value]] : [],
   )

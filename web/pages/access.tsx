@@ -3,7 +3,7 @@
  * entry.
  */
 import { useMemo } from 'preact/hooks'
-import { grantedBy, rightOn, RIGHTS, ROLE_OF } from '../../src/core/access/rights.ts'
+import { grantedBy, permissionOn, ENTRY_PERMISSIONS, ROLE_OF } from '../../src/core/access/permissions.ts'
 import { addressOf, go, parameter, setParameter } from '../address.ts'
 import { type Catalogs, folderOf, type Kind } from '../model/entry.ts'
 import { Search, Select } from '../parts/controls.tsx'
@@ -14,9 +14,9 @@ import { RoleLegend } from '../parts/roles.tsx'
 import { type Holder, PREFIX, readAccess } from '../vault/access.ts'
 import { readCatalogs } from '../vault/read-catalogs.ts'
 import { kv } from '../vault/kv.ts'
-import { type May, ownRights, sessions } from '../vault/session.ts'
+import { type CapabilityCheck, readOwnCapabilities, sessions } from '../vault/session.ts'
 import { ENVIRONMENTS, site } from '../vault/site.ts'
-import { ageText } from '../words.ts'
+import { ageText } from '../format.ts'
 
 interface Area {
   readonly title: string
@@ -53,9 +53,9 @@ function entryArea(catalogs: Catalogs, find: string): Area | undefined {
   return find.includes('/') ? { title: find, paths: [find], isEntry: true } : undefined
 }
 
-function strongest(may: May, { paths, isEntry }: Area): string {
-  const rights = new Set(paths.map((path) => rightOn(may, site.mount, path)))
-  const right = RIGHTS.find((one) => rights.has(one))
+function strongest(may: CapabilityCheck, { paths, isEntry }: Area): string {
+  const rights = new Set(paths.map((path) => permissionOn(may, site.mount, path)))
+  const right = ENTRY_PERMISSIONS.find((one) => rights.has(one))
   return right === undefined ? '' : rights.size === 1 || isEntry ? ROLE_OF[right] : `${ROLE_OF[right]} (some)`
 }
 
@@ -92,7 +92,7 @@ export function Access({ env }: { env: string }) {
           {access ? (
             <Holders holders={access.holders} areas={areas} find={find} />
           ) : (
-            <OwnRights env={env} areas={areas} />
+            <OwnPermissions env={env} areas={areas} />
           )}
           <RoleLegend />
           <p class="quiet">
@@ -210,13 +210,13 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
  */
 const MAX_PATHS = 400
 
-function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
+function OwnPermissions({ env, areas }: { env: string; areas: readonly Area[] }) {
   const loaded = useLoad(
     () =>
       Promise.all(
         areas.map(async (area) => {
           const paths = area.paths.slice(0, MAX_PATHS)
-          const may = await ownRights(
+          const may = await readOwnCapabilities(
             env,
             paths.flatMap((path) => [kv('data', path), kv('metadata', path)]),
           )

@@ -6,7 +6,7 @@ import type { DagUsage } from '../model/published.ts'
 import { usageCaveats } from '../model/usage.ts'
 import { Age } from '../parts/notices.tsx'
 import { attentionTo, type Item } from '../vault/inventory.ts'
-import { isRefusal } from '../vault/request.ts'
+import { isRequestFailure } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
 import { type Column, detailsOf, issuesOf, type Row, sharingText } from './entries-rows.ts'
 
@@ -115,7 +115,7 @@ function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | unde
 function stateOf({ entry, items, project }: Row, { env, value, error }: Column) {
   if (!sessions.has(env)) return null
   if (error !== undefined)
-    return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no response'
+    return isRequestFailure(error, 'denied') ? 'no access' : isRequestFailure(error, 'absent') ? 'none' : 'no response'
   const item = items.find((one) => one.env === env)
   const isAwaited = value?.isPreview ? !item || item.lacks === 'history' : item?.lacks === 'history' && !item.indexed
   if (value === undefined || isAwaited) return <i class="bar" />

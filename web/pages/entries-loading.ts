@@ -4,14 +4,14 @@
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { ASK_AGAIN_AFTER, useAction, useLoad, useRedraw, useWindowEvent } from '../parts/hooks.ts'
+import { RETRY_DELAY_MS, useAction, useLoad, useRedraw, useWindowEvent } from '../parts/hooks.ts'
 import { complete, type Inventory, isIncomplete, isUnconfirmed, readInventory } from '../vault/inventory.ts'
-import { AT_ONCE } from '../vault/kv.ts'
+import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { memoryOf } from '../vault/memory.ts'
 import { forgetCatalogs } from '../vault/read-catalogs.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
-import { MINUTE } from '../words.ts'
+import { MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**
@@ -63,7 +63,7 @@ export function useRefresh(reload: () => void) {
     run(async () => {
       const due = rows.flatMap(({ items }) => items.filter(isUnconfirmed))
       try {
-        await mapBounded(due, AT_ONCE, async (item, done) => {
+        await mapBounded(due, MAX_PARALLEL_REQUESTS, async (item, done) => {
           if (done % 50 === 0) setProgress({ done, total: due.length })
           if (isOpen.current) await complete(item)
         })
@@ -92,13 +92,14 @@ export function useCompletion(rows: readonly Row[], onFetched: () => void): unkn
         setFailure((before) => (before?.env === env ? undefined : before))
         onFetched()
       }
-      mapBounded(lacking.filter((item) => item.env === env).slice(0, 10 * AT_ONCE), AT_ONCE, complete).then(
-        resume,
-        (error: unknown) => {
-          setFailure({ env, error })
-          setTimeout(resume, ASK_AGAIN_AFTER)
-        },
-      )
+      mapBounded(
+        lacking.filter((item) => item.env === env).slice(0, 10 * MAX_PARALLEL_REQUESTS),
+        MAX_PARALLEL_REQUESTS,
+        complete,
+      ).then(resume, (error: unknown) => {
+        setFailure({ env, error })
+        setTimeout(resume, RETRY_DELAY_MS)
+      })
     }
   })
   return failure?.error

@@ -3,7 +3,7 @@ import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS } from '.
 import { dagsOf, nextRotation, summaryOf } from '../model/published.ts'
 import type { Loaded } from '../parts/hooks.ts'
 import { attentionTo, type Inventory, isOriginal, type Item } from '../vault/inventory.ts'
-import { DAY } from '../words.ts'
+import { DAY } from '../format.ts'
 
 export const OLD_DAYS = 180
 

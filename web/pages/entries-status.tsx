@@ -6,7 +6,7 @@ import { Command, Notice } from '../parts/notices.tsx'
 import { type Inventory, isIncomplete } from '../vault/inventory.ts'
 import { localStoreOf } from '../vault/local.ts'
 import { isPublishing } from '../vault/publishing.ts'
-import { agoText, applyCommand, entryCount, MINUTE } from '../words.ts'
+import { agoText, applyCommand, entryCount, MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**

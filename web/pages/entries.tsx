@@ -6,14 +6,14 @@ import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
 import { Button, Choice, Search, Select } from '../parts/controls.tsx'
 import { useAction, useRedraw, useTitle } from '../parts/hooks.ts'
-import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
+import { Command, Notice, Pending, Tag, ErrorNotice } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
-import { counterpart, type Seen } from '../vault/catalogs.ts'
-import { AT_ONCE } from '../vault/kv.ts'
+import { counterpart, type EntrySnapshot } from '../vault/catalogs.ts'
+import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { defaultEnvironment, sessions, signedIn } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
-import { copying, deleting, takingBack, type Write } from '../vault/writes.ts'
-import { applyCommand, entryCount } from '../words.ts'
+import { prepareCopy, prepareDelete, prepareUndelete, type Write } from '../vault/writes.ts'
+import { applyCommand, entryCount } from '../format.ts'
 import { useColumns, useRefresh } from './entries-loading.ts'
 import { filtered, OLD_DAYS, type Row, rowsOf, search } from './entries-rows.ts'
 import { Ages, Gaps } from './entries-status.tsx'
@@ -111,7 +111,7 @@ export function Entries() {
       {[...places].map(([one, inventory]) => (
         <Gaps key={one} env={one} inventory={inventory} />
       ))}
-      <Trouble error={error} />
+      <ErrorNotice error={error} />
       {done && (
         <Notice>
           <span>
@@ -120,7 +120,9 @@ export function Entries() {
           {done.verb === 'Delete' && (
             <Button
               look="link"
-              onClick={() => setReview({ verb: 'Undelete', writes: done.writes.map(({ seen }) => takingBack(seen)) })}
+              onClick={() =>
+                setReview({ verb: 'Undelete', writes: done.writes.map(({ seen }) => prepareUndelete(seen)) })
+              }
             >
               Undo
             </Button>
@@ -231,16 +233,18 @@ function Selection({
   const [env, setEnv] = useState(initial)
   const { run, error, isBusy } = useAction()
   const isWritable = (where: string) => rows.every((row) => mayWrite(where, row))
-  const prepare = (verb: Batch['verb'], writeOf: (seen: Seen) => Write | Promise<Write>) =>
+  const prepare = (verb: Batch['verb'], writeOf: (seen: EntrySnapshot) => Write | Promise<Write>) =>
     run(async () =>
       onReview({
         verb,
-        writes: await mapBounded(rows, AT_ONCE, async ({ entry }) => writeOf(await counterpart(env, entry))),
+        writes: await mapBounded(rows, MAX_PARALLEL_REQUESTS, async ({ entry }) =>
+          writeOf(await counterpart(env, entry)),
+        ),
       }),
     )
   return (
     <div class="tools foot">
-      <Trouble error={error} />
+      <ErrorNotice error={error} />
       <span>{rows.length} selected in</span>
       <Select label="Environment" value={env} options={signedIn()} onChange={setEnv} />
       <div class="actions">
@@ -249,13 +253,13 @@ function Selection({
           (to) =>
             to !== env &&
             isWritable(to) && (
-              <Button key={to} isBusy={isBusy} onClick={() => prepare('Save', (seen) => copying(seen, to))}>
+              <Button key={to} isBusy={isBusy} onClick={() => prepare('Save', (seen) => prepareCopy(seen, to))}>
                 Copy to {to}
               </Button>
             ),
         )}
         {isWritable(env) && (
-          <Button isBusy={isBusy} onClick={() => prepare('Delete', deleting)}>
+          <Button isBusy={isBusy} onClick={() => prepare('Delete', prepareDelete)}>
             Delete
           </Button>
         )}

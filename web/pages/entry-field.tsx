@@ -10,14 +10,14 @@ import { generateFernetKey, generateValue } from '../../src/core/apply/generate.
 import { alphabetOf } from '../../src/hub/alphabets.ts'
 import type { Reference } from '../../src/hub/hub.ts'
 import { entryAddress } from '../address.ts'
-import { declaredEntries, isDecided, isEditable, sourceOf } from '../model/entry.ts'
+import { declaredEntries, isDefinedInConfig, isEditable, sourceOf } from '../model/entry.ts'
 import { type Edit, editOf, type Edits, readEdit } from '../model/fields.ts'
 import { type FormRow, isUri } from '../model/form.ts'
 import { isWhole, type KnownValue, type KnownValues, mayBeSetting, SUMMARIZED } from '../model/values.ts'
 import { Button, PRIVATE } from '../parts/controls.tsx'
 import { useLoad } from '../parts/hooks.ts'
 import { Countdown, type Revealed } from '../parts/values.tsx'
-import type { Seen } from '../vault/catalogs.ts'
+import type { EntrySnapshot } from '../vault/catalogs.ts'
 import { readCatalogs } from '../vault/read-catalogs.ts'
 
 const DOTS = '••••••••'
@@ -25,7 +25,7 @@ const DEFAULT_RECIPE = { length: 32, alphabet: alphabetOf('alphanumeric') ?? '' 
 const random = (bytes: number) => crypto.getRandomValues(new Uint8Array(bytes))
 
 export interface FormProps {
-  readonly seen: Seen
+  readonly seen: EntrySnapshot
   readonly type: string
   readonly known: KnownValues
   readonly showsSettings: boolean
@@ -109,7 +109,7 @@ export function FieldRow(props: RowProps) {
       )}
       <span class="beside">
         {secretActions}
-        {(partOf || isDecided(entry)) && !(literal !== undefined && literal !== text) && (
+        {(partOf || isDefinedInConfig(entry)) && !(literal !== undefined && literal !== text) && (
           <span>{partOf ? `Part of ${partOf}` : <Source env={seen.env} source={source} />}</span>
         )}
       </span>
@@ -192,7 +192,7 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
           </label>
         )}
         {isSet && edit !== undefined && <Action text="Undo" row={row} onClick={() => put(undefined)} />}
-        {isSet && edit === undefined && !isDecided(entry) && name !== 'conn_type' && name !== 'value' && (
+        {isSet && edit === undefined && !isDefinedInConfig(entry) && name !== 'conn_type' && name !== 'value' && (
           <Action text="Remove" row={row} onClick={() => put(null)} />
         )}
       </span>

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import { formOf } from '../../src/airflow/connection-types.ts'
 import { joinFieldPath } from '../../src/hub/field-path.ts'
-import { isDecided } from '../model/entry.ts'
+import { isDefinedInConfig } from '../model/entry.ts'
 import { overlap } from '../model/fields.ts'
 import { type FormRow, isUri, rowsOf } from '../model/form.ts'
 import { partsOf } from '../model/values.ts'
@@ -26,7 +26,7 @@ export function EntryForm(props: FormProps) {
   const isConnection = entry.kind === 'connection'
   const mayAdd =
     mayWrite &&
-    !isDecided(entry) &&
+    !isDefinedInConfig(entry) &&
     (isConnection ? !names.includes('extra') && !isUri(names) : entry.kind === 'secret')
   const fresh = joinFieldPath([...(isConnection ? ['extra'] : []), key?.trim() ?? ''])
   const isTaken = names.some((name) => overlap(name, fresh))

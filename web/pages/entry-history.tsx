@@ -3,8 +3,8 @@ import { describeFields, describeVia } from '../../src/hub/change-authors.ts'
 import { parameter } from '../address.ts'
 import type { History, Version, Written } from '../model/entry.ts'
 import { Button } from '../parts/controls.tsx'
-import { timeText } from '../words.ts'
-import { Ago, Folded, Section } from './entry-section.tsx'
+import { timeText } from '../format.ts'
+import { Ago, CollapsibleList, Section } from './entry-section.tsx'
 
 interface HistoryProps {
   readonly history: History
@@ -28,7 +28,7 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
   ])
   return (
     <Section title="History">
-      <Folded items={events} isOpen={linked > 0} />
+      <CollapsibleList items={events} isOpen={linked > 0} />
       {versions.some((version) => (version.origin ?? version).reported === undefined) && (
         <small>
           Versions marked “no record” were written outside Plenum or by an older release. See Vault’s audit log for

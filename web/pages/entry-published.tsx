@@ -7,17 +7,17 @@ import { plural } from '../../src/base/text/plural.ts'
 import type { IndexedRotation, IndexedUse } from '../../src/hub/entry-index.ts'
 import { entryName } from '../../src/hub/entry-name.ts'
 import { type LoginState, readLoginMark } from '../../src/hub/login-mark.ts'
-import { isDecided } from '../model/entry.ts'
+import { isDefinedInConfig } from '../model/entry.ts'
 import { dagsOf, type Indexed, indexedVersion, nextRotation } from '../model/published.ts'
 import { usageCaveats } from '../model/usage.ts'
 import { useNow } from '../parts/hooks.ts'
 import { Command } from '../parts/notices.tsx'
-import type { Seen } from '../vault/catalogs.ts'
-import { ageText, applyCommand, MINUTE, timeText } from '../words.ts'
-import { Ago, Folded, Section } from './entry-section.tsx'
+import type { EntrySnapshot } from '../vault/catalogs.ts'
+import { ageText, applyCommand, MINUTE, timeText } from '../format.ts'
+import { Ago, CollapsibleList, Section } from './entry-section.tsx'
 
 interface PublishedProps {
-  readonly seen: Seen
+  readonly seen: EntrySnapshot
   readonly indexed: Indexed | undefined
 }
 
@@ -57,7 +57,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
   return (
     <Section title="Used by" aside={usage.dagCount > 0 && <span class="quiet">{plural(usage.dagCount, 'DAG')}</span>}>
       {items.length > 0 ? (
-        <Folded items={items} />
+        <CollapsibleList items={items} />
       ) : (
         <p>{caveats.length > 0 ? 'None found, but a DAG may still use it.' : 'No DAG in the hub’s folder uses it.'}</p>
       )}
@@ -119,7 +119,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   const rule = entry.declared?.rotate ?? row?.rotation
   if (rule === undefined) {
     // Older releases published no index, and their catalogs may not include rotation rules.
-    const text = isDecided(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
+    const text = isDefinedInConfig(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
     return <Section title="Rotation" aside={<span class="quiet">{text}</span>} />
   }
   const state = row?.rotation?.state
@@ -190,7 +190,11 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   )
 }
 
-function loginOf({ history }: Seen, { by }: IndexedRotation, indexed: Indexed | undefined): LoginState | undefined {
+function loginOf(
+  { history }: EntrySnapshot,
+  { by }: IndexedRotation,
+  indexed: Indexed | undefined,
+): LoginState | undefined {
   if (by === 'generate' || history?.state !== 'there') return undefined
   const mark = readLoginMark(history.marks)
   if (mark) return mark.version === history.number ? mark.state : 'untested'

@@ -1,13 +1,13 @@
 /** Shared components for the sections next to an entry's form. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { type Around, Button } from '../parts/controls.tsx'
+import { type WithChildren, Button } from '../parts/controls.tsx'
 import { useNow } from '../parts/hooks.ts'
-import { agoText, MINUTE, timeText } from '../words.ts'
+import { agoText, MINUTE, timeText } from '../format.ts'
 
-const FOLDED_LENGTH = 5
+const COLLAPSED_LENGTH = 5
 
-export function Section({ title, aside, children }: Around & { title: string; aside?: ComponentChildren }) {
+export function Section({ title, aside, children }: WithChildren & { title: string; aside?: ComponentChildren }) {
   return (
     <section aria-label={title}>
       <div class="apart">
@@ -20,15 +20,15 @@ export function Section({ title, aside, children }: Around & { title: string; as
 }
 
 /** A list that shows only its first few items until it is expanded. `items` must be `li` elements. */
-export function Folded({ items, isOpen = false }: { items: readonly ComponentChildren[]; isOpen?: boolean }) {
+export function CollapsibleList({ items, isOpen = false }: { items: readonly ComponentChildren[]; isOpen?: boolean }) {
   const [showsAll, setShowsAll] = useState(isOpen)
-  const isLong = items.length > FOLDED_LENGTH + 1
+  const isLong = items.length > COLLAPSED_LENGTH + 1
   return (
     <>
-      <ul>{isLong && !showsAll ? items.slice(0, FOLDED_LENGTH) : items}</ul>
+      <ul>{isLong && !showsAll ? items.slice(0, COLLAPSED_LENGTH) : items}</ul>
       {isLong && (
         <Button look="link" onClick={() => setShowsAll(!showsAll)}>
-          {showsAll ? 'Show fewer' : `Show ${items.length - FOLDED_LENGTH} more`}
+          {showsAll ? 'Show fewer' : `Show ${items.length - COLLAPSED_LENGTH} more`}
         </Button>
       )}
     </>

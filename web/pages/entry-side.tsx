@@ -4,8 +4,8 @@
  */
 import { useState } from 'preact/hooks'
 import { addressOf, entryAddress, parameter, setParameter } from '../address.ts'
-import { editedIn, isDecided } from '../model/entry.ts'
-import { lossByNames } from '../model/fields.ts'
+import { editedIn, isDefinedInConfig } from '../model/entry.ts'
+import { unusableReasonFromNames } from '../model/fields.ts'
 import { rowsOf } from '../model/form.ts'
 import { type Indexed, indexedVersion } from '../model/published.ts'
 import type { Reading } from '../model/values.ts'
@@ -14,19 +14,19 @@ import { Button } from '../parts/controls.tsx'
 import { useLoad } from '../parts/hooks.ts'
 import { Age } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
-import { counterpart, type Seen } from '../vault/catalogs.ts'
+import { counterpart, type EntrySnapshot } from '../vault/catalogs.ts'
 import { differences } from '../vault/compare.ts'
-import { isRefusal } from '../vault/request.ts'
+import { isRequestFailure } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
-import { copying, restoring, type Write } from '../vault/writes.ts'
-import { messageOf } from '../words.ts'
+import { prepareCopy, prepareRestore, type Write } from '../vault/writes.ts'
+import { messageOf } from '../format.ts'
 import { EntryHistory } from './entry-history.tsx'
 import { Rotation, UsedBy } from './entry-published.tsx'
 import { Section } from './entry-section.tsx'
 
 interface SideProps {
-  readonly seen: Seen
+  readonly seen: EntrySnapshot
   readonly type: string
   readonly indexed: Indexed | undefined
   readonly reading: Reading | undefined
@@ -42,7 +42,7 @@ export function EntrySide(props: SideProps) {
   const isOwn = entry.sharedBy === undefined
   const restore = (number: number) => {
     setParameter('version', String(number))
-    prepare(() => restoring(seen, number))
+    prepare(() => prepareRestore(seen, number))
   }
   return (
     <>
@@ -74,7 +74,7 @@ export function EntrySide(props: SideProps) {
 
 function InAirflow({ seen: { env, entry, history, names }, indexed, reading, mayRead }: SideProps) {
   const published = indexedVersion(indexed?.row, history)?.loss
-  const loss = reading ? reading.loss : (published ?? lossByNames(entry, names))
+  const loss = reading ? reading.loss : (published ?? unusableReasonFromNames(entry, names))
   const isChecked = reading !== undefined || published !== undefined
   const lookup = addressOf(`${env}/look-up/${entry.kind}/${entry.id}`, { project: parameter('project') })
   return (
@@ -100,7 +100,7 @@ function InAirflow({ seen: { env, entry, history, names }, indexed, reading, may
 
 function Environments(props: SideProps) {
   const { seen, mayRead } = props
-  const [compared, setCompared] = useState<Seen>()
+  const [compared, setCompared] = useState<EntrySnapshot>()
   const compare = seen.history?.state === 'there' && mayRead && sessions.size > 1 && (
     <Button look="link" onClick={() => setCompared(seen)}>
       Compare values
@@ -110,7 +110,7 @@ function Environments(props: SideProps) {
     <Section title="Other environments" aside={compare}>
       {ENVIRONMENTS.filter((other) => other !== seen.env).map((other) =>
         sessions.has(other) ? (
-          <Elsewhere key={other} {...props} env={other} isCompared={compared === seen} />
+          <OtherEnvironment key={other} {...props} env={other} isCompared={compared === seen} />
         ) : (
           <div key={other} class="apart">
             {other}
@@ -122,7 +122,7 @@ function Environments(props: SideProps) {
   )
 }
 
-function Elsewhere({
+function OtherEnvironment({
   env,
   seen,
   type,
@@ -149,7 +149,11 @@ function Elsewhere({
       <span class="quiet">
         {error !== undefined && (
           <span title={messageOf(error)}>
-            {isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'missing' : 'unavailable'}
+            {isRequestFailure(error, 'denied')
+              ? 'no access'
+              : isRequestFailure(error, 'absent')
+                ? 'missing'
+                : 'unavailable'}
           </span>
         )}
         {!other && error === undefined && <span class="bar" />}
@@ -164,8 +168,8 @@ function Elsewhere({
       </span>
       {other && history?.state === 'there' && (
         <>
-          {mayWrite && !isDecided(entry) && seen.history?.state !== 'there' && (
-            <Button look="link" onClick={() => prepare(() => copying(other, seen.env))}>
+          {mayWrite && !isDefinedInConfig(entry) && seen.history?.state !== 'there' && (
+            <Button look="link" onClick={() => prepare(() => prepareCopy(other, seen.env))}>
               Copy from {env}
             </Button>
           )}

@@ -9,14 +9,14 @@ import type { JsonObject } from '../../src/airflow/connection.ts'
 import { formOf } from '../../src/airflow/connection-types.ts'
 import { exactJsonText } from '../../src/base/sensitive/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
-import { type ConnectionSummary, LEFT_OUT } from '../../src/hub/connection-summary.ts'
+import { type ConnectionSummary, OMISSION_MARKER } from '../../src/hub/connection-summary.ts'
 import { addressOf, setParameter } from '../address.ts'
 import {
   type Attention,
   attentionOf,
   declaredType,
   editedIn,
-  isDecided,
+  isDefinedInConfig,
   isEditable,
   type Kind,
   nameOf,
@@ -25,27 +25,27 @@ import {
 import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'
 import { isUri, rowsOf } from '../model/form.ts'
 import { type Indexed, indexedVersion, summaryOf } from '../model/published.ts'
-import { asEnvLine, asUri, asYaml } from '../model/texts.ts'
+import { asEnvLine, asUri, asYaml } from '../model/formats.ts'
 import { isWhole, knownValues, mayBeSetting } from '../model/values.ts'
 import { Button } from '../parts/controls.tsx'
 import { Menu } from '../parts/dialog.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
 import { Ignored } from '../parts/ignored.tsx'
-import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
+import { Command, Notice, Pending, Tag, ErrorNotice } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import { useUnsaved } from '../parts/unsaved.ts'
 import { Undeclared } from '../parts/undeclared.tsx'
 import { Copied, useValues } from '../parts/values.tsx'
-import type { Seen } from '../vault/catalogs.ts'
+import type { EntrySnapshot } from '../vault/catalogs.ts'
 import { indexedEntry } from '../vault/indexes.ts'
 import { kv, readValues } from '../vault/kv.ts'
-import { type May, ownRights, sessions } from '../vault/session.ts'
+import { type CapabilityCheck, readOwnCapabilities, sessions } from '../vault/session.ts'
 import { locateToRead, sharingIssue } from '../vault/sharing.ts'
-import { deleting, patching, takingBack, type Write } from '../vault/writes.ts'
-import { applyCommand } from '../words.ts'
+import { prepareDelete, preparePatch, prepareUndelete, type Write } from '../vault/writes.ts'
+import { applyCommand } from '../format.ts'
 import { sharingText } from './entries-rows.ts'
 import { EntryForm } from './entry-form.tsx'
-import { type Race, RaceDialog, readRace } from './entry-race.tsx'
+import { type EditConflict, EditConflictDialog, readEditConflict } from './entry-conflict.tsx'
 import { EntrySide } from './entry-side.tsx'
 import { takeDraft } from './new-entry.tsx'
 
@@ -60,7 +60,9 @@ export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind;
   const path = found.value?.entry.path
   const rights = useLoad(
     async () =>
-      path === undefined ? undefined : ownRights(env, [kv('data', path), kv('delete', path), kv('undelete', path)]),
+      path === undefined
+        ? undefined
+        : readOwnCapabilities(env, [kv('data', path), kv('delete', path), kv('undelete', path)]),
     [path, sessions.get(env)?.token],
   )
   return (
@@ -80,19 +82,19 @@ export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind;
 }
 
 interface OpenProps {
-  readonly loaded: Seen & { readonly indexed: Indexed | undefined; readonly issue: Attention | undefined }
-  readonly may: May
+  readonly loaded: EntrySnapshot & { readonly indexed: Indexed | undefined; readonly issue: Attention | undefined }
+  readonly may: CapabilityCheck
   readonly draft: Edits
   readonly reload: () => void
 }
 
 function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
-  const [caughtUp, setCaughtUp] = useState<{ from: Seen; to: Seen }>()
+  const [caughtUp, setCaughtUp] = useState<{ from: EntrySnapshot; to: EntrySnapshot }>()
   const seen = caughtUp?.from === loaded ? caughtUp.to : loaded
   const { env, entry, history, names } = seen
   const [edits, setEdits] = useState(draft)
   const [review, setReview] = useState<{ write: Write; isOfForm?: true }>()
-  const [race, setRace] = useState<Race>()
+  const [race, setRace] = useState<EditConflict>()
   const [copied, setCopied] = useState<string>()
   const [saved, setSaved] = useState<number>()
   const values = useValues(seen)
@@ -107,14 +109,14 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
   const mayWrite =
     isOwn &&
     may(isThere ? 'patch' : history ? 'update' : 'create', kv('data', entry.path)) &&
-    (isThere || !isDecided(entry)) &&
+    (isThere || !isDefinedInConfig(entry)) &&
     !badName
   const row = loaded.indexed?.row
   const summary = reading ? reading.summary : summaryOf(entry, history, row)
   const known = knownValues({ entry, history, names, summary, settings })
   const type = edits.get('conn_type')?.text ?? summary?.type ?? declaredType(entry) ?? ''
 
-  const reviewEdits = (base: Seen, typed: Edits) => {
+  const reviewEdits = (base: EntrySnapshot, typed: Edits) => {
     const read = Array.from(typed, ([name, edit]) => ({ name, ...readEdit(entry.kind, name, edit) }))
     if (read.some((one) => 'problem' in one)) return document.querySelector<HTMLElement>('[aria-invalid=true]')?.focus()
     const patch = new Map(
@@ -127,7 +129,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
     // Do not take the summary from plenum.yaml: once a summary is recorded, `plenum apply` no longer checks the value
     // itself.
     const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
-    if (patch.size > 0) setReview({ write: patching({ ...base, summary: before }, patch), isOfForm: true })
+    if (patch.size > 0) setReview({ write: preparePatch({ ...base, summary: before }, patch), isOfForm: true })
   }
   const prepare = (make: () => Write | Promise<Write>) => run(async () => setReview({ write: await make() }))
   const finish = ([written]: readonly Write[]) => {
@@ -140,10 +142,10 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
     if (written || edits.size === 0) reload()
   }
   const loseRace = async () => {
-    setRace(await readRace(seen, mayRead))
+    setRace(await readEditConflict(seen, mayRead))
     setReview(undefined)
   }
-  const catchUp = (to: Seen, kept: Edits) => {
+  const catchUp = (to: EntrySnapshot, kept: Edits) => {
     setCaughtUp({ from: loaded, to })
     setEdits(kept)
     setRace(undefined)
@@ -158,7 +160,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
     const open = rowsOf(entry, type, names).filter(
       ({ isSecret, isExtra }) => entry.kind === 'connection' && !isSecret && !isExtra,
     )
-    const lacksType = !isDecided(entry) && names.includes('conn_type') && type === ''
+    const lacksType = !isDefinedInConfig(entry) && names.includes('conn_type') && type === ''
     const whole = open.flatMap(({ name }) => {
       const one = known.get(name)
       return isWhole(one) ? [[name, one.value] as const] : []
@@ -203,15 +205,15 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
         {isThere && (
           <div class="actions">
             <Menu label="Copy as" items={[...forms, ['YAML for plenum.yaml', copyYaml]]} />
-            {isOwn && !isDecided(entry) && may('update', kv('delete', entry.path)) && (
-              <Button onClick={() => prepare(() => deleting(seen))}>Delete</Button>
+            {isOwn && !isDefinedInConfig(entry) && may('update', kv('delete', entry.path)) && (
+              <Button onClick={() => prepare(() => prepareDelete(seen))}>Delete</Button>
             )}
           </div>
         )}
       </div>
       <div class="entry">
         <div class="stack">
-          <Trouble error={error} owner={entry.catalog?.owner} />
+          <ErrorNotice error={error} owner={entry.catalog?.owner} />
           {saved !== undefined && saved === history?.number && <Notice>You saved version {saved}.</Notice>}
           {copied && <Copied what={copied} onCleared={() => setCopied(undefined)} />}
           {isOwn ? (
@@ -264,7 +266,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
                 {badName} {mayWrite && `Fill in the fields to ${history ? 'save a new version' : 'create it'}.`}
               </span>
               {isOwn && history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (
-                <Button look="link" onClick={() => prepare(() => takingBack(seen))}>
+                <Button look="link" onClick={() => prepare(() => prepareUndelete(seen))}>
                   Undelete
                 </Button>
               )}
@@ -285,7 +287,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
             onHide={values.hide}
             onCopy={(name) => copy(name, (data) => editOf(fieldsOf(data).get(name) ?? '').text)}
           />
-          {isDecided(entry) && (!isThere || editedIn(entry) !== 'here') && (
+          {isDefinedInConfig(entry) && (!isThere || editedIn(entry) !== 'here') && (
             <p class="quiet">
               {isThere
                 ? 'To change a field that plenum.yaml sets, edit its source and run'
@@ -317,7 +319,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
       </div>
       {review && <Review writes={[review.write]} onClose={finish} onRace={review.isOfForm && loseRace} />}
       {race && (
-        <RaceDialog
+        <EditConflictDialog
           race={race}
           edits={edits}
           onClose={() => setRace(undefined)}
@@ -331,9 +333,11 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
 function Address({ summary }: { summary: ConnectionSummary | undefined }) {
   if (summary === undefined) return <p class="quiet">Type, host and port are not recorded for this version.</p>
   const { type, host, port } = summary
-  const isName = host !== undefined && /^[\w.-]+$/.test(host) && !host.endsWith(LEFT_OUT)
+  const isName = host !== undefined && /^[\w.-]+$/.test(host) && !host.endsWith(OMISSION_MARKER)
   const address =
-    isName && port ? `${host}:${port}` : [host !== LEFT_OUT && host, port && `port ${port}`].filter(Boolean).join(', ')
+    isName && port
+      ? `${host}:${port}`
+      : [host !== OMISSION_MARKER && host, port && `port ${port}`].filter(Boolean).join(', ')
   return (
     <p class="address">
       {type && <span>{formOf(type).title}</span>} {address && <code translate={false}>{address}</code>}

@@ -9,7 +9,7 @@ import { Dialog } from '../parts/dialog.tsx'
 import { useNow } from '../parts/hooks.ts'
 import { Notice } from '../parts/notices.tsx'
 import { sessions } from '../vault/session.ts'
-import { MINUTE } from '../words.ts'
+import { MINUTE } from '../format.ts'
 import { SignInCommand, SignInForm } from './sign-in.tsx'
 
 /**

@@ -8,11 +8,11 @@ import { useWindowEvent } from '../parts/hooks.ts'
 import { Pending } from '../parts/notices.tsx'
 import { preloadInventory } from '../vault/inventory.ts'
 import { isLocal } from '../vault/local.ts'
-import { isRefusal } from '../vault/request.ts'
+import { isRequestFailure } from '../vault/request.ts'
 import { signedIn } from '../vault/session.ts'
 import { checkStatus, hasProblems, readPublishedStatus } from '../vault/status.ts'
 import { rowsOf } from './entries-rows.ts'
-import { findGaps, findIssues, troubledBy } from './overview-findings.ts'
+import { findGaps, findIssues, environmentsWithProblems } from './overview-findings.ts'
 
 /** How long to wait for the remaining checks after the first environment has loaded, before opening the entry list. */
 const GRACE_MS = 600
@@ -56,13 +56,13 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
     onLoaded()
     const columns = [{ env, value }]
     const rows = rowsOf(columns)
-    if (troubledBy(findIssues(rows), findGaps(rows, columns)).size > 0) return true
+    if (environmentsWithProblems(findIssues(rows), findGaps(rows, columns)).size > 0) return true
     const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
     return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
   } catch (error) {
     // Open the overview, which repeats these requests and shows the error. A missing role or an expired session is not
     // a problem with the hub.
-    return !isRefusal(error, 'denied', 'ended')
+    return !isRequestFailure(error, 'denied', 'ended')
   }
 }
 

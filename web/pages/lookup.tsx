@@ -3,28 +3,28 @@
  * the user clicks the button, and is never shown.
  */
 import { useState } from 'preact/hooks'
-import { fieldMeant } from '../../src/airflow/field-synonyms.ts'
+import { suggestConnectionField } from '../../src/airflow/field-synonyms.ts'
 import { nearIds } from '../../src/airflow/near-ids.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import type { ObjectKind } from '../../src/hub/layout.ts'
 import { addressOf, entryAddress, go, here, parameter } from '../address.ts'
-import { isDecided } from '../model/entry.ts'
+import { isDefinedInConfig } from '../model/entry.ts'
 import { isConnectionField } from '../model/form.ts'
-import { envNameOf } from '../model/texts.ts'
+import { envNameOf } from '../model/formats.ts'
 import { Button, Choice, Form, Search, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useTitle, useWindowEvent } from '../parts/hooks.ts'
-import { Command, Pending, Trouble } from '../parts/notices.tsx'
+import { Command, Pending, ErrorNotice } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
-import type { Seen } from '../vault/catalogs.ts'
+import type { EntrySnapshot } from '../vault/catalogs.ts'
 import { readCatalogs } from '../vault/read-catalogs.ts'
 import { readValues } from '../vault/kv.ts'
-import { type Lookup, lookUp, type LookupStep } from '../vault/lookup.ts'
-import { isRefusal } from '../vault/request.ts'
+import { type Lookup, runAirflowLookup, type LookupStep } from '../vault/lookup.ts'
+import { isRequestFailure } from '../vault/request.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
-import { patching, takingBack, type Write } from '../vault/writes.ts'
-import { applyCommand } from '../words.ts'
+import { preparePatch, prepareUndelete, type Write } from '../vault/writes.ts'
+import { applyCommand } from '../format.ts'
 
-interface Asked {
+interface LookupQuery {
   readonly env: string
   readonly kind: ObjectKind
   readonly id: string
@@ -32,13 +32,13 @@ interface Asked {
 
 const OWNER = 'the owning project'
 
-function addressFor({ env, kind, id }: Asked, project = parameter('project')): string {
+function addressFor({ env, kind, id }: LookupQuery, project = parameter('project')): string {
   return addressOf(`${env}/look-up/${kind}/${id.trim()}`, { project })
 }
 
-export function LookupPage(asked: Asked) {
+export function LookupPage(asked: LookupQuery) {
   useTitle('Lookup')
-  const [typed, setTyped] = useState<Partial<Asked & { project: string }>>({})
+  const [typed, setTyped] = useState<Partial<LookupQuery & { project: string }>>({})
   useWindowEvent('popstate', () => setTyped({}))
   const form = { ...asked, project: parameter('project'), ...typed }
   const [pressed, setPressed] = useState({ at: '', times: 0 })
@@ -90,7 +90,7 @@ export function LookupPage(asked: Asked) {
       {asked.id === '' ? (
         <Introduction {...form} catalogs={catalogs} />
       ) : (
-        <Answer key={`${pressed.times} ${here()}`} {...asked} mayRead={pressed.at === here()} />
+        <LookupResultView key={`${pressed.times} ${here()}`} {...asked} mayRead={pressed.at === here()} />
       )}
     </>
   )
@@ -107,7 +107,7 @@ const STAGES = [
   ['Check the format', 'Whether your provider version can use the stored fields.'],
 ] as const
 
-function Introduction({ env, kind, catalogs = [] }: Asked & { catalogs: readonly Catalog[] | undefined }) {
+function Introduction({ env, kind, catalogs = [] }: LookupQuery & { catalogs: readonly Catalog[] | undefined }) {
   const ids = catalogs.flatMap(({ entries }) => entries.find((one) => one.kind === kind)?.id ?? [])
   return (
     <div class="lookup stack">
@@ -138,9 +138,9 @@ function Introduction({ env, kind, catalogs = [] }: Asked & { catalogs: readonly
   )
 }
 
-function Answer(asked: Asked & { mayRead: boolean }) {
+function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
   const { kind, id } = asked
-  const loaded = useLoad(() => lookUp({ ...asked, project: parameter('project') }))
+  const loaded = useLoad(() => runAirflowLookup({ ...asked, project: parameter('project') }))
   const [write, setWrite] = useState<Write>()
   const { run, error } = useAction()
   const found = loaded.value
@@ -148,7 +148,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
     return (
       <>
         <Pending of={loaded} />
-        {isRefusal(loaded.error, 'away') && (
+        {isRequestFailure(loaded.error, 'away') && (
           <p>
             If Airflow cannot reach Vault either, it falls back to its environment variables and its database, which may
             contain an old value.
@@ -202,12 +202,12 @@ function Answer(asked: Asked & { mayRead: boolean }) {
           {fix}
           {seen && (seen.history || seen.entry.declared || mayWrite) && (
             <a class="button" href={entryAddress(seen.env, seen.entry)}>
-              {seen.history || isDecided(seen.entry) || !mayWrite ? 'Open the entry' : `Add this ${kind}`}
+              {seen.history || isDefinedInConfig(seen.entry) || !mayWrite ? 'Open the entry' : `Add this ${kind}`}
             </a>
           )}
         </div>
       </div>
-      <Trouble error={error} owner={seen?.entry.catalog?.owner} />
+      <ErrorNotice error={error} owner={seen?.entry.catalog?.owner} />
       <ol class="steps">
         {steps.map(({ title, state, request, text }) => (
           <li key={request}>
@@ -236,7 +236,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
 const DIFFERS = { case: 'in case', dash: 'in - and _', letters: 'by a letter or two' }
 
 function explain(
-  asked: Asked,
+  asked: LookupQuery,
   { outcome, seen, asker, others }: Lookup,
   prepare: false | ((make: () => Write | Promise<Write>) => void),
 ) {
@@ -253,7 +253,7 @@ function explain(
     if (outcome.loss === undefined)
       return { reason: `Airflow reads version ${outcome.version} from Vault in ${asked.env}.${shared}` }
     const reason = `The entry is in Vault, but ${outcome.loss}.`
-    if (seen && isDecided(seen.entry))
+    if (seen && isDefinedInConfig(seen.entry))
       return { reason, fix: <Command text={`${applyCommand(asked.env)} --overwrite`} /> }
     const names = seen && misnamed(seen)
     return {
@@ -269,7 +269,7 @@ function explain(
     return {
       reason: `Version ${seen.history.number} was deleted.`,
       fix: prepare && (
-        <Button look="main" onClick={() => prepare(() => takingBack(seen))}>
+        <Button look="main" onClick={() => prepare(() => prepareUndelete(seen))}>
           Undelete
         </Button>
       ),
@@ -287,7 +287,7 @@ function explain(
   if (seen?.entry.declared)
     return {
       reason: `The entry is declared, but has no value in ${asked.env}.`,
-      fix: isDecided(seen.entry) && apply,
+      fix: isDefinedInConfig(seen.entry) && apply,
     }
   const reason =
     outcome.is === 'unseen'
@@ -305,18 +305,20 @@ function explain(
   }
 }
 
-function misnamed({ entry, names }: Seen): [from: string, to: string] | undefined {
+function misnamed({ entry, names }: EntrySnapshot): [from: string, to: string] | undefined {
   for (const name of names.filter((one) => !/[.\\]/.test(one))) {
     const meant =
-      entry.kind === 'variable' ? names.length === 1 && 'value' : !isConnectionField(name) && fieldMeant(name)
+      entry.kind === 'variable'
+        ? names.length === 1 && 'value'
+        : !isConnectionField(name) && suggestConnectionField(name)
     if (meant && !names.some((one) => one.split('.')[0] === meant)) return [name, meant]
   }
   return undefined
 }
 
-async function renaming(seen: Seen, from: string, to: string): Promise<Write> {
+async function renaming(seen: EntrySnapshot, from: string, to: string): Promise<Write> {
   const data = await readValues(seen.env, seen.entry.path, seen.history?.number)
-  return patching(
+  return preparePatch(
     seen,
     new Map([
       [from, null],

@@ -7,26 +7,26 @@ import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/conn
 import { entryAddress, go } from '../address.ts'
 import {
   declaredElsewhere,
-  isElsewhere,
+  belongsToOtherProject,
   entryIn,
   findDeclared,
-  isDecided,
+  isDefinedInConfig,
   type Kind,
   nameProblem,
 } from '../model/entry.ts'
 import { idErrors } from '../model/checks.ts'
 import { editOf, type Edits, fieldsOf } from '../model/fields.ts'
-import { connectionFrom } from '../model/texts.ts'
+import { connectionFrom } from '../model/formats.ts'
 import { Button, Choice, Field, Form } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useAction } from '../parts/hooks.ts'
-import { Notice, Trouble } from '../parts/notices.tsx'
-import { type Places, usePlace } from '../parts/place.tsx'
-import { see } from '../vault/catalogs.ts'
+import { Notice, ErrorNotice } from '../parts/notices.tsx'
+import { type WritableEnvironments, useDestination } from '../parts/destination.tsx'
+import { readEntrySnapshot } from '../vault/catalogs.ts'
 import { kv } from '../vault/kv.ts'
-import { Refusal } from '../vault/request.ts'
-import { ownRights } from '../vault/session.ts'
-import { sharedIdErrors } from '../vault/surroundings.ts'
+import { RequestFailure } from '../vault/request.ts'
+import { readOwnCapabilities } from '../vault/session.ts'
+import { sharedIdErrors } from '../vault/new-entry-checks.ts'
 
 let draft: Edits | undefined
 
@@ -52,8 +52,8 @@ const NAME_HINTS: Readonly<Record<Kind, string>> = {
   secret: 'For the project’s own services. Airflow cannot read it.',
 }
 
-export function NewEntry({ places, onClose }: { places: Places; onClose: () => void }) {
-  const { env, catalogs, catalog, controls } = usePlace(places)
+export function NewEntry({ places, onClose }: { places: WritableEnvironments; onClose: () => void }) {
+  const { env, catalogs, catalog, controls } = useDestination(places)
   const [kind, setKind] = useState<Kind>('connection')
   const [name, setName] = useState('')
   const [type, setType] = useState('postgres')
@@ -72,18 +72,18 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
       throw new Error('The connection type must be a single word, such as my_api.')
     const data = kind !== 'connection' ? {} : isFromFields ? { conn_type: connType } : connectionFrom(fresh.id, text)
     const entry = findDeclared([catalog], kind, fresh.id) ?? findDeclared(catalogs, kind, fresh.id) ?? fresh
-    if (isElsewhere(entry, catalog)) throw new Error(declaredElsewhere(entry))
+    if (belongsToOtherProject(entry, catalog)) throw new Error(declaredElsewhere(entry))
     const [clash] = [...idErrors(entry, catalogs), ...(await sharedIdErrors(env, entry))]
     if (clash !== undefined) throw new Error(clash)
     const path = kv('data', entry.path)
-    if (!(await ownRights(env, [path]))('create', path))
-      throw new Refusal(
+    if (!(await readOwnCapabilities(env, [path]))('create', path))
+      throw new RequestFailure(
         'denied',
         kind !== 'secret' && catalog.newIds && !entry.id.startsWith(catalog.newIds)
           ? `Your role only allows new names that start with ${catalog.newIds}`
           : `You need the create capability on ${path} in ${env}.`,
       )
-    if (isDecided(entry) || (await see(env, entry)).history?.state === 'there')
+    if (isDefinedInConfig(entry) || (await readEntrySnapshot(env, entry)).history?.state === 'there')
       return setTaken(entryAddress(env, entry))
     draft = new Map(Array.from(fieldsOf(data), ([field, value]) => [field, editOf(value)]))
     go(entryAddress(env, entry))
@@ -122,7 +122,7 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
             </span>
           </Notice>
         )}
-        <Trouble error={error} owner={catalog.owner} />
+        <ErrorNotice error={error} owner={catalog.owner} />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button look="main" isBusy={isBusy}>

@@ -3,9 +3,9 @@ import { useEffect, useState } from 'preact/hooks'
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { Button } from '../parts/controls.tsx'
-import { Notice, Trouble } from '../parts/notices.tsx'
+import { Notice, ErrorNotice } from '../parts/notices.tsx'
 import { type Comparison, compareAll } from '../vault/compare.ts'
-import { entryCount, listText } from '../words.ts'
+import { entryCount, listText } from '../format.ts'
 import { type Column, isKnown, type Row } from './entries-rows.ts'
 import { EntryLink, Lines, Panel } from './overview-lists.tsx'
 
@@ -88,7 +88,7 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
         {typeof outcome === 'object' && 'comparison' in outcome && <Summary {...outcome} />}
       </div>
       {typeof outcome === 'object' &&
-        ('error' in outcome ? <Trouble error={outcome.error} /> : <Results {...outcome} />)}
+        ('error' in outcome ? <ErrorNotice error={outcome.error} /> : <Results {...outcome} />)}
     </Panel>
   )
 }

@@ -62,6 +62,6 @@ function gapOf({ entry, items }: Row, env: string, inventory: Inventory): Gap | 
 }
 
 /** Returns the environments in which an entry has an issue, or is declared but has no value. */
-export function troubledBy(issues: readonly Issue[], gaps: readonly (readonly Gap[])[]): Set<string> {
+export function environmentsWithProblems(issues: readonly Issue[], gaps: readonly (readonly Gap[])[]): Set<string> {
   return new Set([...issues, ...gaps.flat().filter(isRequired)].map(({ env }) => env))
 }

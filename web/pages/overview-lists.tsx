@@ -3,16 +3,16 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { entryAddress } from '../address.ts'
 import { type Batch, entriesOf } from '../model/changes.ts'
-import { type Entry, isDecided } from '../model/entry.ts'
-import { type Around, Button } from '../parts/controls.tsx'
+import { type Entry, isDefinedInConfig } from '../model/entry.ts'
+import { type WithChildren, Button } from '../parts/controls.tsx'
 import { Command, Tag } from '../parts/notices.tsx'
-import { agoText, applyCommand, timeText } from '../words.ts'
+import { agoText, applyCommand, timeText } from '../format.ts'
 import { type Gap, isRequired, type Issue } from './overview-findings.ts'
 
 const PAGE = 8
 const MAX_NAMES = 100
 
-export function Panel({ title, count, children }: Around & { title: string; count?: number }) {
+export function Panel({ title, count, children }: WithChildren & { title: string; count?: number }) {
   return (
     <section class="panel" aria-label={title}>
       <h2>
@@ -89,7 +89,7 @@ export function gapLine(gaps: readonly Gap[]) {
 
 function Fix({ env, entry, reason }: Gap) {
   if (reason === 'left-out') return <Command text={`plenum plan -e ${env}`} />
-  if (reason === 'missing' && isDecided(entry)) return <Command text={applyCommand(env)} />
+  if (reason === 'missing' && isDefinedInConfig(entry)) return <Command text={applyCommand(env)} />
   const verb = reason === 'deleted' ? 'Restore' : 'Add'
   return (
     <a href={entryAddress(env, entry)} aria-label={`${verb} ${entry.id} in ${env}`}>

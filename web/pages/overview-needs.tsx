@@ -5,7 +5,7 @@ import { addressOf, FOLDERS } from '../address.ts'
 import { dagUsage } from '../model/published.ts'
 import { computedCount, usersText } from '../model/usage.ts'
 import type { Inventory } from '../vault/inventory.ts'
-import { agoText, applyCommand } from '../words.ts'
+import { agoText, applyCommand } from '../format.ts'
 import { type Column, isKnown } from './entries-rows.ts'
 
 interface Need extends IndexedNeed {

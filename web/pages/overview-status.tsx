@@ -5,13 +5,13 @@
 import { useEffect, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import type { DatedSection, SectionName, StatusFinding } from '../../src/hub/status-format.ts'
-import { type Around, Button } from '../parts/controls.tsx'
+import { type WithChildren, Button } from '../parts/controls.tsx'
 import { type Loaded, useLoad, useNow } from '../parts/hooks.ts'
 import { Command, Pending, Prose, Tag } from '../parts/notices.tsx'
 import { isLocal } from '../vault/local.ts'
 import { sessions } from '../vault/session.ts'
 import { checkStatus, readPublishedStatus, type Status } from '../vault/status.ts'
-import { agoText, DAY, MINUTE, timeText } from '../words.ts'
+import { agoText, DAY, MINUTE, timeText } from '../format.ts'
 
 /** A passing result that is older than this is shown as not checked. */
 const MAX_AGE = DAY
@@ -149,7 +149,7 @@ function Section({
   )
 }
 
-function Line({ name, state, children }: Around & Pick<DatedSection, 'name' | 'state'>) {
+function Line({ name, state, children }: WithChildren & Pick<DatedSection, 'name' | 'state'>) {
   const [tone, mark, label] = MARKS[state]
   return (
     <div>

@@ -14,11 +14,11 @@ import { forgetCatalogs } from '../vault/read-catalogs.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { hasProblems } from '../vault/status.ts'
-import { agoText, entryCount, listText, MINUTE, messageOf } from '../words.ts'
+import { agoText, entryCount, listText, MINUTE, messageOf } from '../format.ts'
 import { useRefresh } from './entries-loading.ts'
 import { rowsOf } from './entries-rows.ts'
 import { Compare } from './overview-compare.tsx'
-import { findGaps, findIssues, isRequired, troubledBy } from './overview-findings.ts'
+import { findGaps, findIssues, isRequired, environmentsWithProblems } from './overview-findings.ts'
 import { changeLine, gapLine, issueLine, Lines, Panel } from './overview-lists.tsx'
 import { findNeeds, needLine, uncheckedNeeds } from './overview-needs.tsx'
 import { StatusCard, useStatus } from './overview-status.tsx'
@@ -52,7 +52,7 @@ export function Overview() {
   )
 
   const needs = useMemo(() => findNeeds(columns), [rows])
-  const troubled = troubledBy(issues, gaps)
+  const troubled = environmentsWithProblems(issues, gaps)
   const needing = columns.flatMap(({ env, status }) => (troubled.has(env) || hasProblems(status.value) ? env : []))
   const failed = columns.flatMap(({ env, error, status }) => ((error ?? status.error) === undefined ? [] : env))
   const isLoading = columns.some(({ value, error }) => (value ?? error) === undefined)

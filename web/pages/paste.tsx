@@ -6,12 +6,12 @@ import { readPasted } from '../model/paste.ts'
 import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useAction } from '../parts/hooks.ts'
-import { Trouble } from '../parts/notices.tsx'
-import { type Places, usePlace } from '../parts/place.tsx'
-import { see } from '../vault/catalogs.ts'
-import { AT_ONCE } from '../vault/kv.ts'
-import { patching, replacing, type Write } from '../vault/writes.ts'
-import { entryCount } from '../words.ts'
+import { ErrorNotice } from '../parts/notices.tsx'
+import { type WritableEnvironments, useDestination } from '../parts/destination.tsx'
+import { readEntrySnapshot } from '../vault/catalogs.ts'
+import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
+import { preparePatch, prepareReplace, type Write } from '../vault/writes.ts'
+import { entryCount } from '../format.ts'
 
 const EXAMPLE = 'AIRFLOW_CONN_ORDERS=postgres://app:password@db:5432/orders\nAIRFLOW_VAR_REGION=eu-west-1'
 
@@ -20,11 +20,11 @@ export function Paste({
   onClose,
   onReview,
 }: {
-  places: Places
+  places: WritableEnvironments
   onClose: () => void
   onReview: (writes: Write[]) => void
 }) {
-  const { env, catalogs, catalog, controls } = usePlace(places)
+  const { env, catalogs, catalog, controls } = useDestination(places)
   const [text, setText] = useState('')
   const [secret, setSecret] = useState('')
   const { run, error, isBusy } = useAction()
@@ -34,9 +34,9 @@ export function Paste({
   const prepare = async () => {
     const ofSecret = new Map(taken.flatMap(({ entry, data }) => (entry.kind === 'secret' ? [...fieldsOf(data)] : [])))
     onReview(
-      await mapBounded(targets, AT_ONCE, async ({ entry, data }) => {
-        const seen = await see(env, entry)
-        return entry.kind === 'secret' ? patching(seen, ofSecret) : replacing(seen, data)
+      await mapBounded(targets, MAX_PARALLEL_REQUESTS, async ({ entry, data }) => {
+        const seen = await readEntrySnapshot(env, entry)
+        return entry.kind === 'secret' ? preparePatch(seen, ofSecret) : prepareReplace(seen, data)
       }),
     )
   }
@@ -95,7 +95,7 @@ export function Paste({
             </tbody>
           </table>
         )}
-        <Trouble error={error} owner={catalog.owner} />
+        <ErrorNotice error={error} owner={catalog.owner} />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button look="main" isBusy={isBusy || targets.length === 0}>

@@ -10,7 +10,7 @@ import { Dialog } from '../parts/dialog.tsx'
 import { useAction } from '../parts/hooks.ts'
 import { Command, Notice, Prose } from '../parts/notices.tsx'
 import { type PeoplePlan, planRequest, type Warning } from '../vault/people.ts'
-import { messageOf } from '../words.ts'
+import { messageOf } from '../format.ts'
 import { type Choices, DraftFields, draftOf, requestOf, type Task } from './people-form.tsx'
 import { InviteLink } from './people-link.tsx'
 

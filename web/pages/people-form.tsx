@@ -125,13 +125,13 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
       </fieldset>
       <fieldset class="project-choice">
         <legend>Projects</legend>
-        <Tick
+        <LabeledCheckbox
           label="All projects, including future ones"
           isOn={draft.isAll}
           onChange={(isAll) => onChange({ isAll })}
         />
         {choices.projects.map((project) => (
-          <Tick
+          <LabeledCheckbox
             key={project}
             label={project}
             isOn={draft.isAll || draft.projects.includes(project)}
@@ -141,7 +141,7 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
         ))}
       </fieldset>
       {action === 'change' && (
-        <Tick
+        <LabeledCheckbox
           label="Keep their roles in other projects"
           isOn={draft.keepsOthers}
           onChange={(keepsOthers) => onChange({ keepsOthers })}
@@ -152,7 +152,12 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
   )
 }
 
-function Tick(props: { label: string; isOn: boolean; isDisabled?: boolean; onChange: (isOn: boolean) => void }) {
+function LabeledCheckbox(props: {
+  label: string
+  isOn: boolean
+  isDisabled?: boolean
+  onChange: (isOn: boolean) => void
+}) {
   return (
     <label class="people-tick">
       <input

@@ -7,10 +7,10 @@ import { isLoopbackHost } from '../../src/base/text/loopback.ts'
 import type { PersonOutcome } from '../../src/core/people/person.ts'
 import { Button } from '../parts/controls.tsx'
 import { useAction, useNow, useWindowEvent } from '../parts/hooks.ts'
-import { Command, Notice, Trouble } from '../parts/notices.tsx'
+import { Command, Notice, ErrorNotice } from '../parts/notices.tsx'
 import { Copied, Countdown } from '../parts/values.tsx'
 import { kindOf } from '../vault/people.ts'
-import { MINUTE, timeText } from '../words.ts'
+import { MINUTE, timeText } from '../format.ts'
 
 const SHOWN_FOR = 2 * MINUTE
 
@@ -50,7 +50,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
       ) : (
         <Notice>The link is now hidden but still works. If you did not copy it, use “New link”.</Notice>
       )}
-      <Trouble error={error} />
+      <ErrorNotice error={error} />
       {isCopied && <Copied what="the invite link" onCleared={() => setCopied(false)} />}
       {isLocal && (
         <Notice tone="warn">

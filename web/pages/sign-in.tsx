@@ -3,13 +3,21 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import { addressOf, destination, parameter, replace, setParameter, takeWrapped } from '../address.ts'
 import { Button, Choice, Field, Form, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
-import { Command, Pending, Trouble } from '../parts/notices.tsx'
+import { Command, Pending, ErrorNotice } from '../parts/notices.tsx'
 import { isLocal, localStoreOf } from '../vault/local.ts'
 import { prefer, sessions } from '../vault/session.ts'
-import { leaveForIssuer, returnFromIssuer, signIn, takeOver, DEFAULT_WAYS, type Way, waysOf } from '../vault/sign-in.ts'
+import {
+  startSsoSignIn,
+  finishSsoSignIn,
+  signIn,
+  signInWithLink,
+  DEFAULT_SIGN_IN_METHODS,
+  type SignInMethod,
+  listSignInMethods,
+} from '../vault/sign-in.ts'
 import { ENVIRONMENTS, site } from '../vault/site.ts'
 
-const WAYS = { userpass: 'Password', oidc: 'SSO', token: 'Token', approle: 'AppRole' }
+const METHOD_LABELS = { userpass: 'Password', oidc: 'SSO', token: 'Token', approle: 'AppRole' }
 
 export function SignIn({ returnsTo }: { returnsTo?: string }) {
   useTitle('Sign in')
@@ -27,9 +35,9 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
   useLayoutEffect(() => {
     if (link.length > 0) {
       prefer(env)
-      arrival.run(() => takeOver(link).finally(() => setArriving(false)))
+      arrival.run(() => signInWithLink(link).finally(() => setArriving(false)))
     } else if (returnsTo !== undefined) {
-      arrival.run(() => returnFromIssuer(returnsTo, parameter('state'), parameter('code')).then(proceed))
+      arrival.run(() => finishSsoSignIn(returnsTo, parameter('state'), parameter('code')).then(proceed))
       replace(location.pathname)
     }
   }, [])
@@ -37,7 +45,7 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
   // Another tab may share its token at any time. If the link failed, stay on this screen anyway, so that the error
   // remains visible.
   const isDone =
-    sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isForSignOn()
+    sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isSsoTab()
   useLayoutEffect(() => {
     if (isDone) queueMicrotask(proceed)
   }, [isDone])
@@ -51,9 +59,9 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
           <code class="quiet">{site.environments.find(({ name }) => name === env)?.address}</code>
         )}
       </div>
-      <Trouble error={arrival.error}>
+      <ErrorNotice error={arrival.error}>
         {sessions.has(env) && <a href={destination(wanted)}>Continue as {sessions.get(env)?.name}</a>}
-      </Trouble>
+      </ErrorNotice>
       {ENVIRONMENTS.length > 1 && (
         <Select label="Environment" value={env} options={ENVIRONMENTS} onChange={(one) => setParameter('env', one)} />
       )}
@@ -87,7 +95,7 @@ export function SignInCommand({ env }: { env: string }) {
 }
 
 /** Returns whether another tab opened this tab to sign in with SSO on its behalf. */
-export function isForSignOn(): boolean {
+export function isSsoTab(): boolean {
   return parameter('way') === 'sso'
 }
 
@@ -96,9 +104,11 @@ export function isForSignOn(): boolean {
  * unsaved input behind the dialog.
  */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
-  const listed = useLoad(() => waysOf(env))
-  const methods = listed.value ?? DEFAULT_WAYS
-  const [chosen, setChosen] = useState<Way>(isForSignOn() ? { type: 'oidc', mount: '' } : DEFAULT_WAYS[0])
+  const listed = useLoad(() => listSignInMethods(env))
+  const methods = listed.value ?? DEFAULT_SIGN_IN_METHODS
+  const [chosen, setChosen] = useState<SignInMethod>(
+    isSsoTab() ? { type: 'oidc', mount: '' } : DEFAULT_SIGN_IN_METHODS[0],
+  )
   const method =
     methods.find(({ mount }) => mount === chosen.mount) ?? methods.find(({ type }) => type === chosen.type) ?? chosen
   const { type, mount } = method
@@ -109,11 +119,11 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
   const submit = () =>
     run(() =>
       type === 'oidc'
-        ? leaveForIssuer(env, mount, role, parameter('to'))
+        ? startSsoSignIn(env, mount, role, parameter('to'))
         : signIn(env, type, mount, name.trim(), secret).then(onDone),
     )
   const options = methods.map(
-    (one, index) => [one, methods[index - 1]?.type === one.type ? one.mount : WAYS[one.type]] as const,
+    (one, index) => [one, methods[index - 1]?.type === one.type ? one.mount : METHOD_LABELS[one.type]] as const,
   )
   return (
     <Form look="stack first" onSubmit={submit}>
@@ -130,14 +140,14 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
       {type === 'approle' && <Field label="Role ID" value={name} onChange={setName} />}
       {type !== 'oidc' && (
         <Field
-          label={type === 'approle' ? 'Secret ID' : WAYS[type]}
+          label={type === 'approle' ? 'Secret ID' : METHOD_LABELS[type]}
           isSecret
           fill={type === 'userpass' ? 'current-password' : 'off'}
           value={secret}
           onChange={setSecret}
         />
       )}
-      <Trouble error={error ?? listed.error} />
+      <ErrorNotice error={error ?? listed.error} />
       {type === 'oidc' && onDone === undefined ? (
         <p>
           <a target="_blank" href={addressOf('sign-in', { env, way: 'sso' })}>

@@ -6,12 +6,12 @@ import { useRef, useState } from 'preact/hooks'
 import { addressOf, replace, takeWrapped } from '../address.ts'
 import { Button, Field, Form } from '../parts/controls.tsx'
 import { useAction, useTitle } from '../parts/hooks.ts'
-import { Notice, Trouble } from '../parts/notices.tsx'
-import { ask, sessions } from '../vault/session.ts'
+import { Notice, ErrorNotice } from '../parts/notices.tsx'
+import { requestVault, sessions } from '../vault/session.ts'
 import { signIn, unwrap } from '../vault/sign-in.ts'
 import { site } from '../vault/site.ts'
 
-const SHORTEST = 12
+const MIN_PASSWORD_LENGTH = 12
 /** Vault hashes passwords with bcrypt, which accepts at most 72 bytes. */
 const MAX_PASSWORD_BYTES = 72
 
@@ -37,14 +37,15 @@ export function Welcome({ env }: { env: string }) {
     )
   }
   const submit = async () => {
-    if (password.length < SHORTEST) throw new Error(`The password must have at least ${SHORTEST} characters.`)
+    if (password.length < MIN_PASSWORD_LENGTH)
+      throw new Error(`The password must have at least ${MIN_PASSWORD_LENGTH} characters.`)
     if (new TextEncoder().encode(password).length > MAX_PASSWORD_BYTES)
       throw new Error(`The password is too long: the limit is ${MAX_PASSWORD_BYTES} bytes.`)
     if (password !== again) throw new Error('The passwords do not match.')
     first.current ??= (await unwrap<FirstLogin>(env, wrapped)).data
     const { username } = first.current
     await signIn(env, 'userpass', site.userpass, username, first.current.password)
-    await ask(env, 'POST', `auth/${site.userpass}/users/${username}/password`, { body: { password } })
+    await requestVault(env, 'POST', `auth/${site.userpass}/users/${username}/password`, { body: { password } })
     replace('/ui/')
   }
   return (
@@ -63,12 +64,12 @@ export function Welcome({ env }: { env: string }) {
         label="New password"
         isSecret
         fill="new-password"
-        hint={`At least ${SHORTEST} characters.`}
+        hint={`At least ${MIN_PASSWORD_LENGTH} characters.`}
         value={password}
         onChange={setPassword}
       />
       <Field label="Confirm password" isSecret fill="new-password" value={again} onChange={setAgain} />
-      <Trouble error={error} />
+      <ErrorNotice error={error} />
       <Button look="main" isBusy={isBusy}>
         Set password
       </Button>

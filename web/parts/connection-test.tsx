@@ -8,10 +8,10 @@ import type { UiTestResult } from '../../src/hub/ui-format.ts'
 import type { Entry, History } from '../model/entry.ts'
 import { readHistory } from '../vault/kv.ts'
 import { isLocal, runLocally } from '../vault/local.ts'
-import { agoText, MINUTE, timeText } from '../words.ts'
+import { agoText, MINUTE, timeText } from '../format.ts'
 import { Button } from './controls.tsx'
 import { useAction, useNow, useWindowEvent } from './hooks.ts'
-import { Command, Prose, Trouble } from './notices.tsx'
+import { Command, Prose, ErrorNotice } from './notices.tsx'
 
 interface Props {
   readonly env: string
@@ -87,7 +87,7 @@ function LocalTest({ env, entry }: Props) {
           <small>Connects from this machine with the saved values. The audit log records a read.</small>
         )}
       </div>
-      <Trouble error={error ?? recheck.error} />
+      <ErrorNotice error={error ?? recheck.error} />
       {isIncomplete && (
         <>
           <small>The command has more options, and can use Airflow’s own hooks:</small>

@@ -2,14 +2,14 @@
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 
-export interface Around {
+export interface WithChildren {
   readonly children?: ComponentChildren
 }
 
 /** Attributes that prevent the browser from sending typed text to spell-check, translation and autofill services. */
 export const PRIVATE = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false, translate: false } as const
 
-interface ButtonProps extends Around {
+interface ButtonProps extends WithChildren {
   /** If omitted, the button submits its form. */
   readonly onClick?: () => void
   readonly look?: 'main' | 'link'
@@ -34,7 +34,7 @@ export function Button({ onClick, look, label, shortcut, isBusy, children }: But
   )
 }
 
-export function Form({ onSubmit, look = 'stack', children }: Around & { onSubmit: () => void; look?: string }) {
+export function Form({ onSubmit, look = 'stack', children }: WithChildren & { onSubmit: () => void; look?: string }) {
   return (
     <form
       class={look}

@@ -1,7 +1,7 @@
 /** Overlays: a modal dialog and a menu. Both return the focus to the element that opened them. */
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
 import { confirmDiscard, LEAVE } from '../address.ts'
-import type { Around } from './controls.tsx'
+import type { WithChildren } from './controls.tsx'
 import { useWindowEvent } from './hooks.ts'
 
 const TEXT_FIELD = 'textarea, input:not([type=checkbox], [type=radio])'
@@ -10,7 +10,11 @@ const TEXT_FIELD = 'textarea, input:not([type=checkbox], [type=radio])'
  * A modal dialog. Esc closes it only if `onClose` is set. After text has been typed into it, Esc and navigation ask for
  * confirmation.
  */
-export function Dialog({ title, onClose, children }: Around & { title: string; onClose?: (() => void) | undefined }) {
+export function Dialog({
+  title,
+  onClose,
+  children,
+}: WithChildren & { title: string; onClose?: (() => void) | undefined }) {
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
   useLayoutEffect(() => {

@@ -1,8 +1,8 @@
 /** Hooks shared by all screens, for loading data, running actions, listening to events and reading the current time. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { isRefusal } from '../vault/request.ts'
+import { isRequestFailure } from '../vault/request.ts'
 
-export const ASK_AGAIN_AFTER = 10_000
+export const RETRY_DELAY_MS = 10_000
 
 export function useRedraw(): [count: number, redraw: () => void] {
   const [count, setCount] = useState(0)
@@ -43,14 +43,14 @@ export function useLoad<Value>(
 ): Loaded<Value> & { reload: () => void } {
   const [state, setState] = useState<Loaded<Value>>({})
   const [round, reload] = useRedraw()
-  useWindowEvent('session', () => isRefusal(state.error, 'ended') && reload())
+  useWindowEvent('session', () => isRequestFailure(state.error, 'ended') && reload())
   useLayoutEffect(() => {
     let isWanted = true
     load().then(
       (value) => isWanted && setState({ value }),
       (error: unknown) => {
         if (isWanted) setState((before) => ({ ...before, error }))
-        if (isRefusal(error, 'away')) setTimeout(() => isWanted && reload(), ASK_AGAIN_AFTER)
+        if (isRequestFailure(error, 'away')) setTimeout(() => isWanted && reload(), RETRY_DELAY_MS)
       },
     )
     return () => {

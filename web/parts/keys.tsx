@@ -24,7 +24,7 @@ const KEYS = {
 
 const FIELD = 'input:not([type=checkbox]), textarea, select'
 
-function claimant({ key, ctrlKey, metaKey, altKey }: KeyboardEvent, from: HTMLElement): HTMLElement | undefined {
+function shortcutTarget({ key, ctrlKey, metaKey, altKey }: KeyboardEvent, from: HTMLElement): HTMLElement | undefined {
   const all = (selector: string) =>
     [...document.querySelectorAll<HTMLElement>(selector)].filter((one) => one.offsetParent !== null)
   if (ctrlKey || metaKey || altKey)
@@ -44,7 +44,7 @@ export function Keys() {
     if (!(event instanceof KeyboardEvent && from instanceof HTMLElement) || document.querySelector('dialog[open]'))
       return
     if (event.key === 'Escape' && from.matches(FIELD)) from.blur()
-    const element = claimant(event, from)
+    const element = shortcutTarget(event, from)
     if (element === undefined) return
     event.preventDefault()
     if (event.key !== 'Enter') element.focus()

@@ -1,12 +1,12 @@
 /** Small status components: an age, an environment tag, a command, an error and a loading indicator. */
 import { useEffect, useState } from 'preact/hooks'
 import type { Version } from '../model/entry.ts'
-import { isRefusal } from '../vault/request.ts'
+import { isRequestFailure } from '../vault/request.ts'
 import { isSignedInAgain } from '../vault/session.ts'
 import { site } from '../vault/site.ts'
-import { ageText, messageOf, timeText } from '../words.ts'
-import { type Around, Button } from './controls.tsx'
-import { ASK_AGAIN_AFTER, type Loaded } from './hooks.ts'
+import { ageText, messageOf, timeText } from '../format.ts'
+import { type WithChildren, Button } from './controls.tsx'
+import { RETRY_DELAY_MS, type Loaded } from './hooks.ts'
 
 export function Age({ of: version }: { of: Version }) {
   const { at, by } = version.origin ?? version
@@ -25,7 +25,7 @@ export function Tag({ env }: { env: string }) {
   )
 }
 
-export function Notice({ tone, children }: Around & { tone?: 'warn' | 'bad' }) {
+export function Notice({ tone, children }: WithChildren & { tone?: 'warn' | 'bad' }) {
   return (
     <div class={`notice ${tone ?? ''}`} role={tone === 'bad' ? 'alert' : 'status'}>
       {children}
@@ -34,7 +34,7 @@ export function Notice({ tone, children }: Around & { tone?: 'warn' | 'bad' }) {
 }
 
 /** A button that copies `text` to the clipboard. Do not use it for secrets. */
-function Copy({ text, children }: Around & { text: string }) {
+function Copy({ text, children }: WithChildren & { text: string }) {
   const [outcome, setOutcome] = useState<string>()
   const copy = () =>
     void navigator.clipboard.writeText(text).then(
@@ -56,7 +56,11 @@ export function Command({ text }: { text: string }) {
   )
 }
 
-export function Trouble({ error, owner, children }: Around & { error: unknown; owner?: string | null | undefined }) {
+export function ErrorNotice({
+  error,
+  owner,
+  children,
+}: WithChildren & { error: unknown; owner?: string | null | undefined }) {
   if (error === undefined) return null
   if (isSignedInAgain(error))
     return (
@@ -64,9 +68,9 @@ export function Trouble({ error, owner, children }: Around & { error: unknown; o
         <span>You are signed in again. Repeat your last step. {children}</span>
       </Notice>
     )
-  const isDenied = isRefusal(error, 'denied')
+  const isDenied = isRequestFailure(error, 'denied')
   return (
-    <Notice tone={isDenied || isRefusal(error, 'absent') ? 'warn' : 'bad'}>
+    <Notice tone={isDenied || isRequestFailure(error, 'absent') ? 'warn' : 'bad'}>
       <span>
         {messageOf(error)} {isDenied && owner && `The entry belongs to ${owner}.`} {children}
       </span>
@@ -92,7 +96,11 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
     return () => clearTimeout(timer)
   }, [])
   if (error !== undefined)
-    return <Trouble error={error}>{isRefusal(error, 'away') && `Retrying every ${ASK_AGAIN_AFTER / 1000} s.`}</Trouble>
+    return (
+      <ErrorNotice error={error}>
+        {isRequestFailure(error, 'away') && `Retrying every ${RETRY_DELAY_MS / 1000} s.`}
+      </ErrorNotice>
+    )
   return value === undefined && isLate ? (
     <div class="bars" role="status" aria-label="Loading">
       <i />

@@ -3,18 +3,18 @@ import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { DeclarationResponse } from '../../src/hub/ui-format.ts'
 import type { Findings } from '../model/checks.ts'
-import type { Seen } from '../vault/catalogs.ts'
+import type { EntrySnapshot } from '../vault/catalogs.ts'
 import { editDeclarations } from '../vault/declarations.ts'
-import { AT_ONCE } from '../vault/kv.ts'
+import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { isLocal } from '../vault/local.ts'
-import { isRefusal } from '../vault/request.ts'
-import { environmentNotes, idFindings } from '../vault/surroundings.ts'
+import { isRequestFailure } from '../vault/request.ts'
+import { environmentNotes, idFindings } from '../vault/new-entry-checks.ts'
 import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
-import { declareCommand, entryCount, messageOf, sentence } from '../words.ts'
+import { declareCommand, entryCount, messageOf, sentence } from '../format.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction, useLoad } from './hooks.ts'
-import { Command, Pending, Prose, Tag, Trouble } from './notices.tsx'
+import { Command, Pending, Prose, Tag, ErrorNotice } from './notices.tsx'
 import { untilDeclared } from './undeclared.tsx'
 
 interface ReviewProps {
@@ -29,7 +29,7 @@ interface ReviewProps {
 /** The results of the checks that need requests. They must be shown before anything is saved. */
 interface Checked {
   readonly writes: readonly Write[]
-  readonly ids: ReadonlyMap<Seen, Findings>
+  readonly ids: ReadonlyMap<EntrySnapshot, Findings>
   readonly due: readonly Write[]
   readonly edit: DeclarationResponse | { readonly refused: string }
 }
@@ -41,7 +41,7 @@ async function check(writes: readonly Write[]): Promise<Checked> {
   const ids = await idFindings(possible.filter(isNew).map(({ seen }) => seen))
   const due = possible.filter(({ seen }) => !ids.get(seen)?.errors.length)
   const edit = await editDeclarations(due, true).catch((error: unknown) => {
-    if (!isRefusal(error, 'refused')) throw error
+    if (!isRequestFailure(error, 'refused')) throw error
     return { refused: messageOf(error) }
   })
   return { writes, ids, due, edit }
@@ -57,7 +57,11 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   const elsewhere = useLoad(
     async () =>
       new Map(
-        await mapBounded(due.filter(isNew), AT_ONCE, async (one) => [one, await environmentNotes(one.seen)] as const),
+        await mapBounded(
+          due.filter(isNew),
+          MAX_PARALLEL_REQUESTS,
+          async (one) => [one, await environmentNotes(one.seen)] as const,
+        ),
       ),
     [checked.value],
   )
@@ -65,7 +69,8 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   const close = () => isBusy || onClose(written())
   const save = async () => {
     const failed = await executeWrites(due)
-    if (onRace && written().length === 0 && [...failed.values()].some((one) => isRefusal(one, 'race'))) return onRace()
+    if (onRace && written().length === 0 && [...failed.values()].some((one) => isRequestFailure(one, 'race')))
+      return onRace()
     setFailures(failed)
     if (edit && 'files' in edit && edit.files.length > 0) await editDeclarations(written(), false)
     if (failed.size === 0) onClose(due)
@@ -83,9 +88,9 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
       ))}
       <Pending of={checked} />
       {edit && <Declarations due={due} edit={edit} />}
-      <Trouble error={error}>
+      <ErrorNotice error={error}>
         {written().length > 0 && 'The change was saved to Vault, but plenum.yaml may not have been updated.'}
-      </Trouble>
+      </ErrorNotice>
       <div class="actions">
         <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
         {due.length > 0 && (
@@ -143,9 +148,9 @@ function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
           ...moreNotes,
         ]}
       />
-      <Trouble error={failure} owner={entry.catalog?.owner}>
+      <ErrorNotice error={failure} owner={entry.catalog?.owner}>
         {isWritten(write) && `The entry was saved, but not ${left.join(', ')}.`}
-      </Trouble>
+      </ErrorNotice>
     </section>
   )
 }

@@ -1,12 +1,12 @@
 /** Explains that an entry created in the web UI is not in plenum.yaml yet, and how that affects it. */
 import { isFromUi } from '../../src/hub/marks.ts'
 import type { Entry } from '../model/entry.ts'
-import type { Seen } from '../vault/catalogs.ts'
+import type { EntrySnapshot } from '../vault/catalogs.ts'
 import { site } from '../vault/site.ts'
-import { declareCommand } from '../words.ts'
+import { declareCommand } from '../format.ts'
 import { Command, Notice } from './notices.tsx'
 
-export function Undeclared({ seen: { env, entry, history } }: { seen: Seen }) {
+export function Undeclared({ seen: { env, entry, history } }: { seen: EntrySnapshot }) {
   if (entry.declared || history?.state !== 'there' || !isFromUi(history.marks, site.hub)) return null
   return (
     <Notice>

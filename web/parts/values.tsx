@@ -3,12 +3,12 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import type { Json } from '../../src/base/sensitive/index.ts'
 import { fieldsOf } from '../model/fields.ts'
 import { type Reading, readingOf } from '../model/values.ts'
-import type { Seen } from '../vault/catalogs.ts'
+import type { EntrySnapshot } from '../vault/catalogs.ts'
 import { readValues } from '../vault/kv.ts'
-import { MINUTE } from '../words.ts'
+import { MINUTE } from '../format.ts'
 import { Button } from './controls.tsx'
 import { useAction, useNow, useWindowEvent } from './hooks.ts'
-import { Notice, Trouble } from './notices.tsx'
+import { Notice, ErrorNotice } from './notices.tsx'
 
 export interface Revealed {
   readonly name: string
@@ -17,10 +17,10 @@ export interface Revealed {
   readonly until: number
 }
 
-export function useValues(seen: Seen) {
-  const [last, setLast] = useState<{ of: Seen; reading: Reading }>()
-  const [settingsOf, setSettingsOf] = useState<Seen>()
-  const [secret, setSecret] = useState<Revealed & { of: Seen }>()
+export function useValues(seen: EntrySnapshot) {
+  const [last, setLast] = useState<{ of: EntrySnapshot; reading: Reading }>()
+  const [settingsOf, setSettingsOf] = useState<EntrySnapshot>()
+  const [secret, setSecret] = useState<Revealed & { of: EntrySnapshot }>()
   const hide = () => setSecret(undefined)
   useWindowEvent('pagehide', hide)
   useLayoutEffect(hide, [seen])
@@ -67,7 +67,7 @@ export function Copied({ what, onCleared }: { what: string; onCleared: () => voi
           Clear clipboard
         </Button>
       </Notice>
-      <Trouble error={error} />
+      <ErrorNotice error={error} />
     </>
   )
 }

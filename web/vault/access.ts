@@ -2,16 +2,16 @@
  * Reads which roles, users and groups have which Vault policies, as far as the current user can see. Policies are
  * evaluated with the embedded server's ACL code.
  */
-import { aclOf, holderFolders } from '../../src/core/access/rights.ts'
+import { aclOf, holderFolders } from '../../src/core/access/permissions.ts'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { AUTH_MOUNT, namePrefix, POLICIES } from '../../src/hub/access-policies.ts'
 import type { Acl } from '../../src/server/policy/acl.ts'
 import { parsePolicy } from '../../src/server/policy/parse.ts'
 import type { Policy } from '../../src/server/policy/policy.ts'
 import { PolicySyntaxError } from '../../src/server/policy/syntax-error.ts'
-import { AT_ONCE } from './kv.ts'
+import { MAX_PARALLEL_REQUESTS } from './kv.ts'
 import { expecting } from './request.ts'
-import { ask, list } from './session.ts'
+import { requestVault, list } from './session.ts'
 import { site } from './site.ts'
 
 export const PREFIX = namePrefix({ name: site.hub })
@@ -37,7 +37,7 @@ interface SecretId {
 
 /** Reads and parses a policy. Returns its source text if parsing fails, or undefined if the user cannot read it. */
 export async function readPolicy(env: string, name: string): Promise<Policy | string | undefined> {
-  const text = await ask<{ policy: string }>(env, 'GET', `${POLICIES}/${name}`)
+  const text = await requestVault<{ policy: string }>(env, 'GET', `${POLICIES}/${name}`)
     .catch(expecting('absent'))
     .then((found) => found?.policy ?? '', expecting('denied'))
   try {
@@ -60,20 +60,27 @@ export async function readAccess(env: string) {
     closed.push(path)
     return undefined
   }
-  const methods = (await ask<Record<string, { type: string }>>(env, 'GET', 'sys/auth').catch(noting('sys/auth'))) ?? {
+  const methods = (await requestVault<Record<string, { type: string }>>(env, 'GET', 'sys/auth').catch(
+    noting('sys/auth'),
+  )) ?? {
     [`${AUTH_MOUNT}/`]: { type: 'approle' },
   }
-  const named = await mapBounded(holderFolders(Object.entries(methods)), AT_ONCE, async ({ folder, kind }) =>
-    ((await list(env, folder).catch(noting(folder))) ?? []).map((name) => ({
-      name,
-      kind,
-      path: `${folder}/${name}`,
-    })),
+  const named = await mapBounded(
+    holderFolders(Object.entries(methods)),
+    MAX_PARALLEL_REQUESTS,
+    async ({ folder, kind }) =>
+      ((await list(env, folder).catch(noting(folder))) ?? []).map((name) => ({
+        name,
+        kind,
+        path: `${folder}/${name}`,
+      })),
   )
-  const found = await mapBounded(named.flat(), AT_ONCE, async (one) => {
-    const data = await ask<{ token_policies?: string[]; policies?: string[] | null }>(env, 'GET', one.path).catch(
-      expecting('denied', 'absent'),
-    )
+  const found = await mapBounded(named.flat(), MAX_PARALLEL_REQUESTS, async (one) => {
+    const data = await requestVault<{ token_policies?: string[]; policies?: string[] | null }>(
+      env,
+      'GET',
+      one.path,
+    ).catch(expecting('denied', 'absent'))
     const oldest =
       data && one.kind === 'AppRole' ? await oldestSecretId(env, one.path).catch(expecting('denied')) : undefined
     return { ...one, oldest, names: data && (data.token_policies ?? data.policies ?? []) }
@@ -81,7 +88,7 @@ export async function readAccess(env: string) {
   const policies = new Map(
     await mapBounded(
       [...new Set(['default', ...found.flatMap(({ names = [] }) => names)])],
-      AT_ONCE,
+      MAX_PARALLEL_REQUESTS,
       async (name) => [name, await readPolicy(env, name)] as const,
     ),
   )
@@ -104,9 +111,9 @@ export async function readAccess(env: string) {
 }
 
 async function oldestSecretId(env: string, role: string): Promise<SecretId | undefined> {
-  const all = await mapBounded(await list(env, `${role}/secret-id`), AT_ONCE, async (accessor) => {
+  const all = await mapBounded(await list(env, `${role}/secret-id`), MAX_PARALLEL_REQUESTS, async (accessor) => {
     const body = { secret_id_accessor: accessor }
-    const one = await ask<{ creation_time: string; expiration_time: string }>(
+    const one = await requestVault<{ creation_time: string; expiration_time: string }>(
       env,
       'POST',
       `${role}/secret-id-accessor/lookup`,

@@ -1,6 +1,6 @@
 /** Resolves an id to its entry and reads the entry's current state. */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
+import { aclOf, grantedBy } from '../../src/core/access/permissions.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import type { ConnectionSummary } from '../../src/hub/connection-summary.ts'
 import { objectFolder } from '../../src/hub/layout.ts'
@@ -17,13 +17,13 @@ import {
   projectOf,
 } from '../model/entry.ts'
 import { PREFIX, readPolicy } from './access.ts'
-import { AT_ONCE, kv, readHistory, readNames } from './kv.ts'
+import { MAX_PARALLEL_REQUESTS, kv, readHistory, readNames } from './kv.ts'
 import { readCatalogs, readIgnored } from './read-catalogs.ts'
-import { expecting, Refusal } from './request.ts'
-import { ownRights } from './session.ts'
+import { expecting, RequestFailure } from './request.ts'
+import { readOwnCapabilities } from './session.ts'
 
 /** A snapshot of an entry in one environment. Every write uses the snapshot's version for check-and-set. */
-export interface Seen {
+export interface EntrySnapshot {
   readonly env: string
   readonly entry: Entry
   readonly history: History | undefined
@@ -34,10 +34,10 @@ export interface Seen {
   readonly summary?: ConnectionSummary | undefined
 }
 
-export async function see(env: string, entry: Entry): Promise<Seen> {
+export async function readEntrySnapshot(env: string, entry: Entry): Promise<EntrySnapshot> {
   const history = await readHistory(env, entry.path)
   if (history?.state === 'there' && isCopy(history.marks))
-    throw new Refusal(
+    throw new RequestFailure(
       'refused',
       `${entry.id} is a copy of an entry that another project shares. Only the original can be changed.`,
     )
@@ -59,7 +59,7 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
   const policy = await readPolicy(env, `${PREFIX}ci-${catalog.vaultName}`)
   const acl = typeof policy === 'object' ? aclOf([policy]) : undefined
   const open = (await readCatalogs(env)).map((one) => `${folderOf(one, kind)}/`)
-  const allowed = await mapBounded(copies, AT_ONCE, async (copy) => {
+  const allowed = await mapBounded(copies, MAX_PARALLEL_REQUESTS, async (copy) => {
     if (acl && grantedBy(acl, 'update', kv('data', copy)).length > 0) return [copy]
     const history = await readHistory(env, copy).catch(expecting('denied'))
     const isOurs = history !== undefined && isCopyOf(history.marks, path)
@@ -78,32 +78,32 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
 async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
   if (catalog?.teams !== 'moving' || kind === 'secret') return []
   const copy = `${objectFolder(catalog.vault, kind, catalog.vaultName)}/${id}`
-  if (!(await ownRights(env, [kv('data', copy)]))('create', kv('data', copy))) return []
+  if (!(await readOwnCapabilities(env, [kv('data', copy)]))('create', kv('data', copy))) return []
   const there = await readHistory(env, copy)
   return (there ? isCopyOf(there.marks, path) : history === undefined) ? [copy] : []
 }
 
 /** Finds where an entry is stored, or would be stored. If `project` is empty, searches the folders of all projects. */
-export async function locate(env: string, kind: Kind, id: string, project = ''): Promise<Seen> {
+export async function locate(env: string, kind: Kind, id: string, project = ''): Promise<EntrySnapshot> {
   const catalogs = await readCatalogs(env)
   const wanted = kind === 'secret' ? id.split('/')[0] : project
   const named = catalogs.find((one) => one.project === wanted)
   if (!hasOwnFolder(catalogs[0], kind)) {
     const declared = findDeclared(catalogs, kind, id)
-    if (declared) return see(env, declared)
-    const seen = await see(env, { ...entryIn(catalogs[0], kind, id), catalog: undefined })
+    if (declared) return readEntrySnapshot(env, declared)
+    const seen = await readEntrySnapshot(env, { ...entryIn(catalogs[0], kind, id), catalog: undefined })
     const entry = { ...seen.entry, catalog: named ?? projectOf(catalogs, id, seen.history) }
     return { ...seen, entry, copies: await copyWhileMoving(env, entry, seen.history) }
   }
   const entryOf = (one: Catalog) => findDeclared([one], kind, id) ?? entryIn(one, kind, nameOf({ kind, id }))
-  if (named) return see(env, entryOf(named))
+  if (named) return readEntrySnapshot(env, entryOf(named))
   if (wanted)
-    throw new Refusal(
+    throw new RequestFailure(
       'denied',
       (await readIgnored(env)).get(wanted) ??
         `Project ${wanted} does not exist in ${env}, or you do not have access to it.`,
     )
-  const found = await mapBounded(catalogs.map(entryOf), AT_ONCE, async (entry) => {
+  const found = await mapBounded(catalogs.map(entryOf), MAX_PARALLEL_REQUESTS, async (entry) => {
     const history = await readHistory(env, entry.path)
     return { entry, state: history && !isCopy(history.marks) ? history.state : undefined }
   })
@@ -111,12 +111,15 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
   const claims = found.filter(({ entry, state }) => entry.declared !== undefined || state === 'there')
   if (claims.length > 1) {
     const projects = claims.map(({ entry }) => entry.catalog?.project).join(', ')
-    throw new Refusal('refused', `Several projects have ${id} in ${env}: ${projects}. Choose one in Entries.`)
+    throw new RequestFailure('refused', `Several projects have ${id} in ${env}: ${projects}. Choose one in Entries.`)
   }
-  return see(env, (claims[0] ?? found.find(({ state }) => state !== undefined))?.entry ?? entryOf(catalogs[0]))
+  return readEntrySnapshot(
+    env,
+    (claims[0] ?? found.find(({ state }) => state !== undefined))?.entry ?? entryOf(catalogs[0]),
+  )
 }
 
 /** Finds the same entry in another environment, whose layout may differ. */
-export function counterpart(env: string, { kind, id, catalog }: Entry): Promise<Seen> {
+export function counterpart(env: string, { kind, id, catalog }: Entry): Promise<EntrySnapshot> {
   return locate(env, kind, id, catalog?.project)
 }

@@ -9,9 +9,9 @@ import { mustDiffer } from '../../src/hub/field-secrecy.ts'
 import { fieldsOf as storedFields, textOf } from '../../src/hub/stored-fields.ts'
 import { declaredType, type Entry } from '../model/entry.ts'
 import { changesBetween, type Fields, fieldsOf } from '../model/fields.ts'
-import type { Seen } from './catalogs.ts'
-import { AT_ONCE, readValues } from './kv.ts'
-import { isRefusal, Refusal } from './request.ts'
+import type { EntrySnapshot } from './catalogs.ts'
+import { MAX_PARALLEL_REQUESTS, readValues } from './kv.ts'
+import { isRequestFailure, RequestFailure } from './request.ts'
 
 type Digest = (text: string) => Promise<Fingerprint>
 
@@ -22,9 +22,9 @@ async function newDigest(): Promise<Digest> {
 }
 
 /** Returns the names of the fields that differ. */
-export async function differences(one: Seen, other: Seen): Promise<string[]> {
+export async function differences(one: EntrySnapshot, other: EntrySnapshot): Promise<string[]> {
   const digest = await newDigest()
-  const digests = async ({ env, entry, history }: Seen): Promise<Fields> => {
+  const digests = async ({ env, entry, history }: EntrySnapshot): Promise<Fields> => {
     const fields = fieldsOf(await readValues(env, entry.path, history?.number))
     const pairs = Array.from(fields, async ([name, value]) => [name, await digest(exactJsonText(value))] as const)
     return new Map(await Promise.all(pairs))
@@ -64,16 +64,16 @@ export async function compareAll(
   // Skip an environment once it is unavailable, because each further request would wait for its own timeout.
   const unavailable = new Set<string>()
   let done = 0
-  await mapBounded(rows.flat(), AT_ONCE, async (one) => {
+  await mapBounded(rows.flat(), MAX_PARALLEL_REQUESTS, async (one) => {
     signal.throwIfAborted()
     const { env, entry } = one
     try {
       if (unavailable.has(env)) unread.push({ env, entry, isDenied: false })
       else read.set(one, await readDigests(one, digest))
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error
-      if (isRefusal(error, 'away', 'ended')) unavailable.add(env)
-      if (!isRefusal(error, 'absent')) unread.push({ env, entry, isDenied: isRefusal(error, 'denied') })
+      if (!(error instanceof RequestFailure)) throw error
+      if (isRequestFailure(error, 'away', 'ended')) unavailable.add(env)
+      if (!isRequestFailure(error, 'absent')) unread.push({ env, entry, isDenied: isRequestFailure(error, 'denied') })
     }
     onProgress((done += 1))
   })

@@ -5,9 +5,9 @@ import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { OBJECT_KINDS, objectFolder, SHARED } from '../../src/hub/layout.ts'
 import { type Catalogs, folderOf, hasOwnFolder, type Kind, KINDS } from '../model/entry.ts'
-import { AT_ONCE, kv, type Metadata } from './kv.ts'
-import { expecting, isRefusal } from './request.ts'
-import { ask, list } from './session.ts'
+import { MAX_PARALLEL_REQUESTS, kv, type Metadata } from './kv.ts'
+import { expecting, isRequestFailure } from './request.ts'
+import { requestVault, list } from './session.ts'
 
 type Listed = readonly [name: string, metadata: Metadata | undefined]
 
@@ -48,21 +48,21 @@ export function foldersOf(catalogs: Catalogs): Folder[] {
 }
 
 export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> {
-  return mapBounded(foldersOf(catalogs), AT_ONCE, async (folder) => {
+  return mapBounded(foldersOf(catalogs), MAX_PARALLEL_REQUESTS, async (folder) => {
     const { kind, catalog, path } = folder
     const ofCopies =
       catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
     // A team can create a name that is invalid in a request. That error must not prevent listing the other folders.
     const listed = await listFolder(env, path, ofCopies).catch((error: unknown) => {
-      if (!isRefusal(error, 'denied', 'refused')) throw error
-      return isRefusal(error, 'denied') ? ('denied' as const) : ('refused' as const)
+      if (!isRequestFailure(error, 'denied', 'refused')) throw error
+      return isRequestFailure(error, 'denied') ? ('denied' as const) : ('refused' as const)
     })
     return { ...folder, listed }
   })
 }
 
 async function listFolder(env: string, folder: string, skipped: readonly string[] = []): Promise<Listed[]> {
-  const detailed = await ask<{ keys?: string[]; key_info?: Record<string, Metadata> }>(
+  const detailed = await requestVault<{ keys?: string[]; key_info?: Record<string, Metadata> }>(
     env,
     'LIST',
     kv('detailed-metadata', folder),

@@ -12,12 +12,12 @@ import {
   WHOLE_HUB,
 } from '../../src/hub/entry-index.ts'
 import { type Catalogs, type Entry, hasOwnFolder } from '../model/entry.ts'
-import { entryAt, type IndexPart, trustIndex } from '../model/index-trust.ts'
+import { entryAt, type IndexPart, parseIndexPart } from '../model/parse-index.ts'
 import type { Indexed } from '../model/published.ts'
-import { AT_ONCE, kv } from './kv.ts'
+import { MAX_PARALLEL_REQUESTS, kv } from './kv.ts'
 import { readCatalogs } from './read-catalogs.ts'
-import { expecting, isRefusal } from './request.ts'
-import { ask, ownRights } from './session.ts'
+import { expecting, isRequestFailure } from './request.ts'
+import { requestVault, readOwnCapabilities } from './session.ts'
 import { site } from './site.ts'
 
 export interface ProjectIndex
@@ -69,16 +69,16 @@ export const readBareIndexes = cached(async (env, catalogs) => {
   }
   const readUnowned = async () => {
     const path = kv('data', indexPath(site.hub, WHOLE_HUB))
-    return (await ownRights(env, [path]))('read', path) ? [await read(undefined)] : []
+    return (await readOwnCapabilities(env, [path]))('read', path) ? [await read(undefined)] : []
   }
-  const [unowned, owned] = await Promise.all([readUnowned(), mapBounded(catalogs, AT_ONCE, read)])
+  const [unowned, owned] = await Promise.all([readUnowned(), mapBounded(catalogs, MAX_PARALLEL_REQUESTS, read)])
   return new Map([...owned, ...unowned])
 })
 
 export const readIndexes = cached(async (env, catalogs) => {
   const indexes = await readBareIndexes(env)
   const isOwn = ownership(catalogs)
-  const withChanges = await mapBounded([...indexes], AT_ONCE, async ([name, { catalog, index }]) => {
+  const withChanges = await mapBounded([...indexes], MAX_PARALLEL_REQUESTS, async ([name, { catalog, index }]) => {
     const list = await readRecord(env, changeListPath(site.hub, name))
     const seen = typeof index === 'string' ? 0 : index.changesSeen
     // If the change list's version is lower than the index expects, the list was removed and recreated, so all its
@@ -170,15 +170,15 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
 async function readParts(env: string, name: string, folders: Catalog): Promise<IndexPart[] | 'absent' | 'damaged'> {
   const first = await readRecord(env, indexPath(site.hub, name))
   if (first === undefined) return 'absent'
-  const head = trustIndex(first.json, folders, Date.now())
+  const head = parseIndexPart(first.json, folders, Date.now())
   if (head === undefined) return 'damaged'
   let size = first.json.length
   const numbers = Array.from({ length: head.parts - 1 }, (_, index) => index + 2)
-  const rest = await mapBounded(numbers, AT_ONCE, async (part) => {
+  const rest = await mapBounded(numbers, MAX_PARALLEL_REQUESTS, async (part) => {
     if (size > MAX_CATALOG_SIZE) return undefined
     const json = (await readRecord(env, indexPath(site.hub, name, part)))?.json ?? ''
     size += json.length
-    return trustIndex(json, folders, Date.now())
+    return parseIndexPart(json, folders, Date.now())
   })
   return size <= MAX_CATALOG_SIZE && rest.every((part) => part !== undefined) ? [head, ...rest] : 'damaged'
 }
@@ -189,8 +189,8 @@ async function readParts(env: string, name: string, folders: Catalog): Promise<I
  */
 async function readRecord(env: string, path: string): Promise<{ json: string; version: number } | undefined> {
   type Stored = { data: { json?: unknown } | null; metadata?: { version: number } }
-  const found = await ask<Stored>(env, 'GET', kv('data', path)).catch((error: unknown): Stored | undefined =>
-    isRefusal(error, 'refused') ? { data: null } : expecting('absent', 'denied')(error),
+  const found = await requestVault<Stored>(env, 'GET', kv('data', path)).catch((error: unknown): Stored | undefined =>
+    isRequestFailure(error, 'refused') ? { data: null } : expecting('absent', 'denied')(error),
   )
   const json = found?.data?.json
   return found && { json: typeof json === 'string' ? json : '', version: found.metadata?.version ?? 0 }

@@ -23,21 +23,21 @@ import {
   nameOf,
   projectOf,
 } from '../model/entry.ts'
-import { lossByNames } from '../model/fields.ts'
+import { unusableReasonFromNames } from '../model/fields.ts'
 import { dagUsage, type Indexed, indexedVersion } from '../model/published.ts'
 import { type Copies, copyIssue, hidingIssue, ownerOfCopy, publishedStale } from '../model/sharing.ts'
 import { usersText } from '../model/usage.ts'
-import { withCurrentDeclarations } from './declared-now.ts'
+import { withCurrentDeclarations } from './current-declarations.ts'
 import { type Folder, foldersOf, listFolders } from './folders.ts'
 import { type Indexes, indexedIn, readBareIndexes, readIndexes } from './indexes.ts'
-import { AT_ONCE, historyOf, kv, type Metadata, readHistory, readNames, versionOf } from './kv.ts'
+import { MAX_PARALLEL_REQUESTS, historyOf, kv, type Metadata, readHistory, readNames, versionOf } from './kv.ts'
 import { isLocal } from './local.ts'
 import { memoryOf } from './memory.ts'
 import { outdatedPaths, setOutdated } from './outdated-rows.ts'
 import { pause } from './pause.ts'
 import { projectOf as projectNamed, readCatalogs, readIgnored } from './read-catalogs.ts'
-import { expecting, isRefusal } from './request.ts'
-import { ownRights } from './session.ts'
+import { expecting, isRequestFailure } from './request.ts'
+import { readOwnCapabilities } from './session.ts'
 import { knownSharer, readCopies } from './sharing.ts'
 
 /**
@@ -46,7 +46,7 @@ import { knownSharer, readCopies } from './sharing.ts'
  */
 const MAX_CHECKS = 100
 /** A hub with more declared entries than this is shown as a preview first. */
-const PREVIEW_ABOVE = 1000
+const PREVIEW_THRESHOLD = 1000
 const NO_COPIES: Copies = new Map()
 
 export interface Item {
@@ -88,7 +88,7 @@ export interface Inventory {
 
 type Preview = (inventory: Inventory) => void
 
-const PRELOAD_KEPT_FOR = 2000
+const PRELOAD_TTL_MS = 2000
 const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
 /**
@@ -101,7 +101,7 @@ export function preloadInventory(env: string): Promise<Inventory> {
   const first = new Promise<Inventory>((resolve) => (preview = resolve))
   const reading = readAll(env, preview)
   preloaded.set(memory, { first, reading })
-  const expire = () => setTimeout(() => preloaded.delete(memory), PRELOAD_KEPT_FOR)
+  const expire = () => setTimeout(() => preloaded.delete(memory), PRELOAD_TTL_MS)
   reading.then(expire, expire)
   return reading
 }
@@ -120,7 +120,7 @@ export function readInventory(env: string, preview?: Preview): Promise<Inventory
 async function readAll(env: string, preview: Preview | undefined): Promise<Inventory> {
   const readAt = Date.now()
   const [applied, ignored] = await Promise.all([readCatalogs(env), readIgnored(env)])
-  const isSmall = applied.reduce((sum, { entries }) => sum + entries.length, 0) <= PREVIEW_ABOVE
+  const isSmall = applied.reduce((sum, { entries }) => sum + entries.length, 0) <= PREVIEW_THRESHOLD
   const isLarge = preview !== undefined && !isSmall
   const [writable, bare, early, current] = await Promise.all([
     writableOf(env, applied),
@@ -155,7 +155,7 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
   }
   const [indexes, folders] = await Promise.all([readIndexes(env), early ?? listFolders(env, catalogs)])
   const inventory = inventoryOf(indexes, folders)
-  await mapBounded(dueChecks(inventory.items, changedIn(indexes), catalogs), AT_ONCE, complete)
+  await mapBounded(dueChecks(inventory.items, changedIn(indexes), catalogs), MAX_PARALLEL_REQUESTS, complete)
   return inventory
 }
 
@@ -186,31 +186,31 @@ function itemsOf(
     const { kind, catalog, listed, isShared } = folder
     if (isShared && typeof listed === 'string') continue
     if (typeof listed === 'string') {
-      for (const entry of knownIn(folder, indexes, [...written.values()])) recall(add(entry), changed, false)
+      for (const entry of knownIn(folder, indexes, [...written.values()])) fillFromCache(add(entry), changed, false)
       continue
     }
     for (const [name, metadata] of listed) {
       const own = entryIn(catalog, kind, name)
       const entry = isShared ? { ...own, path: `${folder.path}/${name}`, sharedBy: '' } : own
       if (isShared && declaredCopies.has(entry.path)) continue
-      if (metadata !== undefined) learn(add(entry), historyOf(metadata))
+      if (metadata !== undefined) setItemHistory(add(entry), historyOf(metadata))
       else if (
         !(copies.has(entry.path) && declaredCopies.has(entry.path)) ||
         declared.has(entry.path) ||
         changed.has(entry.path)
       )
-        recall(add(entry), changed, true)
+        fillFromCache(add(entry), changed, true)
     }
   }
   const listedPaths = new Set(folders.flatMap(({ path, listed }) => (typeof listed === 'string' ? [] : path)))
   for (const entry of declared.values()) {
     if (items.has(entry.path)) continue
     const item = add(entry)
-    if (entry.catalog && listedPaths.has(folderOf(entry.catalog, entry.kind))) learn(item, undefined)
-    else recall(item, changed, false)
+    if (entry.catalog && listedPaths.has(folderOf(entry.catalog, entry.kind))) setItemHistory(item, undefined)
+    else fillFromCache(item, changed, false)
   }
   for (const entry of shared.values())
-    if (!items.has(entry.path) && !isIn(listedPaths, entry)) recall(add(entry), changed, false)
+    if (!items.has(entry.path) && !isIn(listedPaths, entry)) fillFromCache(add(entry), changed, false)
   return [...items.values()]
 }
 
@@ -253,7 +253,7 @@ function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<
 async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
   const pathsOf = (catalog: Catalog) =>
     KINDS.map((kind) => kv('data', `${folderOf(catalog, kind)}/${catalog.newIds ?? ''}~`))
-  const may = await ownRights(env, [...new Set(catalogs.flatMap(pathsOf))])
+  const may = await readOwnCapabilities(env, [...new Set(catalogs.flatMap(pathsOf))])
   return catalogs.filter((catalog) => pathsOf(catalog).some((path) => may('create', path)))
 }
 
@@ -272,7 +272,7 @@ function knownIn({ kind, catalog, path }: Folder, indexes: Indexes, written: rea
 }
 
 /** Finds the item's row in the indexes, and the project of an undeclared entry in a common folder. */
-function place(item: Item, history: History | undefined, isIndexed = false): void {
+function attachIndexData(item: Item, history: History | undefined, isIndexed = false): void {
   const { entry } = item
   const { catalogs, indexes } = item.sources
   if (!entry.declared && entry.sharedBy === undefined && !hasOwnFolder(catalogs[0], entry.kind))
@@ -290,8 +290,8 @@ function place(item: Item, history: History | undefined, isIndexed = false): voi
 }
 
 /** Fills in an item's version from the index or from an earlier request, whichever is newer. */
-function recall(item: Item, changed: ReadonlySet<string>, isListed: boolean): void {
-  place(item, undefined)
+function fillFromCache(item: Item, changed: ReadonlySet<string>, isListed: boolean): void {
+  attachIndexData(item, undefined)
   const { env, entry, indexed } = item
   const published =
     indexed?.row && !changed.has(entry.path) ? { history: indexedHistory(indexed), at: indexed.at } : undefined
@@ -299,7 +299,7 @@ function recall(item: Item, changed: ReadonlySet<string>, isListed: boolean): vo
   const known = earlier && earlier.at > (indexed?.at ?? 0) ? earlier : published
   // If the entry is listed now but was missing before, it has been created since, so the cached result is out of date.
   if (known === undefined || (isListed && known.history === undefined)) return
-  learn(item, known.history, known === published)
+  setItemHistory(item, known.history, known === published)
   item.asOf = Math.min(known.at, item.asOf ?? Infinity)
   if (known === earlier) compareWithIndex(item)
 }
@@ -320,8 +320,8 @@ function indexedHistory({ row, project = '' }: Indexed): History | undefined {
   return { ...version, versions: [version], marks }
 }
 
-function learn(item: Item, history: History | undefined, isIndexed = false): void {
-  place(item, history, isIndexed)
+function setItemHistory(item: Item, history: History | undefined, isIndexed = false): void {
+  attachIndexData(item, history, isIndexed)
   const { env, entry, indexed } = item
   const published = indexedVersion(indexed?.row, history)?.loss
   const checked = memoryOf(env).formats.get(entry.path)
@@ -331,14 +331,14 @@ function learn(item: Item, history: History | undefined, isIndexed = false): voi
   item.asOf = undefined
   item.loss = published === undefined && isChecked ? checked.loss : (published ?? undefined)
   item.lacks = needsCheck && published === undefined && !isChecked && isOriginal(item) ? 'names' : undefined
-  if (history?.state === 'there') recallCopies(item, history)
+  if (history?.state === 'there') fillCopiesFromCache(item, history)
 }
 
 /**
  * Fills in the copies that no listing covers, from an earlier request or from the index. Otherwise marks them as still
  * to be fetched.
  */
-function recallCopies(item: Item, history: History): void {
+function fillCopiesFromCache(item: Item, history: History): void {
   const { env, entry, indexed } = item
   for (const path of entry.declared?.copies ?? []) {
     if (item.copies?.has(path)) continue
@@ -411,7 +411,7 @@ export async function complete(item: Item): Promise<void> {
     // Read the copies after the original, because a write updates the copies last.
     if (current?.state === 'there' && entry.declared?.copies?.length)
       item.copies = await readCopies(env, entry.declared.copies)
-    learn(item, current)
+    setItemHistory(item, current)
     if (isOld) compareWithIndex(item)
     const { history } = item
     if (item.lacks !== 'names' || history === undefined) return
@@ -419,10 +419,10 @@ export async function complete(item: Item): Promise<void> {
     item.lacks = undefined
     // The version was deleted in the meantime.
     if (names === undefined) return
-    item.loss = lossByNames(entry, names)
+    item.loss = unusableReasonFromNames(entry, names)
     memoryOf(env).formats.set(entry.path, { number: history.number, at: history.at, loss: item.loss })
   } catch (error) {
-    if (!isRefusal(error, 'denied', 'refused')) throw error
+    if (!isRequestFailure(error, 'denied', 'refused')) throw error
     item.lacks = 'right'
     item.asOf = undefined
   }

@@ -13,12 +13,12 @@ import { decodeSettings, settingsBody, type WireSettings } from '../../src/vault
 import type { History, Version, Written } from '../model/entry.ts'
 import { fieldsOf } from '../model/fields.ts'
 import { memoryOf } from './memory.ts'
-import { expecting, type Method, RACE, Refusal } from './request.ts'
-import { ask, sessions } from './session.ts'
+import { expecting, type Method, CONFLICT_MESSAGE, RequestFailure } from './request.ts'
+import { requestVault, sessions } from './session.ts'
 import { site } from './site.ts'
 
 /** The maximum number of parallel requests. Browsers open at most six connections per server. */
-export const AT_ONCE = 6
+export const MAX_PARALLEL_REQUESTS = 6
 
 export interface Metadata extends WireSettings {
   readonly custom_metadata?: CustomMetadata | null
@@ -101,12 +101,12 @@ export async function readHistory(env: string, path: string): Promise<History | 
 }
 
 function readMetadata(env: string, path: string): Promise<Metadata | undefined> {
-  return ask<Metadata>(env, 'GET', kv('metadata', path)).catch(expecting('absent'))
+  return requestVault<Metadata>(env, 'GET', kv('metadata', path)).catch(expecting('absent'))
 }
 
 export async function readNames(env: string, path: string, version: Version | undefined): Promise<string[]> {
   if (version?.state !== 'there') return []
-  const { subkeys } = await ask<{ subkeys: JsonObject }>(env, 'GET', kv('subkeys', path), {
+  const { subkeys } = await requestVault<{ subkeys: JsonObject }>(env, 'GET', kv('subkeys', path), {
     query: { version: String(version.number) },
   })
   return [...fieldsOf(subkeys).keys()]
@@ -115,7 +115,10 @@ export async function readNames(env: string, path: string, version: Version | un
 /** Reads an entry's values. Version 0 means the current version. */
 export async function readValues(env: string, path: string, version = 0): Promise<JsonObject> {
   return (
-    await ask<{ data: JsonObject }>(env, 'GET', kv('data', path), { query: { version: String(version) }, exact: true })
+    await requestVault<{ data: JsonObject }>(env, 'GET', kv('data', path), {
+      query: { version: String(version) },
+      exact: true,
+    })
   ).data
 }
 
@@ -127,10 +130,12 @@ const FAILURES = { race: 'conflict', denied: 'denied', away: 'lost' } as const
  */
 export function kvMount(env: string): KvMount {
   const post = (api: 'metadata' | 'delete' | 'undelete', path: string, body: Json) =>
-    ask(env, 'POST', kv(api, path), { body })
+    requestVault(env, 'POST', kv(api, path), { body })
   const write = async (method: Method, path: string, data: JsonObject, cas: number) => {
     const body = { data, options: { cas } }
-    const response = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
+    const response = await requestVault<{ version: number; created_time: string }>(env, method, kv('data', path), {
+      body,
+    })
     return { version: response.version, createdAt: Date.parse(response.created_time) }
   }
   return {
@@ -152,21 +157,23 @@ export function kvMount(env: string): KvMount {
     putData: (path, data, cas) => write('POST', path, data.reveal(), cas),
     patchData: (path, data, cas) => write('PATCH', path, data.reveal(), cas).catch(expecting('absent')),
     putMarks: (path, marks) => post('metadata', path, { custom_metadata: marks }),
-    patchMarks: (path, marks) => ask(env, 'PATCH', kv('metadata', path), { body: { custom_metadata: marks } }),
+    patchMarks: (path, marks) => requestVault(env, 'PATCH', kv('metadata', path), { body: { custom_metadata: marks } }),
     putSettings: (path, settings) => post('metadata', path, settingsBody(settings)),
     deleteVersions: (path, versions) => post('delete', path, { versions }),
     undeleteVersion: (path, version) => post('undelete', path, { versions: [version] }),
     failureOf: (error) =>
-      error instanceof Refusal ? (FAILURES[error.reason as keyof typeof FAILURES] ?? 'other') : undefined,
-    conflict: () => new Refusal('race', RACE),
+      error instanceof RequestFailure ? (FAILURES[error.reason as keyof typeof FAILURES] ?? 'other') : undefined,
+    conflict: () => new RequestFailure('race', CONFLICT_MESSAGE),
   }
 }
 
 /** Reads a change list with a single data request, because users cannot read its metadata. */
 async function readChangeList(env: string, path: string): ReturnType<KvMount['readValue']> {
-  const found = await ask<{ data: JsonObject; metadata: { version: number } }>(env, 'GET', kv('data', path)).catch(
-    expecting('absent'),
-  )
+  const found = await requestVault<{ data: JsonObject; metadata: { version: number } }>(
+    env,
+    'GET',
+    kv('data', path),
+  ).catch(expecting('absent'))
   const data = found && sensitive(found.data)
   return {
     path,

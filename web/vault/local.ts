@@ -1,8 +1,8 @@
 /** Calls a local `plenum ui` to run actions that a browser cannot perform. They run with the user's token. */
 import { parseJsonText } from '../../src/airflow/connection.ts'
 import { type LocalActions, type UiEnvironment, VAULT_ID_HEADER } from '../../src/hub/ui-format.ts'
-import { Refusal } from './request.ts'
-import { ask, sessions } from './session.ts'
+import { RequestFailure } from './request.ts'
+import { requestVault, sessions } from './session.ts'
 import { site, vaultIdOf } from './site.ts'
 
 /**
@@ -39,14 +39,14 @@ export async function runLocally<Name extends keyof LocalActions>(
   })
     .then(async (response) => ({ status: response.status, text: await response.text() }))
     .catch(() => {
-      throw new Refusal('away', 'plenum ui did not respond. Check that it is still running.')
+      throw new RequestFailure('away', 'plenum ui did not respond. Check that it is still running.')
     })
   const json: unknown = parseJsonText(text)?.value
   if (status === 200 && json !== undefined) return json as LocalActions[Name]['response']
   // If the token has expired, this throws and opens the sign-in dialog.
-  if (status === 403) await ask(env, 'GET', 'auth/token/lookup-self')
+  if (status === 403) await requestVault(env, 'GET', 'auth/token/lookup-self')
   const reason = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? `status ${status}`
-  throw new Refusal(
+  throw new RequestFailure(
     status === 429 ? 'away' : 'refused',
     `${action === 'declarations' ? 'Cannot edit the file' : 'The check did not run'}: ${reason}.`,
   )

@@ -2,21 +2,21 @@
  * Reproduces Airflow's lookup step by step. If the user can create a secret ID for Airflow's role, it sends the same
  * requests as Airflow. Otherwise it checks the role's policy and the field names.
  */
-import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
+import { aclOf, grantedBy } from '../../src/core/access/permissions.ts'
 import type { JsonObject } from '../../src/airflow/connection.ts'
-import { takesPathLists } from '../../src/airflow/versions.ts'
+import { supportsPathLists } from '../../src/airflow/versions.ts'
 import { AUTH_MOUNT, ROLES } from '../../src/hub/access-policies.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { objectFolder, type ObjectKind, SHARED } from '../../src/hub/layout.ts'
-import { BORROWED_FOR } from '../../src/hub/team-ci-policy.ts'
+import { VERIFY_SECRET_ID_TTL } from '../../src/hub/team-ci-policy.ts'
 import { type Attention, type Entry, entryIn, findDeclared, folderOf } from '../model/entry.ts'
-import { lossByNames, lossOf } from '../model/fields.ts'
+import { unusableReasonFromNames, unusableReason } from '../model/fields.ts'
 import { PREFIX, readPolicy } from './access.ts'
-import type { Seen } from './catalogs.ts'
+import type { EntrySnapshot } from './catalogs.ts'
 import { kv, readHistory, readNames } from './kv.ts'
 import { readCatalogs } from './read-catalogs.ts'
-import { expecting, isRefusal, send } from './request.ts'
-import { ask, list, ownRights } from './session.ts'
+import { expecting, isRequestFailure, send } from './request.ts'
+import { requestVault, list, readOwnCapabilities } from './session.ts'
 import { findSharer, locateToRead, sharingIssue } from './sharing.ts'
 import { tokenOf } from './sign-in.ts'
 
@@ -40,7 +40,7 @@ export interface Lookup {
   /** The project whose task performs the lookup. */
   readonly asker: Catalog
   /** The entry with this id in any project, if the user can see it. */
-  readonly seen: Seen | undefined
+  readonly seen: EntrySnapshot | undefined
   /** Whether the user can write the entry in `seen`. */
   readonly mayWrite: boolean
   /** A sharing problem that may give the task a different value than the original entry has. */
@@ -49,7 +49,7 @@ export interface Lookup {
   readonly others: readonly string[]
 }
 
-interface Question {
+interface LookupRequest {
   readonly env: string
   readonly kind: ObjectKind
   readonly id: string
@@ -65,7 +65,7 @@ const TEXTS = {
   'locked-out': 'Vault rejected the login.',
 }
 
-export async function lookUp({ env, kind, id, project, mayRead }: Question): Promise<Lookup> {
+export async function runAirflowLookup({ env, kind, id, project, mayRead }: LookupRequest): Promise<Lookup> {
   const catalogs = await readCatalogs(env)
   const find = (within?: string) => locateToRead(env, kind, id, within).catch(expecting('denied', 'refused'))
   const own = project ? await find(project) : undefined
@@ -74,7 +74,8 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
   const data = seen && kv('data', seen.entry.path)
   // A team cannot create an entry with an id that another project shares with it.
   const sharer = seen && (seen.entry.sharedBy ?? (seen.history ? undefined : await findSharer(env, seen.entry)))
-  const mayWrite = data !== undefined && sharer === undefined && (await ownRights(env, [data]))('update', data)
+  const mayWrite =
+    data !== undefined && sharer === undefined && (await readOwnCapabilities(env, [data]))('update', data)
   const asker =
     catalogs.find((one) => one.project === project) ??
     (seen?.entry ?? findDeclared(catalogs, kind, id))?.catalog ??
@@ -83,7 +84,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
   const role = PREFIX + (isApart ? `team-${asker.vaultName}` : 'airflow')
   const folders = [
     folderOf(asker, kind),
-    ...(isApart && takesPathLists(asker.airflow.provider) ? [objectFolder(asker.vault, kind, SHARED)] : []),
+    ...(isApart && supportsPathLists(asker.airflow.provider) ? [objectFolder(asker.vault, kind, SHARED)] : []),
   ]
 
   const token = mayRead ? await signInAs(env, role) : undefined
@@ -122,7 +123,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
     const entry = { ...entryIn(asker, kind, id), path: `${folder}/${id}` }
     const path = kv('data', entry.path)
     if (acl && grantedBy(acl, 'read', path).length === 0) outcome = { is: 'forbidden' }
-    else outcome = await (isExact ? askAsAirflow(env, entry, token) : askForNames(env, entry))
+    else outcome = await (isExact ? readAsAirflow(env, entry, token) : checkFieldNames(env, entry))
     steps.push({
       title: 'Read from Vault',
       state: outcome.is === 'found' ? 'passed' : outcome.is === 'unseen' ? 'unknown' : 'failed',
@@ -181,15 +182,15 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
  */
 async function signInAs(env: string, role: string): Promise<string | null | undefined> {
   const path = `${ROLES}/${role}/secret-id`
-  if (!(await ownRights(env, [path]))('update', path)) return undefined
-  const named = await ask<{ role_id: string }>(env, 'GET', `${ROLES}/${role}/role-id`).catch(
+  if (!(await readOwnCapabilities(env, [path]))('update', path)) return undefined
+  const named = await requestVault<{ role_id: string }>(env, 'GET', `${ROLES}/${role}/role-id`).catch(
     expecting('absent', 'denied'),
   )
   const made =
     named &&
-    (await ask<{ secret_id: string }>(env, 'POST', path, { body: { ttl: BORROWED_FOR, num_uses: 1 } }).catch(
-      expecting('denied'),
-    ))
+    (await requestVault<{ secret_id: string }>(env, 'POST', path, {
+      body: { ttl: VERIFY_SECRET_ID_TTL, num_uses: 1 },
+    }).catch(expecting('denied')))
   if (!named || !made) return undefined
   const response = await send(env, 'POST', `auth/${AUTH_MOUNT}/login`, {
     body: { role_id: named.role_id, secret_id: made.secret_id },
@@ -197,7 +198,7 @@ async function signInAs(env: string, role: string): Promise<string | null | unde
   return response ? tokenOf(response) : null
 }
 
-async function askAsAirflow(env: string, entry: Entry, token: string): Promise<Outcome> {
+async function readAsAirflow(env: string, entry: Entry, token: string): Promise<Outcome> {
   try {
     const { data } = await send<{ data: JsonObject; metadata: { version: number } }>(
       env,
@@ -205,18 +206,22 @@ async function askAsAirflow(env: string, entry: Entry, token: string): Promise<O
       kv('data', entry.path),
       { token },
     )
-    return { is: 'found', version: data.metadata.version, loss: lossOf(entry, data.data) }
+    return { is: 'found', version: data.metadata.version, loss: unusableReason(entry, data.data) }
   } catch (error) {
     expecting('absent', 'denied')(error)
-    return { is: isRefusal(error, 'absent') ? 'absent' : 'forbidden' }
+    return { is: isRequestFailure(error, 'absent') ? 'absent' : 'forbidden' }
   }
 }
 
-async function askForNames(env: string, entry: Entry): Promise<Outcome> {
+async function checkFieldNames(env: string, entry: Entry): Promise<Outcome> {
   try {
     const history = await readHistory(env, entry.path)
     if (history?.state !== 'there') return { is: 'absent' }
-    return { is: 'found', version: history.number, loss: lossByNames(entry, await readNames(env, entry.path, history)) }
+    return {
+      is: 'found',
+      version: history.number,
+      loss: unusableReasonFromNames(entry, await readNames(env, entry.path, history)),
+    }
   } catch (error) {
     expecting('denied')(error)
     return { is: 'unseen' }

@@ -11,10 +11,10 @@ import { loginName, type PersonPlan, planPerson, readOwnName } from '../../src/c
 import { warn } from '../../src/core/runtime/observer.ts'
 import { listSignedIn, lookupSelf, readAuthMounts, readSecret } from '../../src/vault/index.ts'
 import { commandOf, type PeopleRequest } from '../model/people.ts'
-import { messageOf } from '../words.ts'
+import { messageOf } from '../format.ts'
 import { readCatalogs } from './read-catalogs.ts'
 import { requesterOf } from './requester.ts'
-import { ownRights } from './session.ts'
+import { readOwnCapabilities } from './session.ts'
 import { site } from './site.ts'
 
 export interface Warning {
@@ -58,7 +58,7 @@ export async function readPeopleScreen(env: string) {
     unlessDenied(() => readPeople(at, kindOf(env) === 'confined')),
     unlessDenied(() => listSignedIn(at.client, site.userpass)),
     unlessDenied(() => readAuthMounts(at.client)),
-    ownRights(env, [anyUser]),
+    readOwnCapabilities(env, [anyUser]),
     readOwnName(at),
   ])
   return {

@@ -14,11 +14,11 @@ import {
   trustCatalog,
 } from '../../src/hub/catalog-trust.ts'
 import type { Catalogs } from '../model/entry.ts'
-import { applyCommand } from '../words.ts'
+import { applyCommand } from '../format.ts'
 import { PREFIX } from './access.ts'
-import { AT_ONCE, kv } from './kv.ts'
-import { expecting, isRefusal, Refusal } from './request.ts'
-import { ask, list, ownRights, sessions } from './session.ts'
+import { MAX_PARALLEL_REQUESTS, kv } from './kv.ts'
+import { expecting, isRequestFailure, RequestFailure } from './request.ts'
+import { requestVault, list, readOwnCapabilities, sessions } from './session.ts'
 import { site } from './site.ts'
 
 interface Read {
@@ -31,7 +31,7 @@ interface Read {
  * How long catalogs are cached: long enough for one screen's requests, and short enough for an apply to show up
  * quickly.
  */
-const KEPT_FOR = 5000
+const CATALOG_TTL_MS = 5000
 const recent = new WeakMap<object, Promise<Read>>()
 
 export async function readCatalogs(env: string): Promise<Catalogs> {
@@ -54,7 +54,7 @@ function readRecent(env: string): Promise<Read> {
   const reading = readAll(env)
   recent.set(session, reading)
   void reading.then(
-    () => setTimeout(() => recent.delete(session), KEPT_FOR),
+    () => setTimeout(() => recent.delete(session), CATALOG_TTL_MS),
     () => recent.delete(session),
   )
   return reading
@@ -65,7 +65,7 @@ function pathOf(name: string, part?: number): string {
 }
 
 async function readAll(env: string): Promise<Read> {
-  const closed = new Refusal(
+  const closed = new RequestFailure(
     'denied',
     `You have no access to any project in ${env}. An administrator can grant it with plenum people.`,
   )
@@ -74,8 +74,8 @@ async function readAll(env: string): Promise<Read> {
   )
   if (names === undefined) throw closed
   if (names.length === 0)
-    throw new Refusal('absent', `There are no projects in ${env} yet. Run ${applyCommand(env)} to create them.`)
-  const may = await ownRights(
+    throw new RequestFailure('absent', `There are no projects in ${env} yet. Run ${applyCommand(env)} to create them.`)
+  const may = await readOwnCapabilities(
     env,
     names.map((name) => pathOf(name)),
   )
@@ -89,7 +89,9 @@ async function readAll(env: string): Promise<Read> {
   }
   const open = names.filter((name) => may('read', pathOf(name)))
   const stored = (
-    await mapBounded(open, AT_ONCE, (name) => readStored(env, name).catch((error: unknown) => skip(name, error)))
+    await mapBounded(open, MAX_PARALLEL_REQUESTS, (name) =>
+      readStored(env, name).catch((error: unknown) => skip(name, error)),
+    )
   ).flat()
   const hub = { teams: await teamsOf(env, stored), vaultNames: new Set(names) }
   const [first, ...rest] = stored.flatMap(({ vaultName, ...one }) => {
@@ -116,9 +118,9 @@ type Named = StoredCatalog & Pick<Catalog, 'vaultName'>
 async function readStored(env: string, vaultName: string): Promise<Named[]> {
   let size = 0
   const read = async (part: number) => {
-    const found = await ask<{ data: { json?: unknown } | null }>(env, 'GET', pathOf(vaultName, part)).catch(
+    const found = await requestVault<{ data: { json?: unknown } | null }>(env, 'GET', pathOf(vaultName, part)).catch(
       (error: unknown) => {
-        if (isRefusal(error, 'refused')) throw new CatalogError('cannot be read', { cause: error })
+        if (isRequestFailure(error, 'refused')) throw new CatalogError('cannot be read', { cause: error })
         return expecting('absent')(error)
       },
     )
@@ -152,7 +154,7 @@ async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'
   const claimed = stored[0]?.teams ?? 'together'
   if (site.layout?.teams !== 'apart') return claimed
-  const common = await ask(env, 'GET', `${POLICIES}/${PREFIX}airflow`).catch(expecting('absent', 'denied'))
+  const common = await requestVault(env, 'GET', `${POLICIES}/${PREFIX}airflow`).catch(expecting('absent', 'denied'))
   return common === undefined ? 'apart' : claimed
 }
 

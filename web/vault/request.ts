@@ -1,5 +1,5 @@
 /**
- * Sends one request to an environment's Vault. A failure is thrown as a `Refusal`, whose message tells the user what to
+ * Sends one request to an environment's Vault. A failure is thrown as a `RequestFailure`, whose message tells the user what to
  * do.
  */
 import { parseJsonText } from '../../src/airflow/connection.ts'
@@ -15,30 +15,30 @@ export type Method = 'GET' | 'LIST' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
  */
 type Reason = 'absent' | 'denied' | 'ended' | 'race' | 'away' | 'refused'
 
-export class Refusal extends Error {
+export class RequestFailure extends Error {
   readonly reason: Reason
   /** The body of a 404 response, if it is JSON. */
   readonly body: { readonly errors?: string[] } | undefined
 
-  constructor(reason: Reason, message: string, body?: Refusal['body']) {
+  constructor(reason: Reason, message: string, body?: RequestFailure['body']) {
     super(message)
     this.reason = reason
     this.body = body
   }
 }
 
-export function isRefusal(error: unknown, ...reasons: Reason[]): boolean {
-  return error instanceof Refusal && reasons.includes(error.reason)
+export function isRequestFailure(error: unknown, ...reasons: Reason[]): boolean {
+  return error instanceof RequestFailure && reasons.includes(error.reason)
 }
 
 /** Returns a `catch` handler that turns failures with these reasons into `undefined` and rethrows all others. */
 export function expecting(...reasons: Reason[]): (error: unknown) => undefined {
   return (error) => {
-    if (!isRefusal(error, ...reasons)) throw error
+    if (!isRequestFailure(error, ...reasons)) throw error
   }
 }
 
-export interface Sending {
+export interface SendOptions {
   readonly token?: string
   readonly body?: Json | undefined
   readonly query?: Readonly<Record<string, string>> | undefined
@@ -48,14 +48,14 @@ export interface Sending {
   readonly exact?: boolean
 }
 
-export interface Answer<Data> {
+export interface VaultResponseBody<Data> {
   readonly data: Data
   readonly auth?: { readonly client_token: string; readonly lease_duration: number } | null
 }
 
-export const RACE = 'Someone else changed this entry in the meantime. Reopen it and try again.'
+export const CONFLICT_MESSAGE = 'Someone else changed this entry in the meantime. Reopen it and try again.'
 
-const PATIENCE = 20_000
+const REQUEST_TIMEOUT_MS = 20_000
 const CAPABILITY = {
   GET: 'read',
   LIST: 'list',
@@ -69,13 +69,13 @@ export async function send<Data>(
   env: string,
   method: Method,
   path: string,
-  sending: Sending = {},
-): Promise<Answer<Data>> {
+  sending: SendOptions = {},
+): Promise<VaultResponseBody<Data>> {
   const { token, body, query, exact, wrapSeconds } = sending
   const segments = path.split('/')
   // The browser would normalize these segments, which would let a crafted link send the token to any path.
   if (segments.some((one) => /^\.{0,2}$/.test(one)))
-    throw new Refusal('refused', 'A name cannot be empty, "." or "..".')
+    throw new RequestFailure('refused', 'A name cannot be empty, "." or "..".')
   const search = new URLSearchParams(method === 'LIST' ? { list: 'true' } : query).toString()
   const base = env === site.environment ? '' : `/env/${encodeURIComponent(env)}`
   const { status, text } = await fetch(
@@ -93,36 +93,37 @@ export async function send<Data>(
       body: body === undefined ? null : exactJsonText(body),
       cache: 'no-store',
       redirect: 'error',
-      signal: AbortSignal.timeout(PATIENCE),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     },
   )
     .then(async (response) => ({ status: response.status, text: await response.text() }))
     .catch((error: unknown) => {
-      throw new Refusal(
+      throw new RequestFailure(
         'away',
         error instanceof DOMException
-          ? `Vault in ${env} did not respond within ${PATIENCE / 1000} s. Try again.`
+          ? `Vault in ${env} did not respond within ${REQUEST_TIMEOUT_MS / 1000} s. Try again.`
           : 'The web UI’s server is not responding. Check your network, and that plenum ui is still running.',
       )
     })
   const json: unknown = parseJsonText(text || '{}')?.value
-  if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as Answer<Data>
+  if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as VaultResponseBody<Data>
   const errorText = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
-  if (status === 421) throw new Refusal('away', 'This address now serves another hub or Vault. Reload the page.')
+  if (status === 421) throw new RequestFailure('away', 'This address now serves another hub or Vault. Reload the page.')
   if (status === 404)
-    throw new Refusal(
+    throw new RequestFailure(
       'absent',
       `${path} was not found in Vault in ${env}.`,
-      text === '' ? undefined : (json as Refusal['body']),
+      text === '' ? undefined : (json as RequestFailure['body']),
     )
-  if (status === 403) throw new Refusal('denied', `You need the ${CAPABILITY[method]} capability on ${path} in ${env}.`)
-  if (errorText.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
+  if (status === 403)
+    throw new RequestFailure('denied', `You need the ${CAPABILITY[method]} capability on ${path} in ${env}.`)
+  if (errorText.includes('check-and-set parameter did not match')) throw new RequestFailure('race', CONFLICT_MESSAGE)
   if (status >= 400 && status < 500 && status !== 429)
-    throw new Refusal('refused', `Vault rejected the request: ${errorText || status}`)
+    throw new RequestFailure('refused', `Vault rejected the request: ${errorText || status}`)
   const state = errorText.includes('sealed')
     ? 'is sealed'
     : status === 502
       ? 'cannot be reached'
       : `returned status ${status}`
-  throw new Refusal('away', `Vault in ${env} ${state}. If this continues, contact the hub’s operator.`)
+  throw new RequestFailure('away', `Vault in ${env} ${state}. If this continues, contact the hub’s operator.`)
 }

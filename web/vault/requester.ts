@@ -1,15 +1,15 @@
 /** Lets code that is shared with the CLI send its requests as the signed-in user. */
 import { type Json, Sensitive } from '../../src/base/sensitive/index.ts'
 import { VaultError, type VaultErrorCode, type VaultRequester } from '../../src/vault/index.ts'
-import { AT_ONCE } from './kv.ts'
-import { Refusal } from './request.ts'
-import { askWhole } from './session.ts'
+import { MAX_PARALLEL_REQUESTS } from './kv.ts'
+import { RequestFailure } from './request.ts'
+import { requestVaultResponse } from './session.ts'
 
 /**
  * The failure reasons that shared code handles, mapped to `VaultError` codes. Other failures are rethrown as a
- * `Refusal`.
+ * `RequestFailure`.
  */
-const CODES: Partial<Record<Refusal['reason'], VaultErrorCode>> = {
+const CODES: Partial<Record<RequestFailure['reason'], VaultErrorCode>> = {
   absent: 'vault-not-found',
   denied: 'vault-denied',
   race: 'vault-cas-mismatch',
@@ -19,19 +19,19 @@ export function requesterOf(env: string): VaultRequester {
   const address = `Vault in ${env}`
   return {
     address,
-    pace: AT_ONCE,
+    pace: MAX_PARALLEL_REQUESTS,
     repeatsCheckedWrites: false,
     async request(method, path, { body, query, wrapSeconds } = {}) {
       try {
-        const response: unknown = await askWhole(env, method, decodeURIComponent(path), {
+        const response: unknown = await requestVaultResponse(env, method, decodeURIComponent(path), {
           body: body instanceof Sensitive ? body.reveal() : body,
           query,
           wrapSeconds,
         })
         return { status: Object.keys(response as object).length === 0 ? 204 : 200, body: response as Json }
       } catch (error) {
-        const code = error instanceof Refusal ? CODES[error.reason] : undefined
-        if (!(error instanceof Refusal) || code === undefined) throw error
+        const code = error instanceof RequestFailure ? CODES[error.reason] : undefined
+        if (!(error instanceof RequestFailure) || code === undefined) throw error
         const { errors = [] } = error.body ?? {}
         // A 404 without a JSON body comes from a proxy, and does not mean that the path is missing in Vault.
         if (error.reason === 'absent' && error.body !== undefined && errors.length === 0)

@@ -6,10 +6,10 @@ import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { canonicalJson, type Json } from '../../src/base/sensitive/index.ts'
 import { REVOKED_KINDS, revokedFolder } from '../../src/hub/layout.ts'
 import type { Fields } from '../model/fields.ts'
-import type { Seen } from './catalogs.ts'
-import { AT_ONCE, kv, readValues } from './kv.ts'
+import type { EntrySnapshot } from './catalogs.ts'
+import { MAX_PARALLEL_REQUESTS, kv, readValues } from './kv.ts'
 import { expecting } from './request.ts'
-import { list, ownRights } from './session.ts'
+import { list, readOwnCapabilities } from './session.ts'
 import { site } from './site.ts'
 
 export interface Revoked {
@@ -22,17 +22,22 @@ export interface Revoked {
  * Finds the fields whose values were revoked. Fields listed in `secrets` are checked against the digests of every
  * entry, so that renaming an entry does not hide a revoked value.
  */
-export async function findRevoked({ env, entry }: Seen, values: Fields, secrets: readonly string[]): Promise<Revoked> {
+export async function findRevoked(
+  { env, entry }: EntrySnapshot,
+  values: Fields,
+  secrets: readonly string[],
+): Promise<Revoked> {
   const hub = { name: site.hub }
   const own = `${revokedFolder(hub, entry.kind === 'secret' ? 'secrets' : 'airflow')}/${entry.catalog?.vaultName ?? '_'}`
-  if (!(await ownRights(env, [kv('data', own)]))('read', kv('data', own))) return { fields: [], isChecked: false }
+  if (!(await readOwnCapabilities(env, [kv('data', own)]))('read', kv('data', own)))
+    return { fields: [], isChecked: false }
   const paths = new Set([own])
   for (const folder of REVOKED_KINDS.map((kind) => revokedFolder(hub, kind)))
     for (const name of (await list(env, kv('metadata', folder)).catch(expecting('denied'))) ?? [])
       paths.add(`${folder}/${name}`)
   const fields = new Set<string>()
   let isChecked = true
-  await mapBounded([...paths], AT_ONCE, async (path) => {
+  await mapBounded([...paths], MAX_PARALLEL_REQUESTS, async (path) => {
     const record = await readValues(env, path).catch(expecting('absent', 'denied'))
     if (record === undefined) return
     const { format, key, entries } = record

@@ -3,7 +3,15 @@
  * open tabs. Every change fires the `session` event.
  */
 import { pause } from './pause.ts'
-import { type Answer, expecting, isRefusal, type Method, Refusal, type Sending, send } from './request.ts'
+import {
+  type VaultResponseBody,
+  expecting,
+  isRequestFailure,
+  type Method,
+  RequestFailure,
+  type SendOptions,
+  send,
+} from './request.ts'
 import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
 import { type Login, readSessions, type Session, storeSessions } from './stored-sessions.ts'
 
@@ -26,9 +34,9 @@ let preferred = site.environment
 // Name the channel after the Vault ids, so that the tabs of another hub served on this port later do not receive these
 // tokens.
 const tabs = new BroadcastChannel(ENVIRONMENTS.map(vaultIdOf).join())
-const tell: (news: SessionMessage) => void = tabs.postMessage.bind(tabs)
+const broadcastToTabs: (news: SessionMessage) => void = tabs.postMessage.bind(tabs)
 
-function keep(env: string, session: Session | undefined): void {
+function setSession(env: string, session: Session | undefined): void {
   if (session === undefined) sessions.delete(env)
   else sessions.set(env, session)
   storeSessions(sessions, preferred)
@@ -36,8 +44,8 @@ function keep(env: string, session: Session | undefined): void {
 }
 
 function share(env: string, session: Session | undefined): void {
-  keep(env, session)
-  tell([env, session])
+  setSession(env, session)
+  broadcastToTabs([env, session])
 }
 
 /** Restores the sessions of this tab and asks the other tabs for theirs. */
@@ -50,14 +58,14 @@ export async function resumeSessions(): Promise<void> {
   const allAnswered = new Promise<void>((resolve) =>
     tabs.addEventListener('message', ({ data }: MessageEvent<SessionMessage>) => {
       if (data === 'who-is-there') {
-        for (const [env, session] of sessions) if (!session.hasEnded) tell([env, session])
+        for (const [env, session] of sessions) if (!session.hasEnded) broadcastToTabs([env, session])
         return
       }
-      if ((data[1]?.since ?? Infinity) >= (sessions.get(data[0])?.since ?? 0)) keep(...data)
+      if ((data[1]?.since ?? Infinity) >= (sessions.get(data[0])?.since ?? 0)) setSession(...data)
       if (answered.add(data[0]).size === ENVIRONMENTS.length) resolve()
     }),
   )
-  tell('who-is-there')
+  broadcastToTabs('who-is-there')
   const confirmed = Promise.all(stored.sessions.map((one) => confirmSession(...one)))
   await Promise.all([Promise.race([allAnswered, pause(WAIT_MS.tabs)]), Promise.race([confirmed, pause(WAIT_MS.vault)])])
 }
@@ -68,12 +76,12 @@ export async function resumeSessions(): Promise<void> {
  */
 async function confirmSession(env: string, { token }: Session): Promise<void> {
   const facts = await describeToken(env, token).catch((error: unknown) =>
-    isRefusal(error, 'denied') ? 'invalid' : expecting('away', 'refused', 'absent')(error),
+    isRequestFailure(error, 'denied') ? 'invalid' : expecting('away', 'refused', 'absent')(error),
   )
   const current = sessions.get(env)
   if (facts === undefined || current?.token !== token) return
-  if (facts === 'invalid') keep(env, undefined)
-  else keep(env, { ...current, ...facts, renewAt: Math.min(current.renewAt, facts.renewAt) })
+  if (facts === 'invalid') setSession(env, undefined)
+  else setSession(env, { ...current, ...facts, renewAt: Math.min(current.renewAt, facts.renewAt) })
 }
 
 export function signedIn(): string[] {
@@ -193,47 +201,52 @@ async function noteSignOut(id: string): Promise<void> {
  * Sends a request with the user's token and returns the whole response. Vault returns 403 for both an expired token and
  * a missing permission, so a second request determines which it was.
  */
-export async function askWhole<Data>(
+export async function requestVaultResponse<Data>(
   env: string,
   method: Method,
   path: string,
-  sending: Sending = {},
-): Promise<Answer<Data>> {
+  sending: SendOptions = {},
+): Promise<VaultResponseBody<Data>> {
   const session = sessions.get(env)
   if (session !== undefined && !session.hasEnded) {
     const { token } = session
     try {
       return await send<Data>(env, method, path, { ...sending, token })
     } catch (error) {
-      if (!isRefusal(error, 'denied')) throw error
+      if (!isRequestFailure(error, 'denied')) throw error
       if (await send(env, 'GET', 'auth/token/lookup-self', { token }).catch(expecting('denied'))) throw error
       if (sessions.get(env)?.token === token) share(env, { ...session, hasEnded: true })
     }
   }
-  const refusal = new Refusal('ended', `Your session in ${env} has expired. Sign in and try again.`)
+  const refusal = new RequestFailure('ended', `Your session in ${env} has expired. Sign in and try again.`)
   expiredIn.set(refusal, env)
   throw refusal
 }
 
-const expiredIn = new WeakMap<Refusal, string>()
+const expiredIn = new WeakMap<RequestFailure, string>()
 
 /** Returns whether `error` was caused by an expired session and the user has since signed in again. */
 export function isSignedInAgain(error: unknown): boolean {
-  const session = error instanceof Refusal ? sessions.get(expiredIn.get(error) ?? '') : undefined
+  const session = error instanceof RequestFailure ? sessions.get(expiredIn.get(error) ?? '') : undefined
   return session !== undefined && !session.hasEnded
 }
 
-export async function ask<Data>(env: string, method: Method, path: string, sending: Sending = {}): Promise<Data> {
-  return (await askWhole<Data>(env, method, path, sending)).data
+export async function requestVault<Data>(
+  env: string,
+  method: Method,
+  path: string,
+  sending: SendOptions = {},
+): Promise<Data> {
+  return (await requestVaultResponse<Data>(env, method, path, sending)).data
 }
 
 export async function list(env: string, path: string): Promise<string[]> {
-  return (await ask<{ keys?: string[] }>(env, 'LIST', path).catch(expecting('absent')))?.keys ?? []
+  return (await requestVault<{ keys?: string[] }>(env, 'LIST', path).catch(expecting('absent')))?.keys ?? []
 }
 
-export type May = (capability: 'read' | 'create' | 'update' | 'patch', path: string) => boolean
+export type CapabilityCheck = (capability: 'read' | 'create' | 'update' | 'patch', path: string) => boolean
 
-export async function ownRights(env: string, paths: readonly string[]): Promise<May> {
-  const rights = await ask<Record<string, string[]>>(env, 'POST', 'sys/capabilities-self', { body: { paths } })
+export async function readOwnCapabilities(env: string, paths: readonly string[]): Promise<CapabilityCheck> {
+  const rights = await requestVault<Record<string, string[]>>(env, 'POST', 'sys/capabilities-self', { body: { paths } })
   return (capability, path) => rights[path]?.some((one) => one === capability || one === 'root') === true
 }

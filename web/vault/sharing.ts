@@ -6,16 +6,16 @@ import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { objectPath, SHARED } from '../../src/hub/layout.ts'
 import { type Attention, type Catalogs, type Entry, entryIn, findDeclared, type Kind } from '../model/entry.ts'
 import { type Copies, copyIssue, hidingIssue, ownerOfCopy } from '../model/sharing.ts'
-import { locate, type Seen } from './catalogs.ts'
+import { locate, type EntrySnapshot } from './catalogs.ts'
 import { indexedEntry, type Indexes, readBareIndexes, sharedWith } from './indexes.ts'
-import { AT_ONCE, readHistory, readNames } from './kv.ts'
+import { MAX_PARALLEL_REQUESTS, readHistory, readNames } from './kv.ts'
 import { projectOf, readCatalogs } from './read-catalogs.ts'
-import { expecting, isRefusal } from './request.ts'
+import { expecting, isRequestFailure } from './request.ts'
 
 export async function readCopies(env: string, paths: readonly string[]): Promise<Copies> {
   const read = (path: string) =>
     readHistory(env, path).catch((error: unknown) => expecting('denied')(error) ?? ('hidden' as const))
-  return new Map(await mapBounded(paths, AT_ONCE, async (path) => [path, await read(path)] as const))
+  return new Map(await mapBounded(paths, MAX_PARALLEL_REQUESTS, async (path) => [path, await read(path)] as const))
 }
 
 function mayHide({ kind, catalog, declared, sharedBy }: Entry): boolean {
@@ -46,7 +46,7 @@ function inSharedFolder(entry: Entry): Entry {
   return catalog && kind !== 'secret' ? { ...entry, path: objectPath(catalog.vault, kind, id, SHARED) } : entry
 }
 
-async function copyAt(env: string, entry: Entry): Promise<Seen | undefined> {
+async function copyAt(env: string, entry: Entry): Promise<EntrySnapshot | undefined> {
   const history = await readHistory(env, entry.path).catch(expecting('denied'))
   const owner = history?.state === 'there' ? ownerOfCopy(entry, history) : undefined
   if (owner === undefined) return undefined
@@ -58,7 +58,7 @@ async function copyAt(env: string, entry: Entry): Promise<Seen | undefined> {
  * Like `locate`, but falls back to an entry shared with the team if the team has no entry with this id. Never write to
  * the result, because it may be a copy.
  */
-export async function locateToRead(env: string, kind: Kind, id: string, project = ''): Promise<Seen> {
+export async function locateToRead(env: string, kind: Kind, id: string, project = ''): Promise<EntrySnapshot> {
   const catalogs = await readCatalogs(env)
   const teams = catalogs.filter((one) => kind !== 'secret' && (project === '' || one.project === project))
   const findCopy = async () => {
@@ -70,7 +70,8 @@ export async function locateToRead(env: string, kind: Kind, id: string, project 
     return undefined
   }
   const seen = await locate(env, kind, id, project).catch(async (error: unknown) => {
-    const copy = isRefusal(error, 'refused') && (project !== '' || teams.length === 1) ? await findCopy() : undefined
+    const copy =
+      isRequestFailure(error, 'refused') && (project !== '' || teams.length === 1) ? await findCopy() : undefined
     if (copy === undefined) throw error
     return copy
   })
@@ -88,7 +89,7 @@ export async function locateToRead(env: string, kind: Kind, id: string, project 
  * Returns an entry's sharing problem, if any. `paths` limits which copies are checked (default: all). An entry that is
  * itself a copy is checked only if the user can see its original.
  */
-export async function sharingIssue(seen: Seen, paths?: readonly string[]): Promise<Attention | undefined> {
+export async function sharingIssue(seen: EntrySnapshot, paths?: readonly string[]): Promise<Attention | undefined> {
   const { env, entry, history } = seen
   if (history?.state !== 'there') return undefined
   if (entry.sharedBy !== undefined) {

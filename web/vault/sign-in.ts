@@ -1,17 +1,17 @@
 /** The sign-in methods: password, SSO, token, AppRole, and single-use links. */
 import { AUTH_MOUNT } from '../../src/hub/access-policies.ts'
 import { addressOf } from '../address.ts'
-import { type Answer, expecting, isRefusal, send } from './request.ts'
+import { type VaultResponseBody, expecting, isRequestFailure, send } from './request.ts'
 import { beginSession, beginSessions } from './session.ts'
 import { site, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
-export interface Way {
+export interface SignInMethod {
   readonly type: 'userpass' | 'oidc' | 'token' | 'approle'
   readonly mount: string
 }
 
-export const DEFAULT_WAYS: readonly [Way, ...Way[]] = [
+export const DEFAULT_SIGN_IN_METHODS: readonly [SignInMethod, ...SignInMethod[]] = [
   { type: 'userpass', mount: site.userpass },
   { type: 'oidc', mount: 'oidc' },
   { type: 'token', mount: 'token' },
@@ -22,25 +22,25 @@ export const DEFAULT_WAYS: readonly [Way, ...Way[]] = [
  * Returns the available sign-in methods. Vault lists only methods that are tuned to be visible before login, so an
  * unlisted method is offered at its default mount.
  */
-export async function waysOf(env: string): Promise<Way[]> {
+export async function listSignInMethods(env: string): Promise<SignInMethod[]> {
   const response = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
     expecting('absent', 'denied'),
   )
   const listed = Object.entries(response?.data.auth ?? {})
-  return DEFAULT_WAYS.flatMap((usual) => {
+  return DEFAULT_SIGN_IN_METHODS.flatMap((usual) => {
     const mounts = listed.flatMap(([path, { type }]) => (type === usual.type ? path.slice(0, -1) : []))
     const all = usual.type === 'oidc' && mounts.length > 0 ? mounts : new Set([usual.mount, ...mounts])
     return Array.from(all, (mount) => ({ ...usual, mount }))
   })
 }
 
-export function tokenOf({ auth }: Answer<unknown>): string {
+export function tokenOf({ auth }: VaultResponseBody<unknown>): string {
   if (!auth?.client_token)
     throw new Error('Vault returned no token. If it requires MFA, log in with the Vault CLI and paste that token.')
   return auth.client_token
 }
 
-const WRONG = {
+const BAD_CREDENTIAL_MESSAGES = {
   userpass: 'Wrong username or password.',
   approle: 'Wrong role ID or secret ID.',
   token: 'This token is invalid or has expired.',
@@ -48,7 +48,7 @@ const WRONG = {
 
 export async function signIn(
   env: string,
-  type: keyof typeof WRONG,
+  type: keyof typeof BAD_CREDENTIAL_MESSAGES,
   mount: string,
   name: string,
   secret: string,
@@ -60,18 +60,18 @@ export async function signIn(
       : send(env, 'POST', `auth/${mount}/login`, { body: { role_id: name, secret_id: secret.trim() } }))
     await beginSession(env, tokenOf(response))
   } catch (cause) {
-    if (!isRefusal(cause, 'denied', 'refused', 'absent')) throw cause
-    const isLocked = type !== 'token' && isRefusal(cause, 'denied')
+    if (!isRequestFailure(cause, 'denied', 'refused', 'absent')) throw cause
+    const isLocked = type !== 'token' && isRequestFailure(cause, 'denied')
     throw new Error(
       isLocked
         ? 'Vault rejected the sign-in. Either this method is not set up, or the account is locked after failed attempts (usually for 15 minutes).'
-        : WRONG[type],
+        : BAD_CREDENTIAL_MESSAGES[type],
       { cause },
     )
   }
 }
 
-export async function unwrap<Data>(env: string, token: string): Promise<Answer<Data>> {
+export async function unwrap<Data>(env: string, token: string): Promise<VaultResponseBody<Data>> {
   const response = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
   if (response !== undefined) return response
   throw new Error(
@@ -80,7 +80,7 @@ export async function unwrap<Data>(env: string, token: string): Promise<Answer<D
 }
 
 /** Signs in with the wrapped tokens in a link from `plenum ui`. */
-export function takeOver(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
+export function signInWithLink(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
   return beginSessions(
     link.map(async ([env, wrapped]) => {
       const response = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
@@ -89,13 +89,13 @@ export function takeOver(link: readonly (readonly [env: string, wrapped: string]
   )
 }
 
-const UNDER_WAY = 'plenum-sign-on'
+const PENDING_SSO_KEY = 'plenum-sign-on'
 
 /**
  * Redirects to the identity provider. A nonce is stored in `sessionStorage` first, so that only this tab can finish the
  * sign-in and a crafted link cannot sign it in as another user.
  */
-export async function leaveForIssuer(env: string, mount: string, role: string, to: string): Promise<void> {
+export async function startSsoSignIn(env: string, mount: string, role: string, to: string): Promise<void> {
   const nonce = crypto.randomUUID()
   const back = location.origin + addressOf(`${env}/oidc/callback`)
   const body = { role, redirect_uri: back, client_nonce: nonce }
@@ -107,7 +107,7 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
     throw new Error(
       `Vault returned no sign-in URL. Ask an administrator for an OIDC role ${role} that allows the redirect URI ${back}.`,
     )
-  if (!store(UNDER_WAY, { nonce, mount, to, vault: vaultIdOf(env) }))
+  if (!store(PENDING_SSO_KEY, { nonce, mount, to, vault: vaultIdOf(env) }))
     throw new Error(
       'SSO needs session storage, which your browser blocks for this site. Allow it, or use another method.',
     )
@@ -115,9 +115,9 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
 }
 
 /** Completes an SSO sign-in, and returns the URL that the user originally requested. */
-export async function returnFromIssuer(env: string, state: string, code: string): Promise<string> {
-  const { nonce, mount, to, vault } = readStored(UNDER_WAY)
-  store(UNDER_WAY)
+export async function finishSsoSignIn(env: string, state: string, code: string): Promise<string> {
+  const { nonce, mount, to, vault } = readStored(PENDING_SSO_KEY)
+  store(PENDING_SSO_KEY)
   if (vault !== vaultIdOf(env) || typeof nonce !== 'string' || typeof mount !== 'string' || typeof to !== 'string')
     throw new Error('This sign-in was not started in this tab. Sign in again.')
   if (code === '')

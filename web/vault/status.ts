@@ -5,8 +5,8 @@
 import { type DatedSection, parseStatus, statusPath } from '../../src/hub/status-format.ts'
 import { kv } from './kv.ts'
 import { runLocally } from './local.ts'
-import { isRefusal } from './request.ts'
-import { ask } from './session.ts'
+import { isRequestFailure } from './request.ts'
+import { requestVault } from './session.ts'
 import { site } from './site.ts'
 
 export interface Status {
@@ -26,11 +26,15 @@ export async function checkStatus(env: string, source: 'live' | 'full', signal?:
 
 export async function readPublishedStatus(env: string): Promise<Status> {
   try {
-    const { data } = await ask<{ data: { json?: unknown } | null }>(env, 'GET', kv('data', statusPath(site.hub)))
+    const { data } = await requestVault<{ data: { json?: unknown } | null }>(
+      env,
+      'GET',
+      kv('data', statusPath(site.hub)),
+    )
     return { source: 'published', sections: parseStatus(data?.json) }
   } catch (error) {
-    if (!isRefusal(error, 'absent', 'denied')) throw error
-    return { source: isRefusal(error, 'denied') ? 'denied' : 'published', sections: [] }
+    if (!isRequestFailure(error, 'absent', 'denied')) throw error
+    return { source: isRequestFailure(error, 'denied') ? 'denied' : 'published', sections: [] }
   }
 }
 

@@ -31,7 +31,7 @@ import {
 } from '../../src/hub/marks.ts'
 import type { DeclarationRequest } from '../../src/hub/ui-format.ts'
 import { inStoredForm, missingParts, rotationWarnings, valueFindings } from '../model/checks.ts'
-import { editedIn, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
+import { editedIn, isDefinedInConfig, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
   type Changes,
   changesBetween,
@@ -39,16 +39,16 @@ import {
   dataOf,
   type Fields,
   fieldsOf,
-  lossByNames,
-  lossOf,
+  unusableReasonFromNames,
+  unusableReason,
 } from '../model/fields.ts'
 import { rowsOf } from '../model/form.ts'
 import { summaryOf } from '../model/published.ts'
 import { deletionFindings } from '../model/usage.ts'
-import { applyCommand } from '../words.ts'
-import { counterpart, type Seen } from './catalogs.ts'
+import { applyCommand } from '../format.ts'
+import { counterpart, type EntrySnapshot } from './catalogs.ts'
 import { indexedEntry } from './indexes.ts'
-import { AT_ONCE, kvMount, readValues } from './kv.ts'
+import { MAX_PARALLEL_REQUESTS, kvMount, readValues } from './kv.ts'
 import { rememberWrite } from './memory.ts'
 import { findRevoked } from './revoked.ts'
 import { site } from './site.ts'
@@ -60,7 +60,7 @@ interface Step {
 }
 
 export interface Write {
-  readonly seen: Seen
+  readonly seen: EntrySnapshot
   /** The label of the confirm button, such as "Save version 8". */
   readonly action: string
   readonly changes?: Changes
@@ -86,7 +86,9 @@ export function isWritten({ steps }: Write): boolean {
 /** Executes writes and returns the error of each one that failed. Calling it again resumes from the failed steps. */
 export async function executeWrites(writes: readonly Write[]): Promise<Map<Write, unknown>> {
   const failures = new Map<Write, unknown>()
-  await mapBounded(writes, AT_ONCE, (write) => runSteps(write).catch((error: unknown) => failures.set(write, error)))
+  await mapBounded(writes, MAX_PARALLEL_REQUESTS, (write) =>
+    runSteps(write).catch((error: unknown) => failures.set(write, error)),
+  )
   const changed = writes.filter(isWritten).map(({ seen }) => seen)
   for (const { env, entry } of changed) rememberWrite(env, entry)
   await addToChangeLists(changed)
@@ -104,11 +106,11 @@ async function runSteps({ steps }: Write): Promise<void> {
  * Adds changed entries to the change lists. Other users' entry lists are built from the index, and refetch only the
  * entries on a change list.
  */
-async function addToChangeLists(changed: readonly Seen[]): Promise<void> {
+async function addToChangeLists(changed: readonly EntrySnapshot[]): Promise<void> {
   for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {
     await mapBounded(
       [...groupBy(inEnv, ({ entry }) => entry.catalog?.vaultName ?? WHOLE_HUB)],
-      AT_ONCE,
+      MAX_PARALLEL_REQUESTS,
       ([vaultName, ofProject]) =>
         noteChanges(
           kvMount(env),
@@ -119,48 +121,49 @@ async function addToChangeLists(changed: readonly Seen[]): Promise<void> {
   }
 }
 
-function skipped(seen: Seen, why: string): Write {
+function skipped(seen: EntrySnapshot, why: string): Write {
   return { seen, action: 'Skipped', notes: [why], steps: [] }
 }
 
 /** Prepares a write that changes only the fields in `patch`. The other fields never pass through the browser. */
-export function patching(seen: Seen, patch: Fields): Write {
-  if (seen.history?.state !== 'there') return replacing(seen, dataOf(patch))
-  return refusingErrors(patchWrite(seen, patch))
+export function preparePatch(seen: EntrySnapshot, patch: Fields): Write {
+  if (seen.history?.state !== 'there') return prepareReplace(seen, dataOf(patch))
+  return blockIfErrors(patchWrite(seen, patch))
 }
 
-function patchWrite(seen: Seen, patch: Fields): Write {
+function patchWrite(seen: EntrySnapshot, patch: Fields): Write {
   const { entry, names } = seen
   if (![...patch.keys()].every((name) => isEditable(entry, name)))
     return skipped(seen, 'These fields are set in plenum.yaml. Change them there.')
   return {
     ...newVersion(seen, 'patch', dataOf(patch)),
     changes: changesOf(names, patch),
-    loss: lossByNames(entry, names, patch),
+    loss: unusableReasonFromNames(entry, names, patch),
   }
 }
 
 /**
  * Prepares a write that replaces the whole entry with the user's input, normalized and validated as in `plenum add`.
  */
-export function replacing(seen: Seen, entered: JsonObject): Write {
+export function prepareReplace(seen: EntrySnapshot, entered: JsonObject): Write {
   const data = inStoredForm(seen.entry, entered)
   const { errors = [], loss, ...write } = putWrite(seen, data)
   if (write.steps.length === 0) return write
   const unusable = loss === undefined ? [] : [`Airflow cannot use it: ${loss}.`]
-  return refusingErrors({ ...write, errors: [...missingParts(seen.entry, data), ...unusable, ...errors] })
+  return blockIfErrors({ ...write, errors: [...missingParts(seen.entry, data), ...unusable, ...errors] })
 }
 
 /** Prepares a write of the whole entry. If `current` is omitted, every written field counts as changed. */
-function putWrite(seen: Seen, data: JsonObject, current?: JsonObject): Write {
+function putWrite(seen: EntrySnapshot, data: JsonObject, current?: JsonObject): Write {
   const { env, entry, names } = seen
-  if (isDecided(entry)) return skipped(seen, `This entry is set in plenum.yaml. Run ${applyCommand(env)} to write it.`)
+  if (isDefinedInConfig(entry))
+    return skipped(seen, `This entry is set in plenum.yaml. Run ${applyCommand(env)} to write it.`)
   const unread = new Map(names.map((name) => [name, null]))
   const changes = changesBetween(unread, fieldsOf(data))
-  return { ...newVersion(seen, 'put', data, current ?? dataOf(unread)), changes, loss: lossOf(entry, data) }
+  return { ...newVersion(seen, 'put', data, current ?? dataOf(unread)), changes, loss: unusableReason(entry, data) }
 }
 
-function refusingErrors(write: Write): Write {
+function blockIfErrors(write: Write): Write {
   return write.errors?.length ? { ...write, steps: [], notes: [] } : write
 }
 
@@ -168,7 +171,7 @@ function refusingErrors(write: Write): Write {
  * Downgrades errors to warnings. Like `plenum restore` and `plenum promote`, the UI does not reject a value that is
  * already in Vault.
  */
-function onlyWarning({ errors = [], warnings = [], ...write }: Write): Write {
+function errorsAsWarnings({ errors = [], warnings = [], ...write }: Write): Write {
   return { ...write, warnings: [...errors, ...warnings] }
 }
 
@@ -196,7 +199,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
   }
 }
 
-export async function restoring(seen: Seen, version: number): Promise<Write> {
+export async function prepareRestore(seen: EntrySnapshot, version: number): Promise<Write> {
   const data = await readValues(seen.env, seen.entry.path, version)
   return withOldValues(await restoreWrite(seen, version, data), data, true)
 }
@@ -205,34 +208,35 @@ export async function restoring(seen: Seen, version: number): Promise<Write> {
  * Prepares a write that restores an earlier version. Fields set in plenum.yaml are not restored, because their old
  * values would cause drift.
  */
-async function restoreWrite(seen: Seen, version: number, data: JsonObject): Promise<Write> {
+async function restoreWrite(seen: EntrySnapshot, version: number, data: JsonObject): Promise<Write> {
   const { env, entry, history } = seen
-  if (history?.state !== 'there') return onlyWarning(putWrite(seen, data))
+  if (history?.state !== 'there') return errorsAsWarnings(putWrite(seen, data))
   const old = fieldsOf(data)
   const current = await readValues(env, entry.path, history.number)
   const changes = changesBetween(fieldsOf(current), old)
   if (changes.size === 0) return skipped(seen, `Version ${version} has the same values as the current one.`)
-  if (!isDecided(entry)) return onlyWarning({ ...putWrite(seen, data, current), changes })
+  if (!isDefinedInConfig(entry)) return errorsAsWarnings({ ...putWrite(seen, data, current), changes })
   const patch = new Map([...old].filter(([name]) => changes.has(name) && isEditable(entry, name)))
   const kept = [...changes.keys()].filter((name) => !patch.has(name))
   const note = `Not restored, because they are set in plenum.yaml: ${kept.join(', ')}.`
   if (patch.size === 0) return skipped(seen, note)
-  const write = onlyWarning(patchWrite(seen, patch))
+  const write = errorsAsWarnings(patchWrite(seen, patch))
   return kept.length === 0 ? write : { ...write, notes: [...write.notes, note] }
 }
 
-export async function copying({ env, entry, history }: Seen, to: string): Promise<Write> {
+export async function prepareCopy({ env, entry, history }: EntrySnapshot, to: string): Promise<Write> {
   const target = await counterpart(to, entry)
   if (history?.state !== 'there') return skipped(target, `This entry does not exist in ${env}.`)
   // Do not read the values if the write will be skipped.
-  const data = isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number)
-  return withOldValues(onlyWarning(putWrite(target, data)), data, false)
+  const data = isDefinedInConfig(target.entry) ? {} : await readValues(env, entry.path, history.number)
+  return withOldValues(errorsAsWarnings(putWrite(target, data)), data, false)
 }
 
-export async function deleting(seen: Seen): Promise<Write> {
+export async function prepareDelete(seen: EntrySnapshot): Promise<Write> {
   const { env, entry, history } = seen
   if (history?.state !== 'there') return skipped(seen, `This entry does not exist in ${env}.`)
-  if (isDecided(entry)) return skipped(seen, 'This entry is set in plenum.yaml. Delete it with `plenum remove`.')
+  if (isDefinedInConfig(entry))
+    return skipped(seen, 'This entry is set in plenum.yaml. Delete it with `plenum remove`.')
   const usage = deletionFindings(entry.kind, await indexedEntry(env, entry), Date.now())
   const notes = [
     ...usage.notes,
@@ -245,27 +249,27 @@ export async function deleting(seen: Seen): Promise<Write> {
     warnings: usage.warnings,
     notes,
     declaration: 'remove',
-    steps: switching(seen, 'delete', history.number),
+    steps: deletionSteps(seen, 'delete', history.number),
   }
 }
 
-export function takingBack(seen: Seen): Write {
+export function prepareUndelete(seen: EntrySnapshot): Write {
   const number = seen.history?.number ?? 0
   return {
     seen,
     action: `Undelete version ${number}`,
-    declaration: isDecided(seen.entry) ? undefined : 'restore',
+    declaration: isDefinedInConfig(seen.entry) ? undefined : 'restore',
     notes: skippedCopies(seen),
-    steps: switching(seen, 'undelete', number),
+    steps: deletionSteps(seen, 'undelete', number),
   }
 }
 
-function switching(seen: Seen, kind: 'delete' | 'undelete', version: number): Step[] {
+function deletionSteps(seen: EntrySnapshot, kind: 'delete' | 'undelete', version: number): Step[] {
   const run = () => (kind === 'delete' ? remove : undelete)(kvMount(seen.env), { path: seen.entry.path, version })
   return [{ name: 'the entry', run }, ...copySteps(seen, { kind })]
 }
 
-function skippedCopies({ env, entry, copies }: Seen): string[] {
+function skippedCopies({ env, entry, copies }: EntrySnapshot): string[] {
   const unconfirmed = entry.declared?.copies?.filter((path) => !copies.includes(path)) ?? []
   if (unconfirmed.length === 0) return []
   return [
@@ -273,7 +277,7 @@ function skippedCopies({ env, entry, copies }: Seen): string[] {
   ]
 }
 
-function copySteps({ env, entry, copies }: Seen, change: CopyChange): Step[] {
+function copySteps({ env, entry, copies }: EntrySnapshot, change: CopyChange): Step[] {
   return copies.map((path) => {
     const update = copyUpdate(kvMount(env), { hub: site.hub, path: entry.path }, path, change)
     const run = async () => {
@@ -284,7 +288,7 @@ function copySteps({ env, entry, copies }: Seen, change: CopyChange): Step[] {
   })
 }
 
-function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current?: JsonObject): Write {
+function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject, current?: JsonObject): Write {
   const { env, entry, history } = seen
   const kv = kvMount(env)
   const cas = history?.number ?? 0
@@ -323,7 +327,7 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
  * an entry that can drift. For other entries, sync would assume that Airflow's database also had that version, and
  * would overwrite it with the database's old value.
  */
-function marksAfter({ entry, history }: Seen, changed: readonly string[]): CustomMetadata | undefined {
+function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
     // Drop any marks left by a deleted copy at this path.
@@ -338,7 +342,7 @@ function marksAfter({ entry, history }: Seen, changed: readonly string[]): Custo
   // confirmation.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
-  return isDecided(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
+  return isDefinedInConfig(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
     ? { ...carryLoginMark(history.marks, entry.declared?.rotate, changed, version), [WRITTEN_VERSION]: String(version) }
     : undefined
 }

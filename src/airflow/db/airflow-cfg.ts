@@ -25,7 +25,7 @@ export function parseAirflowCfg(text: string, path: string): AirflowCfg {
   const get = (section: string, option: string, depth = 0): string | undefined => {
     const value = raw(section, option)
     if (value === undefined) return undefined
-    if (depth > DEEPEST) throw broken(path, section, option)
+    if (depth > MAX_INTERPOLATION_DEPTH) throw broken(path, section, option)
     return value.replaceAll(/%(?:(%)|\((?<name>[^)]+)\)s|)/g, (_, percent?: string, name?: string) => {
       if (percent !== undefined) return '%'
       const other = name === undefined ? undefined : get(section, name.toLowerCase(), depth + 1)
@@ -37,7 +37,7 @@ export function parseAirflowCfg(text: string, path: string): AirflowCfg {
 }
 
 /** The maximum nesting depth of `%(name)s`, the same as in ConfigParser. */
-const DEEPEST = 10
+const MAX_INTERPOLATION_DEPTH = 10
 
 interface CfgOption {
   /** The raw value, in which `%%` is not yet expanded. */

@@ -6,7 +6,7 @@
  * and do not verify the certificate. Specifying a CA file turns on verification for MySQL, and for PostgreSQL with
  * `sslmode=require`.
  */
-import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { AirflowDatabaseError } from './errors.ts'
 
 /**
@@ -15,7 +15,7 @@ import { AirflowDatabaseError } from './errors.ts'
  */
 export type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
 
-export interface TlsWish {
+export interface DsnTlsOptions {
   readonly mode: TlsMode
   /** `ca`, `cert` and `key` are paths of PEM files. */
   readonly ca: string | undefined
@@ -40,7 +40,7 @@ const POSTGRES_MODES: ReadonlyMap<string, TlsMode> = new Map([
  * @throws {AirflowDatabaseError} 'import-dsn' for an unknown mode, because ignoring it could leave the connection
  * unprotected.
  */
-export function postgresTls(query: URLSearchParams): TlsWish {
+export function postgresTls(query: URLSearchParams): DsnTlsOptions {
   const name = query.get('sslmode') ?? query.get('ssl') ?? 'prefer'
   const asked = POSTGRES_MODES.get(name.toLowerCase())
   if (asked === undefined) throw unknownMode('sslmode', POSTGRES_MODES)
@@ -61,7 +61,7 @@ const MYSQL_MODES: ReadonlyMap<string, TlsMode> = new Map([
   ['verify_identity', 'verify-full'],
 ])
 
-export function mysqlTls(query: URLSearchParams): TlsWish {
+export function mysqlTls(query: URLSearchParams): DsnTlsOptions {
   const ca = query.get('ssl_ca') || undefined
   return {
     mode: mysqlMode(query, ca),
@@ -93,7 +93,7 @@ function unknownMode(name: string, modes: ReadonlyMap<string, TlsMode>): Airflow
 }
 
 /** Reads the certificate and key files that the URL specifies. @throws {AirflowDatabaseError} 'import-database-tls' */
-export function readTlsFiles({ ca, cert, key }: TlsWish): Partial<Record<'ca' | 'cert' | 'key', string>> {
+export function readTlsFiles({ ca, cert, key }: DsnTlsOptions): Partial<Record<'ca' | 'cert' | 'key', string>> {
   return {
     ...(ca === undefined ? {} : { ca: readPem('CA', ca) }),
     ...(cert === undefined ? {} : { cert: readPem('client certificate', cert) }),
@@ -103,7 +103,7 @@ export function readTlsFiles({ ca, cert, key }: TlsWish): Partial<Record<'ca' | 
 
 function readPem(what: string, path: string): string {
   try {
-    return textWithGaps({ bytes: readBytes(path) })
+    return decodeLossy({ bytes: readBytes(path) })
   } catch (cause) {
     throw new AirflowDatabaseError(
       'import-database-tls',

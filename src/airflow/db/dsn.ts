@@ -14,7 +14,7 @@
 import { resolve } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { AirflowDatabaseError } from './errors.ts'
-import { mysqlTls, postgresTls, type TlsWish } from './dsn-tls.ts'
+import { mysqlTls, postgresTls, type DsnTlsOptions } from './dsn-tls.ts'
 import { unquote } from '../python-url.ts'
 
 export type DatabaseKind = 'postgres' | 'mysql' | 'sqlite'
@@ -46,7 +46,7 @@ export interface ServerDsn {
   /** The servers to try, in order. */
   readonly endpoints: readonly [Endpoint, ...Endpoint[]]
   readonly database: string
-  readonly tls: TlsWish
+  readonly tls: DsnTlsOptions
   /** PostgreSQL's `options` parameter, such as `-csearch_path=airflow`. */
   readonly options: string | undefined
 }
@@ -94,12 +94,12 @@ export function readDsn(dsn: Sensitive<string>): Dsn {
   if (parts === undefined) throw refused('expected a URL such as postgresql://user:password@host:5432/airflow')
   const kind = KINDS.get((parts['name'] ?? '').split('+', 1)[0]?.toLowerCase() ?? '')
   if (kind === undefined) throw refused('the scheme must be postgresql, mysql or sqlite')
-  if (parts['query']?.includes('@') === true) throw spilled('query')
+  if (parts['query']?.includes('@') === true) throw invalidCharactersError('query')
   const query = new URLSearchParams(parts['query'] ?? '')
   if (kind === 'sqlite') return sqliteDsn(parts, query)
   const database = parts['database'] || query.get('dbname') || query.get('database') || ''
   if (database === '') throw refused('missing database name after the host')
-  if (/[@\s\p{Cc}]/u.test(database)) throw spilled('database')
+  if (/[@\s\p{Cc}]/u.test(database)) throw invalidCharactersError('database')
   return {
     kind,
     user: credential(parts['user'], query.get('user')),
@@ -141,10 +141,10 @@ function mysqlEndpoint(parts: Parts, query: URLSearchParams): Endpoint {
 
 function endpoint(host: string, port: number): Endpoint {
   if (host.startsWith('/')) {
-    if (/[@\p{Cc}]/u.test(host)) throw spilled('host')
+    if (/[@\p{Cc}]/u.test(host)) throw invalidCharactersError('host')
     return { kind: 'socket', path: host, port }
   }
-  if (!/^[\p{L}\p{N}._:%-]+$/u.test(host)) throw spilled('host')
+  if (!/^[\p{L}\p{N}._:%-]+$/u.test(host)) throw invalidCharactersError('host')
   return { kind: 'tcp', path: host, port }
 }
 
@@ -187,7 +187,7 @@ export function nameOf({ kind, path, port }: Endpoint): string {
   return path.includes(':') ? `[${path}]:${port}` : `${path}:${port}`
 }
 
-function spilled(part: string): AirflowDatabaseError {
+function invalidCharactersError(part: string): AirflowDatabaseError {
   return refused(
     `the ${part} contains invalid characters; check that special characters in the password are percent-encoded`,
   )

@@ -251,7 +251,12 @@ function grants({ access, schema, label }: Attempt): string {
  * Waits up to `ms` for `work`. On timeout, calls `onTimeout` to close the connection and rejects with
  * 'import-database-timeout'.
  */
-export async function inTime<T>(work: Promise<T>, ms: number, attempt: Attempt, onTimeout: () => void): Promise<T> {
+export async function withDatabaseTimeout<T>(
+  work: Promise<T>,
+  ms: number,
+  attempt: Attempt,
+  onTimeout: () => void,
+): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {

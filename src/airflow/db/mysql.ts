@@ -13,7 +13,7 @@ import type { RowChange } from './database.ts'
 import type { ServerDsn } from './dsn.ts'
 import { readTlsFiles, type TlsMode } from './dsn-tls.ts'
 import type { DatabaseReader, ServerEngine, Session, SqlRow, SqlValue } from './engine.ts'
-import { type Attempt, codeOf, failureOf, inTime } from './failures.ts'
+import { type Attempt, codeOf, failureOf, withDatabaseTimeout } from './failures.ts'
 import { MYSQL } from './sql.ts'
 import type { Shape } from './tables.ts'
 import type { Catalogue } from './catalogue.ts'
@@ -89,7 +89,7 @@ export class MysqlEngine implements ServerEngine {
           values.length === 0
             ? connection.query<RowDataPacket[]>(sql)
             : connection.execute<RowDataPacket[]>(sql, [...values])
-        const [rows] = await inTime(work, this.#timeoutMs, this.#attempt, () => connection.destroy())
+        const [rows] = await withDatabaseTimeout(work, this.#timeoutMs, this.#attempt, () => connection.destroy())
         return Array.isArray(rows) ? rows : []
       },
     }

@@ -13,7 +13,7 @@ import type { RowChange } from './database.ts'
 import { type Endpoint, nameOf, type ServerDsn } from './dsn.ts'
 import { readTlsFiles, type TlsMode } from './dsn-tls.ts'
 import type { DatabaseReader, ScramSalt, ServerEngine, Session, SqlRow, SqlValue } from './engine.ts'
-import { type Attempt, codeOf, failed, failureOf, inTime } from './failures.ts'
+import { type Attempt, codeOf, failed, failureOf, withDatabaseTimeout } from './failures.ts'
 import { NOTIFY_CHANNEL } from './notify.ts'
 import { postgresCatalogue, postgresIdentity } from './postgres-catalogue.ts'
 import { POSTGRES, POSTGRES_BYTES } from './sql.ts'
@@ -106,7 +106,7 @@ export class PostgresEngine implements ServerEngine {
       usedPassword: this.#usedPassword,
       query: async (sql: string, values: readonly SqlValue[] = []): Promise<readonly SqlRow[]> => {
         const work = client.query<Record<string, unknown>>(sql, [...values])
-        const { rows } = await inTime(work, this.#timeoutMs, this.#attempt, cut)
+        const { rows } = await withDatabaseTimeout(work, this.#timeoutMs, this.#attempt, cut)
         return rows
       },
     }
@@ -174,7 +174,7 @@ export class PostgresEngine implements ServerEngine {
       this.#scramSalt = salt === undefined ? undefined : { salt, iterations: Number(iterations) }
     })
     try {
-      await inTime(client.connect(), this.#timeoutMs, this.#attempt, () => undefined)
+      await withDatabaseTimeout(client.connect(), this.#timeoutMs, this.#attempt, () => undefined)
       return client
     } catch (error) {
       // Do not await this: a server that never responded will not respond now either, and the driver closes the socket

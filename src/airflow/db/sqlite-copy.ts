@@ -20,7 +20,7 @@ import { applyJournal, applyWal, clearWalMark, withFile } from './sqlite-wal.ts'
 /** A fingerprint of the database files. Two fingerprints are equal if nothing was written between them. */
 export type SourceState = string & { readonly __sourceState: never }
 
-interface Look {
+interface SourceInfo {
   readonly isWal: boolean
   /** The WAL header in hex, or an empty string if there is no WAL. */
   readonly walHeader: string
@@ -44,7 +44,7 @@ export async function copyDatabase(
   const source = realPath(path, label)
   const giveUpAt = Date.now() + patienceMs
   for (;;) {
-    const before = look(source, label)
+    const before = inspectSource(source, label)
     const isSettled = before.isWal || Date.now() - before.writtenAt > SETTLE_MS
     if (isSettled && (await isCopied(source, copy, before, label))) return before.state
     if (Date.now() > giveUpAt) {
@@ -62,10 +62,10 @@ export async function copyDatabase(
 
 /** @throws {AirflowDatabaseError} 'import-database-file' or 'import-database-permission' */
 export function sourceState(path: string, label: string): SourceState {
-  return look(realPath(path, label), label).state
+  return inspectSource(realPath(path, label), label).state
 }
 
-async function isCopied(source: string, copy: string, before: Look, label: string): Promise<boolean> {
+async function isCopied(source: string, copy: string, before: SourceInfo, label: string): Promise<boolean> {
   await promises.copyFile(source, copy)
   // Make the copy writable, because the source may be read-only.
   await promises.chmod(copy, 0o600)
@@ -78,7 +78,7 @@ async function isCopied(source: string, copy: string, before: Look, label: strin
     if (isSystemError(error, 'ENOENT')) return false
     throw error
   }
-  const after = look(source, label)
+  const after = inspectSource(source, label)
   if (after.isWal !== before.isWal) return false
   return before.isWal && before.walHeader !== '' ? after.walHeader === before.walHeader : after.state === before.state
 }
@@ -86,7 +86,7 @@ async function isCopied(source: string, copy: string, before: Look, label: strin
 const MAGIC = 'SQLite format 3\0'
 const HEADER_BYTES = 100
 
-function look(source: string, label: string): Look {
+function inspectSource(source: string, label: string): SourceInfo {
   try {
     const header = headOf(source, HEADER_BYTES)
     if (header.toString('latin1', 0, MAGIC.length) !== MAGIC) throw notDatabase(label)

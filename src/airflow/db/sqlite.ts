@@ -70,7 +70,7 @@ export class SqliteEngine implements Engine {
     this.#drop()
     const folder = mkdtempSync(join(tmpdir(), 'plenum-sqlite-'))
     const file = join(folder, 'airflow.db')
-    const handle = openNameless(file)
+    const handle = openUnlinkedFile(file)
     try {
       const state = await copyDatabase(path, file, attempt.label, timeoutMs)
       const { Database } = (await import('node-sqlite3-wasm')).default
@@ -101,7 +101,7 @@ export class SqliteEngine implements Engine {
  * Creates an unlinked file, which disappears when its last descriptor is closed. On Linux, `path` becomes a symlink to
  * it. On other systems nothing is left at `path`, so the copy is later created there as an ordinary file.
  */
-function openNameless(path: string): number {
+function openUnlinkedFile(path: string): number {
   const handle = openSync(path, 'wx', 0o600)
   rmSync(path)
   const byHandle = `/proc/self/fd/${handle}`

@@ -35,7 +35,7 @@ export const KNOWN_COLUMNS: Readonly<Record<TableName, readonly string[]>> = {
 }
 
 /** The required columns. A table that lacks any of them is not an Airflow table. */
-const NEEDED: Readonly<Record<TableName, readonly string[]>> = {
+const REQUIRED_COLUMNS: Readonly<Record<TableName, readonly string[]>> = {
   connection: ['id', 'conn_id', 'conn_type', 'password', 'is_encrypted', 'extra'],
   variable: ['id', 'key', 'val', 'is_encrypted'],
 }
@@ -57,7 +57,7 @@ export interface Shape {
 export function shapeOf(catalogue: Catalogue, attempt: Attempt): Shape {
   const tables = ['connection', 'variable'] as const
   if (tables.some((table) => catalogue[table].length === 0)) throw failed('tables', attempt)
-  const lacks = tables.some((table) => NEEDED[table].some((column) => !catalogue[table].includes(column)))
+  const lacks = tables.some((table) => REQUIRED_COLUMNS[table].some((column) => !catalogue[table].includes(column)))
   if (lacks) throw failed('columns', attempt)
   const known = (table: TableName): string[] => KNOWN_COLUMNS[table].filter((name) => catalogue[table].includes(name))
   const needsTeams = catalogue.connection.includes('team_id')

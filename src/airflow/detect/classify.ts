@@ -51,26 +51,26 @@ export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   if (Array.isArray(value)) {
     return value.flatMap((item: Json, index) =>
       // A scalar in a list has no key of its own, so the path ends at the list.
-      findSecrets(name, item).map((found) => (typeof item === 'object' ? below(index, found) : found)),
+      findSecrets(name, item).map((found) => (typeof item === 'object' ? prependKey(index, found) : found)),
     )
   }
   return Object.entries(value).flatMap(([key, item]) =>
-    findSecrets(nameMeaning(key) === undefined ? name : key, item).map((found) => below(key, found)),
+    findSecrets(nameMeaning(key) === undefined ? name : key, item).map((found) => prependKey(key, found)),
   )
 }
 
-function below(key: string | number, found: FoundSecret): FoundSecret {
+function prependKey(key: string | number, found: FoundSecret): FoundSecret {
   return { ...found, path: [key, ...found.path] }
 }
 
 function classify(name: string, value: string): Classification {
   if (value.trim() === '') return { kind: 'configuration', because: 'the value is empty' }
-  if (/^(?:true|false|yes|no|on|off)$/i.test(value.trim())) return SWITCH
+  if (/^(?:true|false|yes|no|on|off)$/i.test(value.trim())) return BOOLEAN_VALUE
   const tree = jsonOf(value)
   return tree === undefined ? classifyText(name, value) : classifyTree(name, tree)
 }
 
-const SWITCH: Classification = { kind: 'configuration', because: 'the value is a boolean' }
+const BOOLEAN_VALUE: Classification = { kind: 'configuration', because: 'the value is a boolean' }
 
 function classifyText(name: string, value: string): Classification {
   const secret = secretShape(name, value)
@@ -101,7 +101,7 @@ function classifyTree(name: string, tree: Json): Classification {
 type Scalar = Exclude<Json, object>
 
 function classifyScalar(name: string, value: Scalar): Classification {
-  if (value === null || typeof value === 'boolean') return SWITCH
+  if (value === null || typeof value === 'boolean') return BOOLEAN_VALUE
   return classify(name, String(value))
 }
 

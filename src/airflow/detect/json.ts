@@ -1,6 +1,6 @@
 /** Parses strings that contain a JSON array or object. */
 import type { Json } from '../../base/sensitive/index.ts'
-import { DEEPEST } from '../../base/text/index.ts'
+import { MAX_NESTING_DEPTH } from '../../base/text/index.ts'
 import { parseJsonText } from '../connection.ts'
 
 const MAX_LENGTH = 1_000_000
@@ -12,7 +12,7 @@ const MAX_LENGTH = 1_000_000
 export function jsonOf(text: string): Json | undefined {
   if (text.length > MAX_LENGTH || !/^\s*[[{]/.test(text)) return undefined
   const parsed = parseJsonText(text)?.value
-  return parsed !== undefined && isWithin(parsed, DEEPEST) ? parsed : undefined
+  return parsed !== undefined && isWithin(parsed, MAX_NESTING_DEPTH) ? parsed : undefined
 }
 
 function isWithin(value: Json, levels: number): boolean {

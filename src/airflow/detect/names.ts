@@ -44,10 +44,10 @@ const SECRET_WORDS = words(
 /** Words that indicate a secret only at the end of a name: `REDIS_AUTH` is a secret, but `AUTH_TYPE` is not. */
 const LAST_WORDS = words('key keys auth pin seed hmac cert_key')
 /** Words that mark a key as non-secret when they precede `key`, as in `PUBLIC_KEY` and `CACHE_KEY`. */
-const OPEN_KEYS = words('public primary foreign sort partition cache object group index routing s3 host')
+const NON_SECRET_KEY_WORDS = words('public primary foreign sort partition cache object group index routing s3 host')
 
 /** Final words of names that describe a secret instead of containing one, such as `TOKEN_TTL` and `PASSWORD_FILE`. */
-const ABOUT = words(
+const DESCRIPTIVE_WORDS = words(
   'file path dir directory name url uri host hostname port endpoint server expiry expires expiration ttl lifetime age',
   'length len size type kind algorithm alg method header version count days hours minutes seconds enabled disabled',
   'enable disable required timeout region issuer audience scope scopes policy rotation backend provider mount user',
@@ -57,17 +57,17 @@ const ABOUT = words(
  * Name parts that Airflow masks because the value may contain credentials. They are ignored here, because the value
  * itself is checked for credentials.
  */
-const MAY_HOLD = /prox(?:y|ies)|service_account|dsn/g
+const MAY_CONTAIN_CREDENTIALS = /prox(?:y|ies)|service_account|dsn/g
 
-const ALWAYS = /(?:^|_)(?:webhook_url|secret_id|connection_string|conn_str|basic_auth|auth_header)$/
+const ALWAYS_SECRET = /(?:^|_)(?:webhook_url|secret_id|connection_string|conn_str|basic_auth|auth_header)$/
 
 /**
  * First words of names that mention a secret but refer to a boolean or a limit, such as `ALLOW_EMPTY_PASSWORD` and
  * `MAX_TOKENS`.
  */
-const MEASURES = words('allow use enable disable require max min num is has with without skip')
+const FLAG_OR_LIMIT_WORDS = words('allow use enable disable require max min num is has with without skip')
 /** Suffixes that only distinguish one secret from another, as in `API_KEY_PROD` and `DB_PASSWORD_2`. */
-const WHICH_ONE = /^(?:\d+|dev|test|stage|staging|prod|production|live|sandbox|old|new|current|previous|backup)$/
+const VARIANT_SUFFIX = /^(?:\d+|dev|test|stage|staging|prod|production|live|sandbox|old|new|current|previous|backup)$/
 
 const IDENTIFIERS = words(
   'user username login id ids uid uuid guid commit sha sha1 sha256 sha512 md5 digest checksum etag revision fingerprint',
@@ -106,30 +106,30 @@ export function nameMeaning(name: string): NameMeaning | undefined {
 }
 
 function namesSecret(parts: readonly string[]): boolean {
-  if (ALWAYS.test(parts.join('_'))) return true
+  if (ALWAYS_SECRET.test(parts.join('_'))) return true
   const last = parts.at(-1) ?? ''
-  if (ABOUT.has(last) || isOpenKey(parts)) return false
-  return holdsSecretWord(parts) || LAST_WORDS.has(last)
+  if (DESCRIPTIVE_WORDS.has(last) || isNonSecretKey(parts)) return false
+  return containsSecretWord(parts) || LAST_WORDS.has(last)
 }
 
-function isOpenKey(parts: readonly string[]): boolean {
-  return /^keys?$/.test(parts.at(-1) ?? '') && OPEN_KEYS.has(parts.at(-2) ?? '')
+function isNonSecretKey(parts: readonly string[]): boolean {
+  return /^keys?$/.test(parts.at(-1) ?? '') && NON_SECRET_KEY_WORDS.has(parts.at(-2) ?? '')
 }
 
-function holdsSecretWord(parts: readonly string[]): boolean {
-  if (isSensitiveName(parts.join('_').replaceAll(MAY_HOLD, ''))) return true
+function containsSecretWord(parts: readonly string[]): boolean {
+  if (isSensitiveName(parts.join('_').replaceAll(MAY_CONTAIN_CREDENTIALS, ''))) return true
   // Also match names without a separator, such as `PGPASS` and `DBPWD`.
   return parts.some((part) => SECRET_WORDS.has(part)) || /(?<!by|com|tres|sur|over)pass$|pwd$/.test(parts.at(-1) ?? '')
 }
 
 function outweighed(parts: readonly string[]): NameMeaning['outweighs'] {
   if (parts.includes('webhook')) return 'all'
-  if (MEASURES.has(parts[0] ?? '')) return undefined
+  if (FLAG_OR_LIMIT_WORDS.has(parts[0] ?? '')) return undefined
   // Ignore suffixes such as `PROD` in `API_KEY_PROD` and `2` in `DB_PASSWORD_2`.
-  const end = parts.findLastIndex((part) => !WHICH_ONE.test(part))
+  const end = parts.findLastIndex((part) => !VARIANT_SUFFIX.test(part))
   const words = parts.slice(0, end + 1)
   const last = words.at(-1) ?? ''
-  const isLast = LAST_WORDS.has(last) || holdsSecretWord([last]) || !holdsSecretWord(words.slice(0, -1))
+  const isLast = LAST_WORDS.has(last) || containsSecretWord([last]) || !containsSecretWord(words.slice(0, -1))
   return isLast && last !== 'tokens' ? 'likely' : undefined
 }
 

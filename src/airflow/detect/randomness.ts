@@ -1,17 +1,17 @@
 /** Distinguishes randomly generated strings, such as keys, from human-written ones. */
 
-const SHORTEST = 20
+const MIN_LENGTH = 20
 /** Longer values are treated as documents, not keys. */
 const MAX_LENGTH = 8192
 /** The minimum entropy of a random string, in bits per character. English words and names fall below it. */
-const LEAST_ENTROPY = 3.5
+const MIN_ENTROPY = 3.5
 /** The minimum entropy of a random hexadecimal string. Hex has at most 4 bits per character. */
-const LEAST_HEX_ENTROPY = 3
+const MIN_HEX_ENTROPY = 3
 /**
  * The minimum rate, per character, at which a random string switches between lower case, upper case and digits. Random
  * alphanumeric strings score 0.4, and camelCase scores 0.15.
  */
-const LEAST_CHANGES = 0.2
+const MIN_CHANGE_RATE = 0.2
 
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
@@ -30,10 +30,10 @@ export function looksRandom(value: string): boolean {
 }
 
 function isRandom(piece: string): boolean {
-  if (piece.length < SHORTEST || UUID.test(piece)) return false
-  if (/^[\da-f]+$/i.test(piece)) return piece.length >= 32 && entropy(piece) >= LEAST_HEX_ENTROPY
+  if (piece.length < MIN_LENGTH || UUID.test(piece)) return false
+  if (/^[\da-f]+$/i.test(piece)) return piece.length >= 32 && entropy(piece) >= MIN_HEX_ENTROPY
   const changes = piece.match(/(?:[a-z](?=[A-Z\d])|[A-Z](?=\d)|\d(?=[A-Za-z]))/g)?.length ?? 0
-  return changes / piece.length >= LEAST_CHANGES && entropy(piece) >= LEAST_ENTROPY
+  return changes / piece.length >= MIN_CHANGE_RATE && entropy(piece) >= MIN_ENTROPY
 }
 
 function entropy(text: string): number {

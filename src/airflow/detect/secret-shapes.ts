@@ -22,13 +22,13 @@ interface Shape extends SecretShape {
  * How many leading characters of a value are matched against `SECRETS`. Checking the start is enough, because keys and
  * tokens are recognised by their prefix.
  */
-const LOOKED_AT = 8192
+const MAX_SCANNED_LENGTH = 8192
 
 /** Returns why the value is a secret, or undefined if it matches none of the patterns. */
 export function secretShape(name: string, value: string): SecretShape | undefined {
   const content = CONTENTS.find(({ expression }) => expression.test(value))
   if (content !== undefined) return { because: content.because, holds: content.holds }
-  const head = value.slice(0, LOOKED_AT).trim()
+  const head = value.slice(0, MAX_SCANNED_LENGTH).trim()
   if (ACCESS_KEY_ID.test(head) && !LOGIN.test(name)) return { because: 'the value looks like an AWS access key' }
   const shape = SECRETS.find(({ expression }) => expression.test(head))
   return shape === undefined ? undefined : { because: shape.because }

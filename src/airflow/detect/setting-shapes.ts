@@ -12,38 +12,39 @@ interface Shape {
 }
 
 /** Values longer than this are never classified as a setting. */
-const LOOKED_AT = 8192
+const MAX_SETTING_LENGTH = 8192
 
 /**
  * Returns the reason if the value can only be configuration (no password would look like it). Otherwise returns
  * undefined.
  */
 export function certainSetting(value: string): string | undefined {
-  return settingOf(value, certainLook)
+  return settingOf(value, matchCertain)
 }
 
 /** Returns the reason if the value is probably configuration (but could be a password). Otherwise returns undefined. */
 export function likelySetting(value: string): string | undefined {
-  return settingOf(value, likelyLook)
+  return settingOf(value, matchLikely)
 }
 
-type Look = (text: string) => string | undefined
+type SettingMatcher = (text: string) => string | undefined
 
-function settingOf(value: string, match: Look): string | undefined {
-  if (value.length > LOOKED_AT) return undefined
+function settingOf(value: string, match: SettingMatcher): string | undefined {
+  if (value.length > MAX_SETTING_LENGTH) return undefined
   const text = value.trim()
   return match(text) ?? listOf(text, match)
 }
 
-function listOf(text: string, match: Look): string | undefined {
+function listOf(text: string, match: SettingMatcher): string | undefined {
   const items = text.split(',').map((item) => item.trim())
   const isList = items.length > 1 && items.every((item) => item === '' || match(item) !== undefined)
   return isList ? 'the value is a list of settings' : undefined
 }
 
-const certainLook: Look = (text) => inTable(OPEN, text) ?? unlessRandom(CERTAIN, text)
+const matchCertain: SettingMatcher = (text) => inTable(PUBLIC_VALUES, text) ?? unlessRandom(CERTAIN, text)
 
-const likelyLook: Look = (text) => certainLook(text) ?? inTable(WITH_IDS, text) ?? unlessRandom(LIKELY, text)
+const matchLikely: SettingMatcher = (text) =>
+  matchCertain(text) ?? inTable(WITH_IDS, text) ?? unlessRandom(LIKELY, text)
 
 function inTable(table: readonly Shape[], text: string): string | undefined {
   return table.find(({ expression }) => expression.test(text))?.because
@@ -63,7 +64,7 @@ export function matching(because: string, expression: RegExp): Shape {
 }
 
 /** Values that look random but are public. */
-const OPEN: readonly Shape[] = [
+const PUBLIC_VALUES: readonly Shape[] = [
   matching('the value is a certificate or a public key', /^-----BEGIN (?:[A-Z0-9]+ )*(?:CERTIFICATE|PUBLIC KEY)-----/),
   matching('the value is a public key', /^(?:\S+ )?(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-\S+) AAAA/),
   matching('the value is a digest', /^(?:[\w./:-]+@)?sha(?:1|256|384|512):[\da-f]{40,128}$/),

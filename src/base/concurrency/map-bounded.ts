@@ -9,12 +9,12 @@
  * The maximum number of items to process concurrently (at least 1). An object's `limit` may change during the run,
  * because it is read again after each item.
  */
-export type Bound = number | { readonly limit: number }
+export type ConcurrencyLimit = number | { readonly limit: number }
 
 /** Maps `items` concurrently, up to `bound` at a time, and returns the results in input order. */
 export async function mapBounded<T, R>(
   items: readonly T[],
-  bound: Bound,
+  bound: ConcurrencyLimit,
   map: (item: T, index: number) => Promise<R>,
 ): Promise<R[]> {
   const results: R[] = []

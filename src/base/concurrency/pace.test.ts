@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { mapBounded, Pace } from './index.ts'
+import { mapBounded, AdaptiveLimit } from './index.ts'
 import { nextLimit } from './pace.ts'
 
 const BOUNDS = { least: 4, most: 20 }
 
-function answers(pace: Pace, ms: number, count: number = pace.limit): void {
+function answers(pace: AdaptiveLimit, ms: number, count: number = pace.limit): void {
   for (let one = 0; one < count; one += 1) pace.answered(ms)
 }
 
 describe('the pace', () => {
   it('grows while most of the time is spent on the network, up to the highest limit', () => {
-    const pace = new Pace(BOUNDS)
+    const pace = new AdaptiveLimit(BOUNDS)
     const limits = [1, 2, 3, 4].map(() => {
       answers(pace, 31)
       return pace.limit
@@ -19,7 +19,7 @@ describe('the pace', () => {
   })
 
   it('changes only after as many answers as the limit', () => {
-    const pace = new Pace(BOUNDS)
+    const pace = new AdaptiveLimit(BOUNDS)
     answers(pace, 31, 3)
     expect(pace.limit).toBe(4)
     answers(pace, 31, 1)
@@ -27,7 +27,7 @@ describe('the pace', () => {
   })
 
   it('stays when the server is always busy, and is lowered when answers take very long', () => {
-    const pace = new Pace(BOUNDS)
+    const pace = new AdaptiveLimit(BOUNDS)
     answers(pace, 30)
     answers(pace, 90)
     expect(pace.limit).toBe(8)
@@ -39,14 +39,14 @@ describe('the pace', () => {
   })
 
   it('stays at the lowest limit with a near server', () => {
-    const pace = new Pace(BOUNDS)
+    const pace = new AdaptiveLimit(BOUNDS)
     pace.answered(0)
     for (let round = 0; round < 10; round += 1) answers(pace, 12)
     expect(pace.limit).toBe(4)
   })
 
   it('is halved once for refusals at the same time, and never grows again', () => {
-    const pace = new Pace(BOUNDS)
+    const pace = new AdaptiveLimit(BOUNDS)
     answers(pace, 30)
     for (let one = 0; one < 8; one += 1) pace.refused()
     expect(pace.limit).toBe(4)
@@ -57,7 +57,7 @@ describe('the pace', () => {
   })
 
   it('never goes below 1', () => {
-    const pace = new Pace({ least: 1, most: 1 })
+    const pace = new AdaptiveLimit({ least: 1, most: 1 })
     pace.refused()
     answers(pace, 1000)
     pace.refused()

@@ -12,14 +12,14 @@
  * A nearby server responds within a millisecond when idle and much more slowly under load, so its limit stays at the
  * minimum. This class has no clock: callers measure the response times.
  */
-export interface PaceBounds {
+export interface AdaptiveLimitBounds {
   /** The initial limit. Slow responses never lower the limit below this value. */
   readonly least: number
   /** The maximum limit. Each connection costs memory on both the client and the server. */
   readonly most: number
 }
 
-export class Pace {
+export class AdaptiveLimit {
   #limit: number
   #most: number
   readonly #least: number
@@ -30,7 +30,7 @@ export class Pace {
   #count = 0
   #refusedAgo = Number.POSITIVE_INFINITY
 
-  constructor({ least, most }: PaceBounds) {
+  constructor({ least, most }: AdaptiveLimitBounds) {
     this.#limit = least
     this.#least = least
     this.#most = most
@@ -75,7 +75,7 @@ export class Pace {
  * Returns the limit for the next round of requests. `stretch` is the average of the recent response times divided by
  * the fastest response time. Pure.
  */
-export function nextLimit(limit: number, stretch: number, { least, most }: PaceBounds): number {
+export function nextLimit(limit: number, stretch: number, { least, most }: AdaptiveLimitBounds): number {
   if (stretch < 2) return Math.min(most, limit * 2)
   if (stretch > 4) return Math.max(least, Math.floor(limit * 0.75))
   return limit

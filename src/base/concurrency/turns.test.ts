@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { Turns } from './turns.ts'
+import { KeyedMutex } from './turns.ts'
 
 const later = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 describe('turns', () => {
   it('run work of one key one after the other, and work of other keys at the same time', async () => {
-    const turns = new Turns()
+    const turns = new KeyedMutex()
     const log: string[] = []
     const work = (name: string) => async () => {
       log.push(`${name} begins`)
@@ -18,7 +18,7 @@ describe('turns', () => {
   })
 
   it('give an error only to the caller whose work failed', async () => {
-    const turns = new Turns()
+    const turns = new KeyedMutex()
     const failing = turns.run('a', () => Promise.reject(new Error('mine')))
     const next = turns.run('a', () => 'fine')
     await expect(failing).rejects.toThrow('mine')

@@ -4,7 +4,7 @@
  * Use it for read-modify-write sequences, so that no other task changes the same data in between. If a task fails, only
  * its own caller gets the error.
  */
-export class Turns {
+export class KeyedMutex {
   readonly #last = new Map<string, Promise<void>>()
 
   async run<T>(key: string, work: () => T | Promise<T>): Promise<T> {

@@ -4,7 +4,7 @@
  */
 import type { Decrypter } from 'age-encryption'
 import type { Sensitive } from '../sensitive/index.ts'
-import { textWithGaps } from '../text/index.ts'
+import { decodeLossy } from '../text/index.ts'
 import {
   AGE_ARMOR,
   ageKeysIn,
@@ -55,7 +55,7 @@ async function decryptAge(identities: Identities, message: Buffer): Promise<Buff
 async function openAge(decrypter: Decrypter, bytes: Buffer): Promise<Buffer | undefined> {
   const { armor } = await import('age-encryption')
   try {
-    const binary = headOf(bytes).startsWith(AGE_ARMOR) ? armor.decode(textWithGaps({ bytes })) : bytes
+    const binary = headOf(bytes).startsWith(AGE_ARMOR) ? armor.decode(decodeLossy({ bytes })) : bytes
     return Buffer.from(await decrypter.decrypt(binary))
   } catch (error) {
     if (error instanceof Error && error.message.startsWith('no identity matched')) return undefined
@@ -66,7 +66,7 @@ async function openAge(decrypter: Decrypter, bytes: Buffer): Promise<Buffer | un
 async function decryptPgp(identities: Identities, bytes: Buffer): Promise<Buffer | undefined> {
   const { decrypt, decryptKey, readMessage } = await loadOpenPgp()
   const message = await (headOf(bytes).startsWith(PGP_ARMOR)
-    ? readMessage({ armoredMessage: textWithGaps({ bytes }) })
+    ? readMessage({ armoredMessage: decodeLossy({ bytes }) })
     : readMessage({ binaryMessage: bytes })
   ).catch(damaged)
   for (const file of identities.files) {

@@ -1,6 +1,6 @@
 /** Reads a file of public or private keys and detects whether they are age or PGP keys. */
 import type * as OpenPgp from 'openpgp'
-import { readWithinLimit, textWithGaps } from '../text/index.ts'
+import { readWithinLimit, decodeLossy } from '../text/index.ts'
 import { CodedError } from '../findings/coded-error.ts'
 
 type RecipientCode = 'recipient-unusable' | 'recipient-needs-openpgp' | 'identity-unusable' | 'encrypted-damaged'
@@ -27,7 +27,7 @@ export function readKeyBytes(file: string, code: RecipientCode): Buffer {
 
 /** Returns the start of a key or message as a string, which is enough to detect its format. */
 export function headOf(bytes: Buffer): string {
-  return textWithGaps({ bytes: bytes.subarray(0, 256) }).trimStart()
+  return decodeLossy({ bytes: bytes.subarray(0, 256) }).trimStart()
 }
 
 export function isAgeMessage(bytes: Buffer): boolean {
@@ -37,7 +37,7 @@ export function isAgeMessage(bytes: Buffer): boolean {
 
 /** Returns the keys in an age key file (one per line, comments allowed), or an empty list for any other file. */
 export function ageKeysIn(bytes: Buffer): string[] {
-  const lines = textWithGaps({ bytes })
+  const lines = decodeLossy({ bytes })
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'))
@@ -47,7 +47,7 @@ export function ageKeysIn(bytes: Buffer): string[] {
 /** Parses PGP keys that are armoured, binary, or base64-encoded as the Vault CLI accepts them. */
 export async function pgpKeysIn(bytes: Buffer, file: string, code: RecipientCode): Promise<OpenPgp.Key[]> {
   const { readKeys } = await loadOpenPgp()
-  const text = textWithGaps({ bytes })
+  const text = decodeLossy({ bytes })
   try {
     const blocks = text.match(/-----BEGIN PGP [\s\S]*?-----END PGP [A-Z ]+-----/g)
     if (blocks !== null) return (await Promise.all(blocks.map((armoredKeys) => readKeys({ armoredKeys })))).flat()

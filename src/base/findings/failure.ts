@@ -3,7 +3,7 @@
  * usage error. Plenum's own errors have a stable kebab-case `code`. Any other error is reported as a bug, unless it
  * comes from the operating system.
  */
-import { explain, type FilePlace, type FindingCode } from './index.ts'
+import { explain, type FilePosition, type FindingCode } from './index.ts'
 import { CodedError, type CodedErrorOptions } from './coded-error.ts'
 
 export interface Problem {
@@ -11,7 +11,7 @@ export interface Problem {
   readonly message: string
   readonly hint: string | undefined
   /** The location of the problem, if it is in a file. The message also includes the location. */
-  readonly at?: FilePlace | undefined
+  readonly at?: FilePosition | undefined
 }
 
 export interface Failure {
@@ -30,7 +30,7 @@ export class CommandError extends CodedError<FindingCode> {
 }
 
 /** Creates the error for invalid usage of a command or operation, which exits with status 2. */
-export function wrongCall(message: string, hint?: string): CommandError {
+export function usageError(message: string, hint?: string): CommandError {
   return new CommandError('call-wrong', message, { hint, status: 2 })
 }
 

@@ -1,7 +1,7 @@
 import type { FindingCode } from './catalogue.ts'
 
 /** A position in a file. Lines and columns start at 1. */
-export interface FilePlace {
+export interface FilePosition {
   /** An absolute path, or a path relative to the CI workflow's checkout folder. */
   readonly file: string
   readonly line: number
@@ -20,7 +20,7 @@ export interface Finding {
    */
   readonly where: string
   /** The machine-readable location, if the finding is in one of the hub's own files. */
-  readonly at?: FilePlace | undefined
+  readonly at?: FilePosition | undefined
   /** The id or name of the affected item, if there is one. */
   readonly id: string | undefined
   /** The message for this specific finding. */

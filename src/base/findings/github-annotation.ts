@@ -3,12 +3,12 @@
  *
  * Invariant: all values are escaped, so they cannot end the line and inject another workflow command.
  */
-import type { FilePlace } from './finding.ts'
+import type { FilePosition } from './finding.ts'
 
 interface Annotated {
   readonly severity: 'error' | 'warning'
   readonly code: string
-  readonly at: FilePlace
+  readonly at: FilePosition
   readonly text: string
 }
 

@@ -7,7 +7,7 @@
  * default hints from it. Pure, and imports nothing from Plenum's other folders.
  */
 export { explain, type FindingCode } from './catalogue.ts'
-export type { FilePlace, Finding } from './finding.ts'
+export type { FilePosition, Finding } from './finding.ts'
 export { githubAnnotation } from './github-annotation.ts'
 export type { HubMessageCode } from './hub.ts'
 export { sarifLog } from './sarif.ts'

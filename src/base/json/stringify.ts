@@ -8,7 +8,7 @@ import { ExactNumber, type JsonObject, type JsonValue, RawJson } from './json.ts
 /** `JSON.stringify` is faster for strings longer than this. */
 const MAX_SCANNED_LENGTH = 40
 /** `JSON.stringify` is faster for arrays of strings with more elements than this. */
-const LONG = 64
+const LONG_ARRAY_LENGTH = 64
 
 /** @throws {RangeError} for NaN and Infinity, which JSON cannot represent. A request can never produce these values. */
 export function stringifyJson(value: JsonValue): string {
@@ -26,7 +26,8 @@ function numberText(value: number): string {
 }
 
 function arrayText(array: readonly JsonValue[]): string {
-  if (array.length > LONG && array.every((value) => typeof value === 'string')) return JSON.stringify(array)
+  if (array.length > LONG_ARRAY_LENGTH && array.every((value) => typeof value === 'string'))
+    return JSON.stringify(array)
   let out = '['
   for (const value of array) out += (out.length > 1 ? ',' : '') + stringifyJson(value)
   return `${out}]`

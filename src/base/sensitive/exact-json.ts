@@ -27,7 +27,7 @@ export function parseExactJson(text: string): Json {
 
 /** Like `JSON.stringify`, but writes each `ExactNumber` with its original text. */
 export function exactJsonText(value: Json): string {
-  return holdsExactNumber(value) ? stringifyJson(value as JsonValue) : JSON.stringify(value)
+  return containsExactNumber(value) ? stringifyJson(value as JsonValue) : JSON.stringify(value)
 }
 
 /** Returns the original text of an `ExactNumber`, or undefined for any other value, including a plain number. */
@@ -45,9 +45,9 @@ function canonicalNumber(text: string): string {
   return isRounded ? text : JSON.stringify(value)
 }
 
-function holdsExactNumber(value: unknown): boolean {
+function containsExactNumber(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false
-  return value instanceof ExactNumber || Object.values(value).some(holdsExactNumber)
+  return value instanceof ExactNumber || Object.values(value).some(containsExactNumber)
 }
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }

@@ -7,13 +7,13 @@ import type { Sensitive } from './sensitive.ts'
 const MASK = '[sensitive]'
 
 /** Shorter values are not redacted, because they would also match ordinary words. */
-const SHORTEST = 4
+const MIN_REDACTED_LENGTH = 4
 
 /**
  * If a text shares this many consecutive characters with a secret, it is assumed to contain a truncated or differently
  * encoded part of the secret.
  */
-const PIECE = 12
+const FRAGMENT_LENGTH = 12
 
 /**
  * Returns a function that replaces every occurrence of the given values, including their percent-encoded and
@@ -25,7 +25,7 @@ export function redactor(values: Iterable<Sensitive<string>>): (text: string, lo
   const needles = new Set<string>()
   for (const value of values) {
     const plaintext = value.reveal()
-    if (plaintext.length < SHORTEST) continue
+    if (plaintext.length < MIN_REDACTED_LENGTH) continue
     plaintexts.push(plaintext)
     needles.add(plaintext)
     needles.add(encodeURIComponent(plaintext))
@@ -35,13 +35,13 @@ export function redactor(values: Iterable<Sensitive<string>>): (text: string, lo
   const ordered = [...needles].sort((a, b) => b.length - a.length)
   return (text, longest) => {
     const left = ordered.reduce((rest, needle) => rest.split(needle).join(MASK), text).slice(0, longest)
-    return hasPiece(left, plaintexts) ? MASK : left
+    return containsFragment(left, plaintexts) ? MASK : left
   }
 }
 
-function hasPiece(text: string, plaintexts: readonly string[]): boolean {
-  for (let start = 0; start + PIECE <= text.length; start += 1) {
-    const run = text.slice(start, start + PIECE)
+function containsFragment(text: string, plaintexts: readonly string[]): boolean {
+  for (let start = 0; start + FRAGMENT_LENGTH <= text.length; start += 1) {
+    const run = text.slice(start, start + FRAGMENT_LENGTH)
     if (plaintexts.some((plaintext) => plaintext.includes(run))) return true
   }
   return false

@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { installed } from './programs.ts'
+import { findProgramOutside } from './programs.ts'
 
 /**
  * The git subcommands that are safe to run in an untrusted repository. Before you add one, check in git-config(1) which
@@ -73,7 +73,7 @@ function ownFilterSettings(options: GitOptions): string[] | undefined {
 
 function runGit(words: readonly string[], options: GitOptions, settings: readonly string[] = []): GitResult {
   const { cwd, env, allowRemotes = false } = options
-  const program = installed('git', existsSync(cwd) ? realpathSync(cwd) : cwd, env)
+  const program = findProgramOutside('git', existsSync(cwd) ? realpathSync(cwd) : cwd, env)
   if (program === undefined) return { status: null, error: 'git was not found on PATH' }
   const overrides = [...SAFE_SETTINGS, ...settings].flatMap((setting) => ['-c', setting])
   const { status, stdout, error } = spawnSync(program, ['--no-pager', '--no-optional-locks', ...overrides, ...words], {

@@ -42,13 +42,13 @@ const EC = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 const MINUTE_MS = 60_000
 const DAY_MS = 24 * 60 * MINUTE_MS
 
-export interface CertificateOrder extends DevPairOptions {
+export interface CertificateRequestOptions extends DevPairOptions {
   /** The private key that the certificate is for, from `newKey`. */
   readonly key: string
   readonly days: number
 }
 
-export type Authority = Pick<DevPair, 'certificate' | 'key'>
+export type CertificateAuthority = Pick<DevPair, 'certificate' | 'key'>
 
 /**
  * Issues a server certificate from a single-use CA. The CA's private key is discarded, so it cannot sign anything else.
@@ -66,7 +66,7 @@ export function newKey(): string {
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
 }
 
-export async function issueCa(order: Omit<CertificateOrder, 'names'>): Promise<Authority> {
+export async function issueCa(order: Omit<CertificateRequestOptions, 'names'>): Promise<CertificateAuthority> {
   const fields = await fieldsOf(order, order.key)
   const extensions = [
     new BasicConstraintsExtension(true, 0, true),
@@ -77,7 +77,10 @@ export async function issueCa(order: Omit<CertificateOrder, 'names'>): Promise<A
   return { certificate: `${made.toString('pem')}\n`, key: order.key }
 }
 
-export async function issueCertificate(authority: Authority, order: CertificateOrder): Promise<string> {
+export async function issueCertificate(
+  authority: CertificateAuthority,
+  order: CertificateRequestOptions,
+): Promise<string> {
   const fields = await fieldsOf(order, authority.key)
   const extensions = [
     new BasicConstraintsExtension(false, undefined, true),
@@ -94,7 +97,10 @@ export async function issueCertificate(authority: Authority, order: CertificateO
   return `${made.toString('pem')}\n`
 }
 
-async function fieldsOf({ commonName, key, now, days, random }: Omit<CertificateOrder, 'names'>, signer: string) {
+async function fieldsOf(
+  { commonName, key, now, days, random }: Omit<CertificateRequestOptions, 'names'>,
+  signer: string,
+) {
   return {
     notBefore: new Date(now - MINUTE_MS),
     notAfter: new Date(now + days * DAY_MS),

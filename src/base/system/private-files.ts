@@ -2,7 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { flush } from './flush.ts'
-import { writeWhole } from './whole-files.ts'
+import { writeAtomically } from './atomic-write.ts'
 
 export function makePrivateFolder(path: string): void {
   mkdirSync(path, { recursive: true, mode: 0o700 })
@@ -15,7 +15,7 @@ export function makePrivateFolder(path: string): void {
  * @throws {CommandError}
  */
 export function writePrivateFile(path: string, text: string, mode = 0o600): void {
-  writeWhole(path, (temporary) => {
+  writeAtomically(path, (temporary) => {
     if (existsSync(path) && readFileSync(path, 'utf8') === text) {
       chmodSync(path, mode)
       return
@@ -29,7 +29,7 @@ export function writePrivateFile(path: string, text: string, mode = 0o600): void
 /** Writes a file atomically and flushes it to disk, so that it survives a power failure. @throws {CommandError} */
 export function writeDurably(path: string, content: Buffer | string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  writeWhole(path, (temporary) => {
+  writeAtomically(path, (temporary) => {
     writeFileSync(temporary, content, { mode: 0o600, flush: true })
     renameSync(temporary, path)
   })

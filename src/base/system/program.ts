@@ -19,24 +19,31 @@ export interface ProgramOptions {
 }
 
 /** The exit status, or the signal that terminated the program. */
-export type ProgramEnd = number | NodeJS.Signals
+export type ProgramExit = number | NodeJS.Signals
 
 export interface Program {
   /** Resolves when the program exits. Rejects with a CommandError if the program cannot be started or stopped. */
-  readonly ended: Promise<ProgramEnd>
+  readonly ended: Promise<ProgramExit>
   pass(signal: NodeJS.Signals): void
   /** Stops the program and all processes that it started. If stopping fails, `ended` is also rejected. */
   stop(): Promise<void>
 }
 
-export const ENDING_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGQUIT']
-const PASSED: readonly NodeJS.Signals[] = [...ENDING_SIGNALS, 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGWINCH']
+export const TERMINATION_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGQUIT']
+const FORWARDED_SIGNALS: readonly NodeJS.Signals[] = [
+  ...TERMINATION_SIGNALS,
+  'SIGHUP',
+  'SIGUSR1',
+  'SIGUSR2',
+  'SIGALRM',
+  'SIGWINCH',
+]
 
 /** Calls `listener` for each signal that should be forwarded to a program. Returns a function that stops listening. */
 export function catchSignals(listener: (signal: NodeJS.Signals) => void): () => void {
-  for (const signal of PASSED) process.on(signal, listener)
+  for (const signal of FORWARDED_SIGNALS) process.on(signal, listener)
   return () => {
-    for (const signal of PASSED) process.off(signal, listener)
+    for (const signal of FORWARDED_SIGNALS) process.off(signal, listener)
   }
 }
 
@@ -48,7 +55,7 @@ export function startProgram(command: readonly string[], env: NodeJS.ProcessEnv,
   const root = (): number | undefined => ((child.exitCode ?? child.signalCode) === null ? child.pid : undefined)
   const tree = new ProcessTree(runId, root, ownSession ? child.pid : undefined)
   let fail: (error: unknown) => void = () => undefined
-  const ended = new Promise<ProgramEnd>((resolve, reject) => {
+  const ended = new Promise<ProgramExit>((resolve, reject) => {
     fail = reject
     child.once('exit', (status, signal) => resolve(signal ?? status ?? 1))
     child.on('error', (cause) => reject(notStarted(command, cause)))

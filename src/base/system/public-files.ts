@@ -1,6 +1,6 @@
 /** Writes files that users own and edit, such as plenum.yaml, reports, `.env` and compose files. */
 import { chmodSync, chownSync, existsSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs'
-import { writeWhole } from './whole-files.ts'
+import { writeAtomically } from './atomic-write.ts'
 
 /**
  * Writes a file atomically. An existing file keeps its mode and owner, and a symlink is preserved by writing to its
@@ -20,5 +20,5 @@ export function writePublicFile(path: string, content: string | Uint8Array, newM
     }
     renameSync(temporary, target)
   }
-  writeWhole(target, write, path)
+  writeAtomically(target, write, path)
 }

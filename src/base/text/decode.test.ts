@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { decodeText, encodeLike, textWithGaps } from './index.ts'
+import { decodeText, encodeLike, decodeLossy } from './index.ts'
 
 const utf16be = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16()
 
@@ -20,8 +20,8 @@ describe('bytes as text', () => {
     expect(decodeText({ bytes })).toEqual({ text: 'a=1\n\nc=3', badLines: [2] })
   })
 
-  it('keep the rest of a bad line when `textWithGaps` decodes them', () => {
-    expect(textWithGaps({ bytes: Buffer.from('a="\xfc\n"', 'latin1') })).toBe('a="\uFFFD\n"')
+  it('keep the rest of a bad line when `decodeLossy` decodes them', () => {
+    expect(decodeLossy({ bytes: Buffer.from('a="\xfc\n"', 'latin1') })).toBe('a="\uFFFD\n"')
   })
 
   it.each(['latin1', 'windows-1252'] as const)('are decoded with a code page that is named: %s', (encoding) => {

@@ -20,8 +20,8 @@ interface Encoded {
 /** Decodes a file. A byte order mark takes precedence over `encoding`, because it never occurs by accident. */
 export function decodeText(file: Encoded, encoding?: Encoding): DecodedText {
   const { bytes } = file
-  if (isUtf16(file)) return withoutGaps(textWithGaps(file))
-  if (encoding !== undefined && !hasMark(bytes, UTF8)) return withoutGaps(decodeWindows1252(bytes))
+  if (isUtf16(file)) return blankInvalidLines(decodeLossy(file))
+  if (encoding !== undefined && !hasBom(bytes, UTF8)) return blankInvalidLines(decodeWindows1252(bytes))
   const whole = decodeUtf8(bytes)
   if (whole !== undefined) return { text: whole, badLines: [] }
   const badLines: number[] = []
@@ -34,13 +34,13 @@ export function decodeText(file: Encoded, encoding?: Encoding): DecodedText {
 }
 
 /** Decodes the whole file and replaces invalid bytes with U+FFFD, for callers that can still use the rest. */
-export function textWithGaps({ bytes }: Encoded): string {
-  const [name] = UTF16.find(([, mark]) => hasMark(bytes, mark)) ?? ['utf-8']
+export function decodeLossy({ bytes }: Encoded): string {
+  const [name] = UTF16.find(([, mark]) => hasBom(bytes, mark)) ?? ['utf-8']
   return new TextDecoder(name).decode(bytes)
 }
 
 export function isUtf16({ bytes }: Encoded): boolean {
-  return UTF16.some(([, mark]) => hasMark(bytes, mark))
+  return UTF16.some(([, mark]) => hasBom(bytes, mark))
 }
 
 /**
@@ -48,8 +48,8 @@ export function isUtf16({ bytes }: Encoded): boolean {
  * appends to it.
  */
 export function encodeLike(before: Encoded, text: string): Buffer {
-  const [utf16] = UTF16.find(([, mark]) => hasMark(before.bytes, mark)) ?? []
-  if (utf16 === undefined) return Buffer.from(hasMark(before.bytes, UTF8) ? `\uFEFF${text}` : text)
+  const [utf16] = UTF16.find(([, mark]) => hasBom(before.bytes, mark)) ?? []
+  if (utf16 === undefined) return Buffer.from(hasBom(before.bytes, UTF8) ? `\uFEFF${text}` : text)
   const bytes = Buffer.from(`\uFEFF${text}`, 'utf16le')
   return utf16 === 'utf-16be' ? bytes.swap16() : bytes
 }
@@ -60,7 +60,7 @@ const UTF16 = [
   ['utf-16be', [0xfe, 0xff]],
 ] as const
 
-function hasMark(bytes: Uint8Array, mark: readonly number[]): boolean {
+function hasBom(bytes: Uint8Array, mark: readonly number[]): boolean {
   return mark.every((byte, index) => bytes[index] === byte)
 }
 
@@ -85,7 +85,7 @@ function decodeWindows1252(bytes: Uint8Array): string {
     .replace(/[\u0080-\u009F]/g, (char) => FROM_80.charAt(char.charCodeAt(0) - 0x80))
 }
 
-function withoutGaps(text: string): DecodedText {
+function blankInvalidLines(text: string): DecodedText {
   if (!text.includes('\uFFFD')) return { text, badLines: [] }
   const lines = text.split('\n').map((line) => (line.includes('\uFFFD') ? undefined : line))
   const badLines = lines.flatMap((line, index) => (line === undefined ? [index + 1] : []))

@@ -3,7 +3,7 @@
  * whole file as one comment and find nothing. Pure.
  */
 
-export function savingFault(text: string): { readonly text: string; readonly hint: string } | undefined {
+export function findEncodingProblem(text: string): { readonly text: string; readonly hint: string } | undefined {
   if (isUnmarkedUtf16(text))
     return { text: 'the file is encoded as UTF-16 without a byte order mark', hint: 'save the file as UTF-8' }
   if (/^\s*```/.test(text))

@@ -5,10 +5,10 @@
  * Invariant: invalid bytes are never replaced silently. The caller gets the affected line numbers and decides what to
  * do, because this module knows nothing about secrets or file formats.
  */
-export { decodeText, type DecodedText, encodeLike, type Encoding, isUtf16, textWithGaps } from './decode.ts'
+export { decodeText, type DecodedText, encodeLike, type Encoding, isUtf16, decodeLossy } from './decode.ts'
 export { FileLimitError, readBytes, readStoredFile, readWithinLimit } from './file.ts'
-export { DEEPEST, isTooDeep, MAX_FILE_SIZE, MAX_RECORD_SIZE, sizeText } from './limits.ts'
+export { MAX_NESTING_DEPTH, isTooDeep, MAX_FILE_SIZE, MAX_RECORD_SIZE, sizeText } from './limits.ts'
 export { noBreakSpace } from './no-break-space.ts'
-export { savingFault } from './encoding-problems.ts'
+export { findEncodingProblem } from './encoding-problems.ts'
 export { durationMs } from './duration.ts'
 export { isLoopbackHost } from './loopback.ts'

@@ -14,7 +14,7 @@ export function sizeText(bytes: number): string {
 }
 
 /** The maximum nesting depth of YAML and JSON data. */
-export const DEEPEST = 64
+export const MAX_NESTING_DEPTH = 64
 
 /**
  * Checks whether a tree exceeds the depth limit. Iterates level by level, because recursion would overflow the stack on
@@ -22,7 +22,7 @@ export const DEEPEST = 64
  */
 export function isTooDeep(tree: unknown): boolean {
   let level = [tree]
-  for (let depth = 0; depth <= DEEPEST; depth += 1) {
+  for (let depth = 0; depth <= MAX_NESTING_DEPTH; depth += 1) {
     level = level.flatMap((node): unknown[] => (typeof node === 'object' && node !== null ? Object.values(node) : []))
     if (level.length === 0) return false
   }

@@ -7,7 +7,7 @@
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { printableJson } from '../../base/text/printable.ts'
-import { REVOCATION_HEAD, type RolePlace } from '../../hub/index.ts'
+import { REVOCATION_HEAD, type RoleLocation } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
@@ -53,7 +53,7 @@ export function writePolicy(name: string, text: string): string {
   return hereDocument(`${command('policy', 'write', name, '-')} <<`, text)
 }
 
-export function rolePath({ mount, name }: RolePlace): string {
+export function rolePath({ mount, name }: RoleLocation): string {
   return `auth/${mount}/role/${name}`
 }
 

@@ -132,7 +132,7 @@ export async function leaveToAdministrator(
   }
   const changes = [
     ...unseen.map(({ kind, address }): Change => ({ action: 'create', kind, address, cas: 0, fields: [] })),
-    ...[...plan.changes, ...further.changes].filter((one) => isOfAdministrator(one) && !isStoredAs(one)),
+    ...[...plan.changes, ...further.changes].filter((one) => needsAdministrator(one) && !isStoredAs(one)),
   ]
   const upgrades = changes.filter((one) =>
     one.kind === 'policy' && one.action === 'create'
@@ -161,7 +161,7 @@ export async function leaveToAdministrator(
   const reported = new Set<string>([...blocked, ...unknown].map(({ address }) => address))
   return {
     ...plan,
-    changes: plan.changes.filter((one) => !isOfAdministrator(one)),
+    changes: plan.changes.filter((one) => !needsAdministrator(one)),
     unchanged: plan.unchanged + further.unchanged,
     drifted: [...plan.drifted, ...further.drifted],
     blocked: [...blocked, ...unknown, ...plan.blocked],
@@ -181,7 +181,7 @@ const BLOCKED: Readonly<Record<Change['action'], string>> = {
   delete: 'is no longer declared',
 }
 
-export function isOfAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
+export function needsAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
   return kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role'
 }
 

@@ -6,15 +6,15 @@
  * all others continue. An interruption waits for the changes in progress, so each change is either finished or not
  * started.
  */
-import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
-import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, rolePlaceOf } from '../../hub/index.ts'
+import { type ConcurrencyLimit, mapBounded } from '../../base/concurrency/index.ts'
+import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, parseRoleLocation } from '../../hub/index.ts'
 import { type Address, addressOf, type Change, idOf, type Plan, type ResourceKind } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { kvMount, type Recording } from '../../vault/kv2-mount.ts'
 import { relocate } from '../store/index.ts'
 import { deleteObject } from './delete.ts'
 import { Gate } from './gate.ts'
-import { placesOf } from './locate.ts'
+import { entryFoldersOf } from './locate.ts'
 import { type Answers, askForAnswers, NO_QUESTIONS, type PromptOptions } from './prompts.ts'
 import { type ApplyReport, type ChangeResult, failed, type Outcome } from './report.ts'
 import { inWaves, type Sources, sourcesOf } from './waves.ts'
@@ -30,7 +30,7 @@ export interface ApplyOptions extends PromptOptions {
   /** Identifies who is applying, for the change records. By default, no change records are written. */
   readonly recording?: Recording
   /** The maximum number of concurrent changes. */
-  readonly concurrency: Bound
+  readonly concurrency: ConcurrencyLimit
   /** A cryptographically secure source of random bytes, for `generate`. */
   readonly random: (bytes: number) => Buffer
   readonly onResult?: ((result: ChangeResult) => void) | undefined
@@ -74,7 +74,7 @@ function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Chang
   // Delete a removed pipeline's roles first, because the operator's updated policy no longer has permission to delete
   // them.
   const isEarly = ({ action, kind, address }: Change): boolean =>
-    action === 'delete' && kind === 'role' && isPipelineRole(hub, rolePlaceOf(idOf(address)).name)
+    action === 'delete' && kind === 'role' && isPipelineRole(hub, parseRoleLocation(idOf(address)).name)
   const deletions = changes.filter((change) => change.action === 'delete' && !isEarly(change))
   const of = (all: readonly Change[], kinds: readonly ResourceKind[]): Change[] =>
     all.filter(({ kind }) => kinds.includes(kind))
@@ -96,7 +96,7 @@ function executor(
 ): (change: Change) => Promise<Outcome> {
   const { client, hub, random, recording } = options
   const kv = kvMount(client, hub.vault.mount, recording)
-  const entries: EntryWriter = { kv, client, hub, mount: hub.vault.mount, places: placesOf(hub), random }
+  const entries: EntryWriter = { kv, client, hub, mount: hub.vault.mount, places: entryFoldersOf(hub), random }
   /**
    * The version of each moved entry at its new path. A later change to the entry's fields uses it for check-and-set.
    */

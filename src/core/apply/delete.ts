@@ -3,7 +3,7 @@
  * the metadata and older versions remain, and `undelete` restores it. Policies and roles have no versions, so Plenum
  * checks again that it still owns them before deleting.
  */
-import { hasDenial, type Hub, namePrefix, rolePlaceOf } from '../../hub/index.ts'
+import { hasDenial, type Hub, namePrefix, parseRoleLocation } from '../../hub/index.ts'
 import { type Change, idOf, type ResourceKind } from '../plan/index.ts'
 import {
   againAfterLostAnswer,
@@ -14,7 +14,7 @@ import {
   type VaultClient,
 } from '../../vault/index.ts'
 import { type KvMount, remove } from '../store/index.ts'
-import { placesOf } from './locate.ts'
+import { entryFoldersOf } from './locate.ts'
 import { isMarkedPolicy, policiesOfRole } from './read-access.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
 
@@ -43,7 +43,7 @@ async function deleteMarkedPolicy({ address }: Change, { client, hub }: Deleter)
 }
 
 async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Promise<Outcome> {
-  const { mount, name } = rolePlaceOf(idOf(address))
+  const { mount, name } = parseRoleLocation(idOf(address))
   const settings = await readRole(client, mount, name)
   if (settings === undefined) return { status: 'applied' }
   if (!policiesOfRole(settings).every((policy) => policy.startsWith(namePrefix(hub)))) return DRIFTED_MEANWHILE
@@ -52,7 +52,7 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
 }
 
 async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
-  const path = place?.path ?? `${placesOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
+  const path = place?.path ?? `${entryFoldersOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
   // Remove all versions of a surplus copy, because readers of the folder can request older versions, which often have
   // the same password.
   await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')

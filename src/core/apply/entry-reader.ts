@@ -5,7 +5,7 @@ import {
   flattenData,
   foldersOfProject,
   type Hub,
-  isBroughtIn,
+  isImportedOrSynced,
   isCopy,
   isMarked,
   isMarkedFor,
@@ -25,17 +25,17 @@ import {
   type VaultClient,
 } from '../../vault/index.ts'
 import { expiryOf } from '../../vault/kv2-expiry.ts'
-import type { Keepers } from './keepers.ts'
+import type { EntryOwners } from './entry-owners.ts'
 import { locate, type Located, type EntryFolder } from './locate.ts'
 import type { ReadActualOptions } from './read-options.ts'
 import { foldFields } from './source.ts'
-import type { SourceBook } from './sourced-fields.ts'
+import type { SourceTracker } from './sourced-fields.ts'
 
 interface ReaderOptions
   extends Pick<ReadActualOptions, 'hub' | 'key' | 'undeclared' | 'handOver' | 'exactNumbers' | 'signal'> {
   readonly places: readonly EntryFolder[]
-  readonly sources: SourceBook
-  readonly keepers: Keepers
+  readonly sources: SourceTracker
+  readonly keepers: EntryOwners
   /** Whether this Vault has team folders or is about to get them. */
   readonly hasTeams: boolean
 }
@@ -141,7 +141,7 @@ export class EntryReader {
       changedAt: read.updatedAt,
       liveSince: isGone || deleted ? undefined : newest?.createdAt,
       // An imported or synced entry is undeclared, but Airflow still reads it, so its expiry matters.
-      expiresAt: secret?.kind === 'found' && isBroughtIn(metadata) ? secret.expiresAt : undefined,
+      expiresAt: secret?.kind === 'found' && isImportedOrSynced(metadata) ? secret.expiresAt : undefined,
       digest,
       belongs,
       team: teamOf(hub, (typeof belongs === 'object' && locate(this.#options.places, belongs.path)) || located),
@@ -178,7 +178,7 @@ function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEn
 /** Returns where an undeclared entry should be stored, or undefined if it stays in place or will be deleted. */
 function belongingOf(hub: Hub, { kind, id, team }: Located, metadata: ActualEntry['metadata']): ActualEntry['belongs'] {
   if (kind === 'secret') return undefined
-  const isKept = isMarkedFor(metadata, hub.name) && isBroughtIn(metadata)
+  const isKept = isMarkedFor(metadata, hub.name) && isImportedOrSynced(metadata)
   if (isKept && hub.teams === undefined) return { path: objectPath(hub.vault, kind, id) }
   // The folder takes precedence over the mark, because a team could forge the mark to plant an entry in another team's
   // folder.

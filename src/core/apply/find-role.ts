@@ -1,7 +1,7 @@
 /** Finds the declared role that a plan address refers to. */
-import { type HubAccess, placeOfRole, roleIdOf, type VaultRole, vaultRoles } from '../../hub/index.ts'
+import { type HubAccess, locationOfRole, roleIdOf, type VaultRole, vaultRoles } from '../../hub/index.ts'
 import { type Address, idOf } from '../plan/index.ts'
 
 export function roleAt(access: HubAccess, address: Address): VaultRole | undefined {
-  return vaultRoles(access).find((role) => roleIdOf(placeOfRole(role)) === idOf(address))
+  return vaultRoles(access).find((role) => roleIdOf(locationOfRole(role)) === idOf(address))
 }

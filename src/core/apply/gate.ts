@@ -2,7 +2,7 @@
  * Decides whether a change may start: its dependencies must be in place, the user must not have interrupted, and Vault
  * must still be responding. An outage therefore produces a few errors instead of thousands.
  */
-import { folderOfPolicy, type Hub, type HubAccess, layoutPolicies, rolePlaceOf } from '../../hub/index.ts'
+import { folderOfPolicy, type Hub, type HubAccess, layoutPolicies, parseRoleLocation } from '../../hub/index.ts'
 import { type Address, addressOf, type Change, idOf, type Plan } from '../plan/index.ts'
 import { VaultError, type VaultErrorCode } from '../../vault/index.ts'
 import type { Outcome } from './report.ts'
@@ -90,7 +90,7 @@ export class Gate {
     if (place?.kind === 'move' || place?.kind === 'surplus') return this.#lackingAccess
     if (action !== 'delete' || (kind !== 'role' && kind !== 'policy')) return undefined
     const { hub, access } = this.#options
-    const { name } = rolePlaceOf(idOf(address))
+    const { name } = parseRoleLocation(idOf(address))
     const isReader = layoutPolicies(hub).includes(name) || folderOfPolicy(hub, name) !== undefined
     return isReader && !access.policies.has(name) ? (this.#lackingAccess ?? this.#unplaced) : undefined
   }
@@ -102,7 +102,10 @@ export class Gate {
     if (kind === 'mount' || kind === 'auth' || kind === 'policy') return []
     if (kind !== 'role') return [addressOf('mount', hub.vault.mount), address, ...(sources.get(address) ?? [])]
     const policies = roleAt(access, address)?.policies ?? []
-    return [addressOf('auth', rolePlaceOf(idOf(address)).mount), ...policies.map((name) => addressOf('policy', name))]
+    return [
+      addressOf('auth', parseRoleLocation(idOf(address)).mount),
+      ...policies.map((name) => addressOf('policy', name)),
+    ]
   }
 }
 

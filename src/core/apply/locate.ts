@@ -23,7 +23,7 @@ export interface Located extends Pick<EntryFolder, 'team'> {
  * Returns the hub's entry folders. `teams` lists the team folder names, which are not part of the ids of the entries in
  * them.
  */
-export function placesOf({ vault }: Hub, teams: readonly string[] = []): readonly EntryFolder[] {
+export function entryFoldersOf({ vault }: Hub, teams: readonly string[] = []): readonly EntryFolder[] {
   return [
     { kind: 'connection', folder: vault.connections },
     { kind: 'variable', folder: vault.variables },

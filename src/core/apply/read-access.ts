@@ -12,7 +12,7 @@ import {
   namesIn,
   operatorName,
   personPolicyPrefix,
-  placeOfRole,
+  locationOfRole,
   POLICY_MARK,
   roleIdOf,
   vaultRoles,
@@ -61,7 +61,7 @@ function namesToRead(
  * Lists policy or role names. A confined token may not list them, so it falls back to the names in the operator's
  * policy.
  */
-async function listOrLookUp(
+async function listOrInferNames(
   client: VaultClient,
   hub: Hub,
   folder: string,
@@ -80,7 +80,7 @@ async function listOrLookUp(
  * @throws {VaultError}
  */
 export function listHubPolicies(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<string[] | 'hidden'> {
-  return listOrLookUp(client, hub, 'sys/policies/acl', () => listPolicies(client, signal), signal)
+  return listOrInferNames(client, hub, 'sys/policies/acl', () => listPolicies(client, signal), signal)
 }
 
 export async function readPolicies(
@@ -112,9 +112,9 @@ export async function readRoles(
   const listed =
     typeof undeclared === 'object'
       ? 'unlisted'
-      : await listOrLookUp(client, hub, `auth/${mount}/role`, () => listRoles(client, mount, signal), signal)
+      : await listOrInferNames(client, hub, `auth/${mount}/role`, () => listRoles(client, mount, signal), signal)
   const declared = vaultRoles(access)
-    .map(placeOfRole)
+    .map(locationOfRole)
     .filter((place) => place.mount === mount)
   const names = namesToRead(
     hub,

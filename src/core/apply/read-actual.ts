@@ -13,7 +13,7 @@ import { folderOfPolicy, type Hub, type HubAccess, mountOfBranchPolicy, teamFold
 import { type Actual, type ActualSettings, addressOf, idOf } from '../plan/index.ts'
 import { type AuthMountInfo, type MountInfo, readMount, readMounts, type VaultClient } from '../../vault/index.ts'
 import { authAt } from './find-auth-method.ts'
-import { Keepers } from './keepers.ts'
+import { EntryOwners } from './entry-owners.ts'
 import { Hidden, unlessDenied } from './unreadable.ts'
 import { readPolicies, readRoles } from './read-access.ts'
 import { readForeignMethods } from './read-foreign-methods.ts'
@@ -43,7 +43,7 @@ export async function readActual(client: VaultClient, options: ReadActualOptions
   // If a team was removed from plenum.yaml but still has a policy, its folders still need to be emptied.
   const former = policies.flatMap(({ address, managed }) => (managed ? (folderOfPolicy(hub, idOf(address)) ?? []) : []))
   const teams = [...new Set([...teamFolders(hub), ...former])]
-  const keepers = new Keepers(client, policies, options)
+  const keepers = new EntryOwners(client, policies, options)
   const entries = mayHaveEntries ? await readEntries(client, hidden, { teams, keepers }, options) : []
   const methods = [...authSettings(access, auth), ...foreign.found]
   const settings = [...mountSettings(hub, mount), ...methods, ...policies, ...roles.flat()]

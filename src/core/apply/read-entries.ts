@@ -13,21 +13,21 @@ import { foldersOfProject } from '../../hub/index.ts'
 import { type Actual, type Address, addressOf, type DesiredEntry, isEntry } from '../plan/index.ts'
 import { listAllSecrets, type VaultClient } from '../../vault/index.ts'
 import { EntryReader, projectIn } from './entry-reader.ts'
-import type { Keepers } from './keepers.ts'
+import type { EntryOwners } from './entry-owners.ts'
 import type { Hidden } from './unreadable.ts'
-import { locate, placesOf } from './locate.ts'
+import { locate, entryFoldersOf } from './locate.ts'
 import type { ReadActualOptions } from './read-options.ts'
-import { SourceBook } from './sourced-fields.ts'
+import { SourceTracker } from './sourced-fields.ts'
 
 /** Reads the actual state of the entries. `teams` lists the team folder names, including those of removed teams. */
 export async function readEntries(
   client: VaultClient,
   hidden: Hidden,
-  { teams, keepers }: { readonly teams: readonly string[]; readonly keepers: Keepers },
+  { teams, keepers }: { readonly teams: readonly string[]; readonly keepers: EntryOwners },
   options: ReadActualOptions,
 ): Promise<Actual[]> {
   const { desired, hub, key, concurrency, onProgress } = options
-  const places = placesOf(hub, teams)
+  const places = entryFoldersOf(hub, teams)
   const entries = desired.filter(isEntry)
   const byPath = new Map(entries.flatMap((entry) => [entry.path, ...(entry.copies ?? [])].map((path) => [path, entry])))
   const byAddress = new Map<Address | undefined, DesiredEntry>(entries.map((entry) => [entry.address, entry]))
@@ -35,9 +35,10 @@ export async function readEntries(
     const located = locate(places, path)
     return located && addressOf(located.kind, located.id)
   }
-  const sources = new SourceBook(entries, places, key)
+  const sources = new SourceTracker(entries, places, key)
   const project = projectIn(options)
-  const folders = project === undefined ? placesOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, project)
+  const folders =
+    project === undefined ? entryFoldersOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, project)
   const listed = await listPaths(client, folders, [...byPath.keys()], hidden, options)
   const outside = [...byPath.keys()].filter((path) => !folders.some((folder) => path.startsWith(`${folder}/`)))
   const ofOthers = new Set<Address | undefined>(

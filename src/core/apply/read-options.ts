@@ -1,5 +1,5 @@
 /** The options for reading the actual state from Vault. */
-import type { Bound } from '../../base/concurrency/index.ts'
+import type { ConcurrencyLimit } from '../../base/concurrency/index.ts'
 import type { Hub, HubAccess } from '../../hub/index.ts'
 import type { Address, Desired } from '../plan/index.ts'
 import type { FingerprintKey } from '../../base/sensitive/index.ts'
@@ -11,7 +11,7 @@ export interface ReadActualOptions {
   readonly key: FingerprintKey
   readonly desired: readonly Desired[]
   /** The maximum number of concurrent requests. */
-  readonly concurrency: Bound
+  readonly concurrency: ConcurrencyLimit
   /**
    * How to treat objects that are not in `desired`. Default `read`.
    * - `ignored`: undeclared entries are not read.

@@ -11,7 +11,7 @@ import { desiredState, type EntryKind, makePlan, type Plan } from '../plan/index
 import { fingerprintKey, type Json, sensitive } from '../../base/sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { type ApplyOptions, applyPlan } from './apply.ts'
-import { placesOf } from './locate.ts'
+import { entryFoldersOf } from './locate.ts'
 import { readActual } from './read-actual.ts'
 import type { ApplyReport } from './report.ts'
 
@@ -61,7 +61,7 @@ export function sample(entries: readonly SampleEntry[], options: SampleOptions =
 }
 
 function resolvedEntry(hub: Hub, { kind, id, external = false, fields = {} }: SampleEntry): ResolvedEntry {
-  const folder = placesOf(hub).find((place) => place.kind === kind)?.folder ?? ''
+  const folder = entryFoldersOf(hub).find((place) => place.kind === kind)?.folder ?? ''
   const at = { file: hub.file, line: 1, column: 1 }
   const entry: DeclaredEntry = { kind, id, project: 'p', path: `${folder}/${id}`, external, fields: new Map(), at }
   const all = Object.entries(fields).map(([name, value]): [string, ResolvedField] => {

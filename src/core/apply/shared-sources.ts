@@ -4,7 +4,7 @@
  */
 import { type Hub, type ResolvedEntry, type ResolvedField, sharedSources } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import { rightsOn } from './unreadable.ts'
+import { capabilitiesOn } from './unreadable.ts'
 
 /** Redirects each reference to the team's copy, unless the token may read the original. @throws {VaultError} */
 export async function withReadableSources(
@@ -17,7 +17,7 @@ export async function withReadableSources(
   const copies = sharedSources(hub, project)
   if (copies.size === 0) return resolved
   const dataPath = (path: string): string => `${hub.vault.mount}/data/${path}`
-  const may = await rightsOn(client, [...copies.keys()].map(dataPath), signal)
+  const may = await capabilitiesOn(client, [...copies.keys()].map(dataPath), signal)
   const follow = (field: ResolvedField): ResolvedField =>
     field.kind === 'vault' && may(dataPath(field.path), 'read') !== true
       ? { ...field, path: copies.get(field.path) ?? field.path }

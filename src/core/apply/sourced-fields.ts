@@ -14,7 +14,7 @@ interface Use {
   readonly field: string
 }
 
-export class SourceBook {
+export class SourceTracker {
   readonly #uses = new Map<string, Use[]>()
   readonly #found = new Map<Address, Map<string, Fingerprint>>()
   readonly #places: readonly EntryFolder[]

@@ -46,7 +46,7 @@ export async function unreadablePaths(
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
   const inMount = (path: string): string => `${vault.mount}/data/${path}`
-  const may = await rightsOn(client, paths.map(inMount), signal)
+  const may = await capabilitiesOn(client, paths.map(inMount), signal)
   return new Set(paths.filter((path) => may(inMount(path), 'read') === false))
 }
 
@@ -55,7 +55,7 @@ export async function unreadablePaths(
  * `wanted` capabilities on a path, and returns undefined if the token may not query its capabilities.
  * @throws {VaultError}
  */
-export async function rightsOn(
+export async function capabilitiesOn(
   client: VaultRequester,
   paths: readonly string[],
   signal: AbortSignal | undefined,

@@ -18,7 +18,7 @@ export interface ValueSources {
   readonly random: (bytes: number) => Buffer
 }
 
-interface Given {
+interface AvailableValues {
   /** The entry's current fields in Vault, from the version that the write replaces. */
   readonly present: ReadonlyMap<string, Sensitive<Json>>
   /** Answers to `prompt`, by field. */
@@ -28,7 +28,7 @@ interface Given {
 /** Builds the data to write for an entry. Throws ApplyError, or a VaultError if a source entry cannot be read. */
 export async function entryData(
   { entry, fields }: ResolvedEntry,
-  given: Given,
+  given: AvailableValues,
   sources: ValueSources,
 ): Promise<SecretData> {
   const values = new Map<string, Sensitive<Json>>()
@@ -40,7 +40,7 @@ async function fieldValue(
   { kind, isFernetKey }: DeclaredEntry,
   name: string,
   field: ResolvedField,
-  { present, answers }: Given,
+  { present, answers }: AvailableValues,
   sources: ValueSources,
 ): Promise<Sensitive<Json>> {
   if (field.kind === 'value') return field.value

@@ -3,7 +3,7 @@
  * idempotent. The current state is therefore read before creating one, and again if a response was lost or another hub
  * created it first.
  */
-import { hasDenial, type Hub, type HubAccess, placeOfRole } from '../../hub/index.ts'
+import { hasDenial, type Hub, type HubAccess, locationOfRole } from '../../hub/index.ts'
 import { type Change, idOf, type Settings, type SettingsKind, sameSettings } from '../plan/index.ts'
 import {
   againAfterLostAnswer,
@@ -181,7 +181,7 @@ function policyTarget({ client, access }: SettingsWriter, { address }: Change): 
 function roleTarget({ client, access }: SettingsWriter, { address }: Change): Target {
   const role = roleAt(access, address)
   if (role === undefined) throw notDeclared(address)
-  const { mount, name } = placeOfRole(role)
+  const { mount, name } = locationOfRole(role)
   return {
     declared: role.settings,
     read: () => readRole(client, mount, name),

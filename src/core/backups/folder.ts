@@ -6,7 +6,7 @@ import { FileLimitError, readStoredFile } from '../../base/text/index.ts'
 import { BackupError } from './errors.ts'
 import type { Destination } from './destination.ts'
 
-export function folderPlace(folder: string): Destination {
+export function folderDestination(folder: string): Destination {
   const fail = (error: NodeJS.ErrnoException): never => {
     throw new BackupError('backup-place', `${folder}: ${error.message}`, error)
   }

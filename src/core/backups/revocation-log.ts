@@ -9,7 +9,7 @@
  * restored store lacks are therefore exactly those after its backup, regardless of clocks.
  */
 import { z } from 'zod'
-import { MAX_FILE_SIZE, sizeText, textWithGaps } from '../../base/text/index.ts'
+import { MAX_FILE_SIZE, sizeText, decodeLossy } from '../../base/text/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { sha256 } from './archive.ts'
 import type { Destination } from './destination.ts'
@@ -94,7 +94,7 @@ export async function addToStoredLog(
 
 function decode(bytes: Buffer | undefined): StoredLog {
   if (bytes === undefined) return { state: 'missing', events: [] }
-  const { data } = STORED.safeParse(parseStoredJson(textWithGaps({ bytes })))
+  const { data } = STORED.safeParse(parseStoredJson(decodeLossy({ bytes })))
   const events = parseEvents(data?.events)
   if (events !== undefined && data?.sha256 === sumOf(data?.events))
     return { state: 'ok', events, syncedAt: data.syncedAt }

@@ -1,5 +1,5 @@
 /** The server-side encryption settings for S3 uploads. A bucket policy may reject uploads without them. Pure. */
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 
 export interface S3Encryption {
   /**
@@ -18,14 +18,14 @@ const METHODS = ['AES256', 'aws:kms', 'aws:kms:dsse']
  */
 export function encryptionHeaders({ s3Sse, s3SseKmsKeyId: key }: S3Encryption): Record<string, string> {
   if (s3Sse !== undefined && !METHODS.includes(s3Sse))
-    throw wrongCall('invalid value for --s3-sse', `valid values: ${METHODS.join(', ')}`)
+    throw usageError('invalid value for --s3-sse', `valid values: ${METHODS.join(', ')}`)
   if (key === undefined) return s3Sse === undefined ? {} : { 'x-amz-server-side-encryption': s3Sse }
   if (s3Sse === 'AES256')
-    throw wrongCall(
+    throw usageError(
       '--s3-sse AES256 cannot be used with a KMS key',
       'pass --s3-sse aws:kms, or remove --s3-sse-kms-key-id',
     )
   if (!/^[\w:/.-]{1,2048}$/.test(key))
-    throw wrongCall('invalid value for --s3-sse-kms-key-id', 'pass the ID, ARN or alias of a KMS key')
+    throw usageError('invalid value for --s3-sse-kms-key-id', 'pass the ID, ARN or alias of a KMS key')
   return { 'x-amz-server-side-encryption': s3Sse ?? 'aws:kms', 'x-amz-server-side-encryption-aws-kms-key-id': key }
 }

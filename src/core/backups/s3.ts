@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AwsV4Signer } from 'aws4fetch'
-import { MAX_FILE_SIZE, readWithinLimit, textWithGaps } from '../../base/text/index.ts'
+import { MAX_FILE_SIZE, readWithinLimit, decodeLossy } from '../../base/text/index.ts'
 import { sha256 } from './archive.ts'
 import { BackupError } from './errors.ts'
 import type { Destination } from './destination.ts'
@@ -24,7 +24,7 @@ const ATTEMPTS = 3
 const REGION = /^[\w-]{1,63}$/
 
 /** Creates the destination without connecting. `address` has the form `s3://BUCKET/FOLDER`. */
-export function s3Place(address: string, options: S3Options): Destination {
+export function s3Destination(address: string, options: S3Options): Destination {
   const [, bucket, path = ''] = /^s3:\/\/([a-z\d][a-z\d.-]+)((?:\/[\w=-][\w.=-]*)*)\/?$/.exec(address) ?? []
   if (bucket === undefined)
     throw refusal('invalid S3 address: expected s3://BUCKET/FOLDER, using only letters, digits and . _ - =')
@@ -172,7 +172,7 @@ export function bucketUrl(bucket: string, region: string, endpoint: string | und
 function credentialsOf(env: NodeJS.ProcessEnv) {
   const read = (name: string): string => {
     const file = env[`${name}_FILE`]
-    const value = (env[name] || (file ? textWithGaps({ bytes: readWithinLimit(file) }) : '')).trim()
+    const value = (env[name] || (file ? decodeLossy({ bytes: readWithinLimit(file) }) : '')).trim()
     if (/[^ -~]/.test(value)) throw refusal(`${name} must be a single line of ASCII`)
     return value
   }

@@ -6,7 +6,7 @@ import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { readKnownDestinations } from './known-destinations.ts'
 import { BackupError } from './errors.ts'
-import { folderPlace } from './folder.ts'
+import { folderDestination } from './folder.ts'
 import { type BackupState, readBackupState } from './state.ts'
 import { checkFiles, findStored } from './stored.ts'
 import { hasUnfinishedRestore } from './unfinished-restore.ts'
@@ -39,7 +39,7 @@ async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<stri
   if (recorded === undefined || recorded.place.startsWith('s3://')) return undefined
   const { name, place } = recorded
   if (!readKnownDestinations(hub).some(({ address }) => address === place)) return undefined
-  const folder = folderPlace(place)
+  const folder = folderDestination(place)
   try {
     const backup = await findStored(folder, name)
     const [checked] = backup === undefined ? [] : await checkFiles(folder, [backup], 'size')

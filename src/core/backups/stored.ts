@@ -8,7 +8,7 @@
 import { z } from 'zod'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { listOf, parseStoredJson } from '../../base/json/stored.ts'
-import { MAX_RECORD_SIZE, sizeText, textWithGaps } from '../../base/text/index.ts'
+import { MAX_RECORD_SIZE, sizeText, decodeLossy } from '../../base/text/index.ts'
 import { sha256 } from './archive.ts'
 import { BackupError } from './errors.ts'
 import type { Destination } from './destination.ts'
@@ -174,7 +174,7 @@ export async function findStored(place: Destination, given: string): Promise<Bac
       'backup-format',
       `${name}.json in ${place.address} is larger than ${sizeText(MAX_RECORD_SIZE)}`,
     )
-  const { data } = DESCRIPTION.safeParse(parseStoredJson(textWithGaps({ bytes })))
+  const { data } = DESCRIPTION.safeParse(parseStoredJson(decodeLossy({ bytes })))
   if (data?.name === name) return data
   throw new BackupError(
     'backup-format',

@@ -22,7 +22,7 @@ export function blocks(block: Block, ...[key, ...rest]: readonly string[]): Bloc
 }
 
 /** Returns the position of the key, or of the block if the key is missing. */
-export function placeOf(block: Block, key: string): Position {
+export function positionOfKey(block: Block, key: string): Position {
   return (entryOf(block, key) ?? block).at
 }
 
@@ -39,7 +39,7 @@ export function flagOf(block: Block, key: string): boolean | undefined {
 }
 
 /** Returns a canonical string for comparing blocks. It does not depend on the order of settings or on their syntax. */
-export function meaningOf(all: readonly Block[]): string {
+export function canonicalBlocks(all: readonly Block[]): string {
   return JSON.stringify(all.flatMap((block) => leavesOf({ kind: 'object', ...block })).sort())
 }
 

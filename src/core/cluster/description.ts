@@ -103,7 +103,13 @@ export function namesOf({ balancer, platform }: ClusterDescription, node: Cluste
 }
 
 /** Returns the reason why the description is invalid, or `undefined` if it is valid. */
-export function whyUnworkable({ server, platform, nodes, seal, balancer }: ClusterDescription): string | undefined {
+export function descriptionProblem({
+  server,
+  platform,
+  nodes,
+  seal,
+  balancer,
+}: ClusterDescription): string | undefined {
   if (nodes.length !== 1 && nodes.length !== 3) return `a cluster must have 1 or 3 nodes, not ${nodes.length}`
   if (new Set(nodes.map(({ name }) => name)).size < nodes.length) return 'two nodes have the same name'
   const places = nodes.flatMap((node) => [0, 1].map((up) => `${hostOf(node.address)}:${portOf(node.address) + up}`))

@@ -11,8 +11,8 @@
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { environmentYaml } from './deployment.ts'
-import { type ClusterDescription, descriptionSchema, whyUnworkable } from './description.ts'
-import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, textWithGaps } from '../../base/text/index.ts'
+import { type ClusterDescription, descriptionSchema, descriptionProblem } from './description.ts'
+import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, decodeLossy } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { findHub, type HubOptions, nearestHub, shown } from '../runtime/open-hub.ts'
 
@@ -73,36 +73,36 @@ export function readDescription(folder: string): ClusterDescription | undefined 
       hint: 'restore the file from version control, or upgrade Plenum if its "version" is greater than 1',
     })
   try {
-    return workable(JSON.parse(readStoredText(file)), refuse)
+    return validateDescription(JSON.parse(readStoredText(file)), refuse)
   } catch (error) {
     throw error instanceof SyntaxError ? refuse('invalid JSON') : error
   }
 }
 
 /** Validates `value` as a cluster description and returns it. Throws the error from `refuse` if it is invalid. */
-export function workable(value: unknown, refuse: (why: string) => Error): ClusterDescription {
+export function validateDescription(value: unknown, refuse: (why: string) => Error): ClusterDescription {
   const parsed = descriptionSchema.safeParse(value)
   if (!parsed.success) throw refuse(`${parsed.error.issues[0]?.path.join('.')}: ${parsed.error.issues[0]?.message}`)
-  const why = whyUnworkable(parsed.data)
+  const why = descriptionProblem(parsed.data)
   if (why !== undefined) throw refuse(why)
   return parsed.data
 }
 
 export function readText(file: string): string {
-  return textWithGaps({ bytes: readWithinLimit(file) })
+  return decodeLossy({ bytes: readWithinLimit(file) })
 }
 
 function readStoredText(file: string): string {
-  return textWithGaps({ bytes: readStoredFile(file, MAX_RECORD_SIZE) })
+  return decodeLossy({ bytes: readStoredFile(file, MAX_RECORD_SIZE) })
 }
 
-export function readIfThere(file: string): string | undefined {
+export function readIfExists(file: string): string | undefined {
   return existsSync(file) ? readStoredText(file) : undefined
 }
 
 /** Returns the environment variables that a node's seal needs, read from `seal.env` in the node's folder `home`. */
 export function sealVariables(home: string): Record<string, string> {
-  const token = /^VAULT_TOKEN=(.+)/.exec(readIfThere(join(home, 'seal.env')) ?? '')?.[1]
+  const token = /^VAULT_TOKEN=(.+)/.exec(readIfExists(join(home, 'seal.env')) ?? '')?.[1]
   return token === undefined ? {} : { VAULT_TOKEN: token }
 }
 

@@ -32,7 +32,7 @@ export function servedCertificate(
  * Returns the certificate served at `address` if a client with these connection settings accepts it, and undefined
  * otherwise.
  */
-export async function servedTo(
+export async function acceptedCertificate(
   connection: Endpoint['connection'],
   address: string,
 ): Promise<PeerCertificate | undefined> {

@@ -22,11 +22,11 @@ import {
 } from '../../airflow/index.ts'
 import {
   centralReader,
-  foldersAsked,
+  lookupFoldersOf,
   type HubRole,
   KUBERNETES_TOKEN,
   optionKey,
-  placeOfRole,
+  locationOfRole,
   serviceAccountsOf,
   shortRoleName,
 } from '../../hub/index.ts'
@@ -34,7 +34,7 @@ import type { PageOptions } from '../../airflow/settings.ts'
 import { roleName } from '../../hub/access.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { MOUNTED, writeContainerFolder } from '../runtime/container-folder.ts'
-import { type ContainerEndpoint, HOST_OF_CONTAINERS } from '../runtime/container-listener.ts'
+import { type ContainerEndpoint, CONTAINER_HOST_NAME } from '../runtime/container-listener.ts'
 import { type CredentialFiles, credentialFiles, type Credentials } from '../runtime/credential-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
@@ -132,7 +132,7 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
       // Mount the token's folder rather than the file, because a refreshed token replaces the file.
       ...(platform === undefined ? [] : [dirname(platform.tokenFile)]),
     ],
-    host: listens ? HOST_OF_CONTAINERS : undefined,
+    host: listens ? CONTAINER_HOST_NAME : undefined,
     sharesNetwork: !listens && isLoopback(options.address),
   }
 }
@@ -314,7 +314,7 @@ export function writeAirflowFiles(
   const central = role.purpose.kind === centralReader(hub.hub).kind ? [hub.run.airflowEnv(hub.environment)] : []
   for (const file of new Set([files.settings, settingsFile(hub, role), ...central]))
     writePrivateFile(file, renderSettings(settings, 'env'))
-  giveToOwner(files)
+  chownToFolderOwner(files)
   return settings
 }
 
@@ -332,7 +332,14 @@ export function writeClientCertificate(files: CredentialFiles, { connection }: A
  * When running as root, sets the owner of Airflow's files to the owner of the folder, which may be the user of
  * Airflow's containers.
  */
-function giveToOwner({ folder, settings, kwargs, containerKwargs, authority, certificate }: CredentialFiles): void {
+function chownToFolderOwner({
+  folder,
+  settings,
+  kwargs,
+  containerKwargs,
+  authority,
+  certificate,
+}: CredentialFiles): void {
   const { uid, gid } = statSync(folder)
   if (process.getuid?.() !== 0 || uid === 0) return
   for (const file of [settings, kwargs, containerKwargs, authority, certificate])
@@ -344,7 +351,7 @@ function giveToOwner({ folder, settings, kwargs, containerKwargs, authority, cer
  * Airflow's machines may have only the original if it is outside the hub's folder, or if an older release wrote that
  * path into the settings. Always false if plenum.yaml sets the location of the credential folders.
  */
-function namesCaInPlace(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
+function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
   const { kwargs } = airflowCredentialFiles(hub, role)
   if (caCertFile === undefined || airflowCredentialsDir(hub) !== undefined) return false
   const isDeclared = hub.target.kind === 'remote' && hub.target.caCert === caCertFile
@@ -362,16 +369,16 @@ export function settingsOptions(
 ): SettingsOptions {
   const { airflow, vault } = hub.hub
   const copy = (caCertFile ?? connection.caCert) === undefined ? undefined : files.authority
-  const caCert = namesCaInPlace(hub, role, caCertFile) ? caCertFile : copy
+  const caCert = usesOriginalCaFile(hub, role, caCertFile) ? caCertFile : copy
   return {
     airflowVersion: airflow.version,
     providerVersion: airflow.provider,
     address: airflowAddress,
     mount: vault.mount,
-    connectionsPath: foldersAsked(hub.hub, role.purpose, 'connection'),
-    variablesPath: foldersAsked(hub.hub, role.purpose, 'variable'),
+    connectionsPath: lookupFoldersOf(hub.hub, role.purpose, 'connection'),
+    variablesPath: lookupFoldersOf(hub.hub, role.purpose, 'variable'),
     isWorkerLocal: role.purpose.kind === 'team',
-    authMount: placeOfRole(role).mount,
+    authMount: locationOfRole(role).mount,
     kwargsFile: files.kwargs,
     agentPort: hub.target.agent?.ports[shortRoleName(role)],
     options: [...airflow.options].map(([option, secret]) => ({ option, key: optionKey(hub.hub, secret) })),

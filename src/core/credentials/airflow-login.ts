@@ -13,7 +13,7 @@ import {
   environmentName,
   secretsSettings,
   supportedRelease,
-  takesPathLists,
+  supportsPathLists,
   versionWarnings,
 } from '../../airflow/index.ts'
 import {
@@ -86,7 +86,7 @@ export async function withAirflowSettings<T>(
   const { airflow = hub.hub.airflow.version, provider = hub.hub.airflow.provider } = installed ?? {}
   const purpose = project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project)
   const role = roleOf(accessOf(hub.hub, hub.target), purpose)
-  const files = credentialFiles(makeLoginFolder(hub))
+  const files = credentialFiles(createLoginFolder(hub))
   const remove = (): void => rmSync(files.folder, { recursive: true, force: true })
   process.once('exit', remove)
   try {
@@ -121,7 +121,7 @@ export async function withAirflowSettings<T>(
 function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
   const { connectionsPath, variablesPath, providerVersion } = options
   const [[connections = '', shared], [variables = '']] = [[connectionsPath].flat(), [variablesPath].flat()]
-  if (shared === undefined || takesPathLists(providerVersion)) return options
+  if (shared === undefined || supportsPathLists(providerVersion)) return options
   if (hub.entries.every(({ sharedWith }) => sharedWith !== 'all'))
     return { ...options, connectionsPath: connections, variablesPath: variables }
   throw new CommandError(
@@ -193,7 +193,7 @@ function settingsWith(kwargs: string, options: SettingsOptions): AirflowSettings
 /**
  * Creates a private folder for this command's credentials, and removes the folders left by commands that were killed.
  */
-function makeLoginFolder({ config }: OpenHub): string {
+function createLoginFolder({ config }: OpenHub): string {
   const parent = join(config.path, 'runs')
   for (const name of existsSync(parent) ? readdirSync(parent) : [])
     if (!isAlive(Number.parseInt(name, 10))) rmSync(join(parent, name), { recursive: true, force: true })

@@ -2,7 +2,7 @@
  * Lets a team's pipeline verify its project. The pipeline does not have the credential files of the team's workers and
  * services, so it requests secret IDs that expire after a minute. They are never written to disk.
  */
-import { BORROWED_FOR, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
+import { VERIFY_SECRET_ID_TTL, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
 import { generateSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
 import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
@@ -53,6 +53,9 @@ export async function borrowOne(
 ): Promise<Credentials | undefined> {
   const roleId = await readRoleId(client, access.authMount, role.name, signal)
   if (roleId === undefined) return undefined
-  const { secretId } = await generateSecretId(client, access.authMount, role.name, { ttl: BORROWED_FOR, signal })
+  const { secretId } = await generateSecretId(client, access.authMount, role.name, {
+    ttl: VERIFY_SECRET_ID_TTL,
+    signal,
+  })
   return { roleId, secretId }
 }

@@ -8,7 +8,7 @@ import { existsSync, lchownSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { readStoredFile } from '../../base/text/index.ts'
-import { servedTo } from '../cluster/served-certificate.ts'
+import { acceptedCertificate } from '../cluster/served-certificate.ts'
 import { type CredentialFiles, credentialFiles } from '../runtime/credential-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { runPath } from '../runtime/run-folder.ts'
@@ -59,7 +59,7 @@ export async function isCaCopyOutdated({ authority }: CredentialFiles, { connect
   const copy = readStoredFile(authority).toString()
   if (copy.includes(withoutKeys(caCert).trim())) return false
   for (const node of [address, ...otherAddresses])
-    if ((await servedTo(connection, node)) !== undefined)
-      return (await servedTo({ ...connection, caCert: copy }, node)) === undefined
+    if ((await acceptedCertificate(connection, node)) !== undefined)
+      return (await acceptedCertificate({ ...connection, caCert: copy }, node)) === undefined
   return false
 }

@@ -1,7 +1,7 @@
 /** Reads an environment's certificate files: those listed in plenum.yaml and those in the cluster's folder. */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
-import { readClusterFolder, readIfThere } from '../cluster/folder.ts'
+import { readClusterFolder, readIfExists } from '../cluster/folder.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 
@@ -32,7 +32,7 @@ export function certificateFiles({ hub, target, environment }: OpenHub): Certifi
 
 function read(owner: string, file: string | undefined, isOfNode = false): CertificateFile[] {
   if (file === undefined) return []
-  const blocks = readIfThere(file)?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+  const blocks = readIfExists(file)?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
   try {
     return blocks.map((block) => {
       const { validFrom, validTo } = new X509Certificate(block)

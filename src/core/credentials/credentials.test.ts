@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { SecretIdInfo } from '../../vault/index.ts'
-import { stillServes } from './credentials.ts'
+import { canKeepSecretId } from './credentials.ts'
 
 const info = (expiresAt: number | undefined): SecretIdInfo => ({
   accessor: 'a',
@@ -12,11 +12,11 @@ const info = (expiresAt: number | undefined): SecretIdInfo => ({
 
 describe('a secret-id', () => {
   it('that the role does not know is made anew', () => {
-    expect(stillServes(undefined, 0)).toBe(false)
+    expect(canKeepSecretId(undefined, 0)).toBe(false)
   })
 
   it('that never expires is kept', () => {
-    expect(stillServes(info(undefined), Number.MAX_SAFE_INTEGER)).toBe(true)
+    expect(canKeepSecretId(info(undefined), Number.MAX_SAFE_INTEGER)).toBe(true)
   })
 
   it.each([
@@ -26,6 +26,6 @@ describe('a secret-id', () => {
     [1000, false],
     [1001, false],
   ])('that lives for 1000 ms is kept after %i ms: %s', (now, kept) => {
-    expect(stillServes(info(1000), now)).toBe(kept)
+    expect(canKeepSecretId(info(1000), now)).toBe(kept)
   })
 })

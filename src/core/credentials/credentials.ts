@@ -6,7 +6,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { AUTH_MOUNT, type HubAccess, type HubRole, placeOfRole, shortRoleName } from '../../hub/index.ts'
+import { AUTH_MOUNT, type HubAccess, type HubRole, locationOfRole, shortRoleName } from '../../hub/index.ts'
 import {
   againAfterLostAnswer,
   generateSecretId,
@@ -39,18 +39,18 @@ export const SOON_MS: number = 14 * 86_400_000
  * A secret ID is replaced early when only this fraction of its lifetime remains, because Plenum might not run again
  * before it expires.
  */
-const LAST_PART = 0.2
+const RENEWAL_FRACTION = 0.2
 
 /**
  * Checks whether a secret ID can stay in use. A secret ID that expires within `due` ms must be replaced, but only after
  * half of its lifetime, so that short-lived secret IDs are not replaced on every run. Pure.
  */
-export function stillServes(info: SecretIdInfo | undefined, now: number, due = 0): boolean {
+export function canKeepSecretId(info: SecretIdInfo | undefined, now: number, due = 0): boolean {
   if (info === undefined) return false
   if (info.expiresAt === undefined) return true
   const life = info.expiresAt - info.createdAt
   const soon = life > 2 * SOON_MS ? SOON_MS : 0
-  return info.expiresAt - now > Math.max(life * LAST_PART, soon, Math.min(due, life / 2))
+  return info.expiresAt - now > Math.max(life * RENEWAL_FRACTION, soon, Math.min(due, life / 2))
 }
 
 export interface IssuedCredentials {
@@ -95,7 +95,7 @@ export async function issueCredentials(options: IssueOptions): Promise<IssuedCre
 
 /** Throws if the role does not exist in Vault, so that no client gets settings for a login that would fail. */
 async function requireRole(role: HubRole, { client, signal }: IssueOptions): Promise<void> {
-  const { mount, name } = placeOfRole(role)
+  const { mount, name } = locationOfRole(role)
   const found = await readRole(client, mount, name, signal).catch((error: unknown) => {
     // The auth method is not enabled.
     if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
@@ -127,7 +127,7 @@ export async function issueOne(
   // server returned the matching role ID.
   const held = stored?.roleId === roleId || isDeclared(hub, endpoint) ? stored : undefined
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
-  if (held !== undefined && stillServes(info, now) && info?.accessor !== unwanted) {
+  if (held !== undefined && canKeepSecretId(info, now) && info?.accessor !== unwanted) {
     writeCredentials(files, { roleId, secretId: held.secretId })
     changeRecord(files, () => ({ clusterId, expiresAt: info?.expiresAt }))
     return false

@@ -10,7 +10,7 @@ import { type Observer, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { readRecord } from '../runtime/issue-record.ts'
 
-export async function warnOfEndings(
+export async function warnOfExpiringCredentials(
   hub: OpenHub,
   access: HubAccess,
   storeId: string | undefined,

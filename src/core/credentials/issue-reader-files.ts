@@ -17,7 +17,7 @@ import { writeServiceFiles } from './service-file.ts'
 import { timerRoles } from './timer-roles.ts'
 import { requireCredentials } from '../runtime/role-files.ts'
 
-export interface EquippedReaders {
+export interface WrittenReaderFiles {
   readonly credentials: IssuedCredentials
   readonly settings: AirflowSettings
 }
@@ -26,7 +26,7 @@ export async function writeReaderCredentials(
   hub: OpenHub,
   access: HubAccess,
   { endpoint, client, signal }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>>,
-): Promise<EquippedReaders> {
+): Promise<WrittenReaderFiles> {
   prepareRunFolder(hub.run)
   const { storeId } = endpoint
   const now = Date.now()

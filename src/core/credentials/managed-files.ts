@@ -18,7 +18,7 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import { readStoredFile } from '../../base/text/index.ts'
 import type { CredentialFiles, Credentials } from '../runtime/credential-files.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
-import { callFor, type OpenHub } from '../runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 
 export interface ManagedFiles {
   readonly folder: string
@@ -100,7 +100,7 @@ export function managedChanges(hub: OpenHub): { readonly text: string; readonly 
     .filter((service) => existsSync(managedFiles(files, service).mark))
     .map((service) => ({
       text: `the settings for ${SERVICE_TITLES[service]} have changed. The service uses the old settings and secret ID until you load the new file`,
-      hint: `run \`${callFor(`airflow config ${service}`, hub)}\` and the commands that it prints, before the old secret ID is retired or expires`,
+      hint: `run \`${commandLineFor(`airflow config ${service}`, hub)}\` and the commands that it prints, before the old secret ID is retired or expires`,
     }))
 }
 

@@ -8,7 +8,7 @@ import { parseRecord } from '../../base/json/record.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import { type HubAccess, type HubRole, readersOf } from '../../hub/index.ts'
 import { realPath } from '../runtime/consent-records.ts'
-import { callFor, type OpenHub, shown } from '../runtime/open-hub.ts'
+import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
 import { addressAt, readPort } from '../runtime/ports.ts'
 import { airflowCredentialsDir, filesOnAirflow, settingsFile } from './airflow-files.ts'
 
@@ -19,7 +19,7 @@ export interface OutdatedSettings {
 }
 
 export function findOutdatedSettings(hub: OpenHub, access: HubAccess): OutdatedSettings[] {
-  const hint = `run \`${callFor('up', hub)}\` to rewrite the settings, then restart Airflow`
+  const hint = `run \`${commandLineFor('up', hub)}\` to rewrite the settings, then restart Airflow`
   return readersOf(access).flatMap((role) => {
     const text = problemOf(hub, role)
     return text === undefined ? [] : { role, text, hint }

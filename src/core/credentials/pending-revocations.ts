@@ -23,7 +23,7 @@ export interface PendingRevocation {
   readonly roles: readonly string[]
 }
 
-type At = RecordTarget & Pick<OpenHub, 'target'>
+type PendingTarget = RecordTarget & Pick<OpenHub, 'target'>
 
 const RECORD: VaultRecord<{ pending: readonly PendingRevocation[] }> = {
   pathOf: pendingRevocationsPath,
@@ -36,7 +36,7 @@ const RECORD: VaultRecord<{ pending: readonly PendingRevocation[] }> = {
 }
 
 /** Returns the pending revocations, or an empty list if the hub is not confined. @throws {BackupError | VaultError} */
-export async function readPending(at: At): Promise<readonly PendingRevocation[]> {
+export async function readPending(at: PendingTarget): Promise<readonly PendingRevocation[]> {
   return isConfined(at.target) ? (await readRecord(RECORD, at)).content.pending : []
 }
 
@@ -44,7 +44,10 @@ export async function readPending(at: At): Promise<readonly PendingRevocation[]>
  * Records a pending revocation and returns its ID. If it is already pending, the ID is reused, so that a script already
  * sent to the administrator stays valid.
  */
-export async function addPending(at: At, { of, roles }: Pick<PendingRevocation, 'of' | 'roles'>): Promise<string> {
+export async function addPending(
+  at: PendingTarget,
+  { of, roles }: Pick<PendingRevocation, 'of' | 'roles'>,
+): Promise<string> {
   let id = ''
   await changeRecord(RECORD, at, ({ pending }) => {
     const earlier = pending.find((one) => one.of === of)
@@ -54,13 +57,13 @@ export async function addPending(at: At, { of, roles }: Pick<PendingRevocation, 
   return id
 }
 
-export async function removePending(at: At, of: string): Promise<void> {
+export async function removePending(at: PendingTarget, of: string): Promise<void> {
   if ((await readPending(at)).some((one) => one.of === of))
     await changeRecord(RECORD, at, ({ pending }) => ({ pending: pending.filter((one) => one.of !== of) }))
 }
 
 /** Returns the pending revocation that covers this role's credentials, if any. */
-export async function pendingOfRole(at: At, role: string): Promise<PendingRevocation | undefined> {
+export async function pendingOfRole(at: PendingTarget, role: string): Promise<PendingRevocation | undefined> {
   return (await readPending(at)).find(({ roles }) => roles.includes(role))
 }
 
@@ -78,7 +81,7 @@ export function warnOfUnseenPending(observer: Observer): void {
   warn(observer, text, 'run `plenum revoke` with a token of the `operator` role', 'revocation-pending')
 }
 
-export async function warnOfPending(at: At, observer: Observer): Promise<void> {
+export async function warnOfPending(at: PendingTarget, observer: Observer): Promise<void> {
   const pending = await unlessDenied(() => readPending(at))
   if (pending === 'hidden') return warnOfUnseenPending(observer)
   for (const { message, hint, code } of pending.map(pendingProblem)) warn(observer, message, hint, code)

@@ -27,7 +27,7 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
       liftHint(of),
       'revocation-in-force',
     )
-    if (mayOpen(plan, of))
+    if (mayBypassRevocation(plan, of))
       warn(
         observer,
         `this plan adds a path or a policy that the revocation of ${of} does not cover`,
@@ -42,7 +42,7 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
  * Checks whether the plan could bypass the revocation. Its deny rules cover only the paths and policies that existed
  * when it was made.
  */
-function mayOpen({ changes }: Plan, of: string): boolean {
+function mayBypassRevocation({ changes }: Plan, of: string): boolean {
   const isOfEntry = /^(?:connection|variable):/.test(of)
   return changes.some(
     ({ action, kind, address, place }) =>

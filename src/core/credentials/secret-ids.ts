@@ -74,7 +74,7 @@ export async function listHubSecretIds(
  * serial number of their secret ID. If a secret ID has no serial number, all of the role's tokens without one are
  * revoked.
  */
-export async function endTokensOf(
+export async function revokeTokensOf(
   { client, signal }: Connected,
   secretIds: readonly Pick<HubSecretId, 'name' | 'metadata'>[],
 ): Promise<void> {

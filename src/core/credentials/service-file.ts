@@ -8,7 +8,7 @@ import { type Hub, projectFolder, shortRoleName, vaultNameOf } from '../../hub/i
 import { type FolderVault, readServiceFile, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
 import type { CredentialFiles } from '../runtime/credential-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { writeCaCopy } from './ca-copies.ts'
@@ -38,7 +38,7 @@ export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): Folde
 export function chooseProject(hub: Hub, given: string | undefined): string {
   const names = hub.projects.map(({ name }) => name)
   const project = given ?? (names.length === 1 ? names[0] : undefined)
-  if (project === undefined) throw wrongCall('no project specified', `pass --project with one of: ${names.join(', ')}`)
+  if (project === undefined) throw usageError('no project specified', `pass --project with one of: ${names.join(', ')}`)
   requireProject(hub, project)
   return project
 }

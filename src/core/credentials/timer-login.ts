@@ -66,7 +66,7 @@ export async function setUpTimerAccount(
     if (present !== undefined && !replaceRole && !sameSettings(admissionSettings(login), present))
       throw new CommandError(
         'job-role-in-use',
-        `auth/${login.mount}/role/${role.name} is bound to ${admitted(present)}, but this job would use ${admitted(settings)}. Nothing was changed`,
+        `auth/${login.mount}/role/${role.name} is bound to ${describeBinding(present)}, but this job would use ${describeBinding(settings)}. Nothing was changed`,
       )
     await writeTimerRole(open, role, access)
     await writeRole(client, login.mount, role.name, settings, signal)
@@ -80,7 +80,7 @@ export async function setUpTimerAccount(
 }
 
 /** Describes the claims or service account, and the audience, that a Kubernetes or JWT role is bound to. */
-function admitted(settings: Readonly<Record<string, Json>>): string {
+function describeBinding(settings: Readonly<Record<string, Json>>): string {
   const text = (value: Json | undefined): string =>
     visible(
       [value ?? []]

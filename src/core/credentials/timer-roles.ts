@@ -15,7 +15,7 @@ import {
   mayShareUser,
   namePrefix,
   ownFolder,
-  placeOfRole,
+  locationOfRole,
   type PolicyRule,
   policyText,
   roleSettings,
@@ -92,7 +92,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
   const name = timerRoleName(hub, TIMER.monitor)
   const own = `${mount}/data/${ownFolder(hub)}`
   const access = accessOf(hub, target)
-  const places = vaultRoles(access).map(placeOfRole)
+  const places = vaultRoles(access).map(locationOfRole)
   const appRoles = places.flatMap((place) => (place.mount === AUTH_MOUNT ? place.name : []))
   const methods = new Set(places.flatMap((place) => (place.mount === AUTH_MOUNT ? [] : place.mount)))
   const why = 'when secret-ids end'

@@ -3,7 +3,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { normalizeConnType } from '../../airflow/index.ts'
-import { entryData, placesOf, withReadableSources } from '../apply/index.ts'
+import { entryData, entryFoldersOf, withReadableSources } from '../apply/index.ts'
 import {
   assembleData,
   carryLoginMark,
@@ -87,7 +87,9 @@ export async function changeFields(
       : changeSources({ open: session, edits, declared: old, type: typeOf(entry, given), notes }, changes)
   const declared = old && declarationIn(edits.result(), old)
   const after =
-    content === undefined && declared !== undefined ? await completed(session, edits.result(), declared, given) : given
+    content === undefined && declared !== undefined
+      ? await completeFields(session, edits.result(), declared, given)
+      : given
   notes.push(
     ...(restored === undefined ? checkValues : valueWarnings)(entry, before, after),
     ...fernetKeyWarnings(entry, before, after),
@@ -136,11 +138,11 @@ export async function changeFields(
             `the shared copy at ${visible(path)} does not exist in Vault: update your checkout, or run \`plenum apply\` to create it`,
         ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
-        ...(await revokedAgain(session, entry, after, changed)),
+        ...(await revokedValueNotes(session, entry, after, changed)),
         ...(await twinsNotChanged(session, entry, after, changed)),
-        ...otherPlaces(session, edits, entry, [...places.keys()]),
-        ...overwritten(session, entry, before, [...places.keys()]),
-        ...followers(session, edits.result(), entry, changed),
+        ...staleVariableNotes(session, edits, entry, [...places.keys()]),
+        ...overwrittenValueNotes(session, entry, before, [...places.keys()]),
+        ...dependentFieldNotes(session, edits.result(), entry, changed),
         ...forOtherEnvironments(
           session,
           edits,
@@ -244,7 +246,7 @@ function writeOf({ entry, content, restored }: FieldChanges, after: Values): Wri
  * Returns the fields that an apply would write for a new entry. When not running in a terminal, `prompt` fields without
  * a value are omitted, to be set later with `set`.
  */
-async function completed(
+async function completeFields(
   { client, mount, observer, signal }: Session,
   open: OpenHub,
   declared: DeclaredEntry,
@@ -260,7 +262,11 @@ async function completed(
   const [resolved = given] = await withReadableSources(client, open.hub, declared.project, [given], signal)
   return flattenData(
     declared.kind,
-    await entryData(resolved, { present, answers }, { client, mount, places: placesOf(open.hub), random: randomBytes }),
+    await entryData(
+      resolved,
+      { present, answers },
+      { client, mount, places: entryFoldersOf(open.hub), random: randomBytes },
+    ),
   )
 }
 
@@ -268,7 +274,7 @@ function isAsDeclared(open: OpenHub, declared: DeclaredEntry, fields: Values): b
   return [...fields.keys(), ...declared.fields.keys()].every((name) => agrees(open, declared, name, fields.get(name)))
 }
 
-async function revokedAgain(
+async function revokedValueNotes(
   session: Session,
   entry: Entry,
   after: Values,
@@ -286,7 +292,7 @@ async function revokedAgain(
  * Returns notes that list where else the changed environment variables must be updated. An apply that still reads the
  * old value skips the entry and fails.
  */
-function otherPlaces(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
+function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
   const { declared } = entry
   return fields.flatMap((field) => {
     const one = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
@@ -299,7 +305,12 @@ function otherPlaces(session: Session, edits: FileEdits, entry: Entry, fields: r
  * Returns notes about values in files that will be overwritten and were never in Vault, so `plenum restore` cannot
  * recover them.
  */
-function overwritten(session: Session, { declared }: Entry, before: Values, fields: readonly string[]): string[] {
+function overwrittenValueNotes(
+  session: Session,
+  { declared }: Entry,
+  before: Values,
+  fields: readonly string[],
+): string[] {
   return fields.flatMap((field) => {
     const was = declared && resolveOne(session, declared, field)?.get(field)
     if (was?.kind !== 'value' || before.get(field) === UNREAD || isSame(was.value, before.get(field))) return []
@@ -311,7 +322,7 @@ function overwritten(session: Session, { declared }: Entry, before: Values, fiel
  * Returns notes about other fields that get the same values through an environment variable, `${NAME}` or a `vault`
  * reference.
  */
-function followers(before: OpenHub, after: OpenHub, entry: Entry, changed: readonly string[]): string[] {
+function dependentFieldNotes(before: OpenHub, after: OpenHub, entry: Entry, changed: readonly string[]): string[] {
   const layers = [before, after].map(({ hub, env, files }) => readEnvLayers(hub.envFiles, env, files))
   const differs = (name: string): boolean => {
     const [a, b] = layers

@@ -107,7 +107,7 @@ export function lossOf(
   { data, fields }: Content,
 ): string | undefined {
   if (kind === 'secret') return undefined
-  const stored = (data ?? withStandIns(kind, fields)).map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
+  const stored = (data ?? withPlaceholders(kind, fields)).map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
   const reading =
     kind === 'variable'
       ? readStoredVariable(stored)
@@ -115,7 +115,7 @@ export function lossOf(
   return reading.kind === 'lost' ? visible(reading.reason) : undefined
 }
 
-function withStandIns(kind: Kind, fields: Values): SecretData {
+function withPlaceholders(kind: Kind, fields: Values): SecretData {
   const standIn = (name: string): Value => sensitive(name === 'port' ? 1 : name === 'extra' ? '{}' : 'generic://')
   return assembleData(
     kind,

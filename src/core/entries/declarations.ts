@@ -5,7 +5,7 @@ import {
   type Hub,
   overridePaths,
   setValue,
-  type WrittenPlace,
+  type YamlLocation,
   writtenAt,
 } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -15,7 +15,7 @@ import { FileEdits } from './file-edits.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
-export interface DeclarationFile extends WrittenPlace {
+export interface DeclarationFile extends YamlLocation {
   /** The environment that this override belongs to. Undefined for the project's own declaration. */
   readonly environment?: string
 }
@@ -58,7 +58,7 @@ export function allCopiers(open: OpenHub, entry: Entry): { hub: Hub; entry: Decl
  * other environments use.
  * @throws {CommandError}
  */
-export function requireNotLeftOut(open: OpenHub, entry: Pick<Entry, 'kind' | 'id'>, otherWay = ''): void {
+export function requireNotExcluded(open: OpenHub, entry: Pick<Entry, 'kind' | 'id'>, otherWay = ''): void {
   if (open.hub.leftOut?.has(`${entry.kind}:${entry.id}`) === true)
     throw new CommandError(
       'entry-decided-elsewhere',

@@ -9,7 +9,7 @@ import { basename, dirname, join } from 'node:path'
 import { setVariable } from '../../sources/clean-up/index.ts'
 import { isSampleFile, readEnvLayers } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { encodeLike, isUtf16, textWithGaps } from '../../base/text/index.ts'
+import { encodeLike, isUtf16, decodeLossy } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
@@ -33,7 +33,7 @@ export function assignVariable(
 
 /** Returns the file's bytes with one variable changed, preserving the file's encoding. Pure. */
 export function withVariable(bytes: Buffer, name: string, value: string): Buffer | undefined {
-  const text = textWithGaps({ bytes })
+  const text = decodeLossy({ bytes })
   if (encodeLike({ bytes }, text).equals(bytes)) {
     const edited = setVariable(text, name, value)
     return edited === undefined ? undefined : encodeLike({ bytes }, edited)
@@ -45,7 +45,7 @@ export function withVariable(bytes: Buffer, name: string, value: string): Buffer
 }
 
 /** Checks whether the file is in a git repository and is not ignored, so that `git add` would stage it. */
-export function isOpenToGit(path: string, env: NodeJS.ProcessEnv): boolean {
+export function isUnignoredByGit(path: string, env: NodeJS.ProcessEnv): boolean {
   return gitExitStatus(path, env, 'check-ignore', '--quiet') === 1
 }
 
@@ -73,7 +73,7 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
 }
 
 function isSample(path: string): boolean {
-  return [path, behindLinks(path)].some(isSampleFile)
+  return [path, resolveLinks(path)].some(isSampleFile)
 }
 
 export function mayBeTracked(path: string, env: NodeJS.ProcessEnv): boolean {
@@ -92,12 +92,12 @@ function gitExitStatus(
   flag: string,
   magic = '',
 ): number | null | undefined {
-  const real = behindLinks(path)
+  const real = resolveLinks(path)
   for (let folder = dirname(real); !existsSync(join(folder, '.git')); folder = dirname(folder))
     if (dirname(folder) === folder) return undefined
   return git(command, [flag, '--', magic + basename(real)], { cwd: dirname(real), env }).status
 }
 
-function behindLinks(path: string): string {
+function resolveLinks(path: string): string {
   return existsSync(path) ? realpathSync(path) : path
 }

@@ -5,7 +5,7 @@
 import { accessSync, constants, existsSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { type Hub, type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
-import { encodeLike, readStoredFile, textWithGaps } from '../../base/text/index.ts'
+import { encodeLike, readStoredFile, decodeLossy } from '../../base/text/index.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { type OpenHub, problemOf, shown } from '../runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
@@ -37,7 +37,7 @@ export class FileEdits {
   }
 
   text(path: string): string {
-    return textWithGaps({ bytes: this.bytes(path) })
+    return decodeLossy({ bytes: this.bytes(path) })
   }
 
   /** @throws {CommandError} if the file is read-only. */

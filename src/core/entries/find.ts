@@ -7,7 +7,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { readMounts, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Job } from '../runtime/connect.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { withVault } from '../runtime/with-vault.ts'
@@ -72,13 +72,13 @@ export function nameOf({ hub }: OpenHub, entry: Pick<Entry, 'kind' | 'id'>): str
 }
 
 /** Read-only commands pass `or-copy` to accept the team's copy of a shared entry. See `team-copies.ts`. */
-type Wanted = 'original' | 'or-copy'
+type CopyFallback = 'original' | 'or-copy'
 
 /**
  * Returns the entry with this name, or throws an error that suggests a similar name.
  * @throws {CommandError | VaultError}
  */
-export async function findEntry(session: Session, name: string, wanted?: Wanted): Promise<Entry> {
+export async function findEntry(session: Session, name: string, wanted?: CopyFallback): Promise<Entry> {
   const found = await entryNamed(session, name, wanted)
   if (found !== undefined) return found
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
@@ -97,12 +97,12 @@ export async function findEntry(session: Session, name: string, wanted?: Wanted)
 export async function entryNamed(
   session: Session,
   name: string,
-  wanted: Wanted = 'original',
+  wanted: CopyFallback = 'original',
 ): Promise<Entry | undefined> {
   const { hub, client, mount, signal } = session
   const { kind, id } = parseName(name)
   const kinds = kind === undefined ? KINDS : [kind]
-  const declared = theOnly(hub.entries.filter((one) => one.id === id && kinds.includes(one.kind)))
+  const declared = requireUnambiguous(hub.entries.filter((one) => one.id === id && kinds.includes(one.kind)))
   if (declared !== undefined) {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
     if (stored !== 'hidden') return declaredEntry(declared, stored)
@@ -141,11 +141,11 @@ async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: str
       : undeclaredEntry(hub, path, stored).filter((one) => one.id === id)
   })
   const newestFirst = found.flat().sort((a, b) => (b.stored?.updatedAt ?? 0) - (a.stored?.updatedAt ?? 0))
-  return theOnly(newestFirst.filter(({ stored }) => isLive(stored))) ?? newestFirst[0]
+  return requireUnambiguous(newestFirst.filter(({ stored }) => isLive(stored))) ?? newestFirst[0]
 }
 
 /** Returns the error for an entry that has no value in Vault. */
-export function missing(session: Session, entry: Entry): CommandError {
+export function entryMissingError(session: Session, entry: Entry): CommandError {
   const { kind, stored, declared } = entry
   const name = nameOf(session, entry)
   const writer =
@@ -169,27 +169,27 @@ export function missing(session: Session, entry: Entry): CommandError {
 export async function requireFree(session: Session, kind: Kind, id: string): Promise<Entry | undefined> {
   const finding = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
   // Do not use the finding's hint: it repeats the ID, which could be a connection URI passed by mistake.
-  if (finding?.severity === 'error') throw wrongCall(finding.text, 'use letters, digits, "_", "." and "-"')
+  if (finding?.severity === 'error') throw usageError(finding.text, 'use letters, digits, "_", "." and "-"')
   const known = await entryNamed(session, `${kind}:${id}`)
-  if (known !== undefined && isLive(known.stored)) throw taken(session, known)
+  if (known !== undefined && isLive(known.stored)) throw entryExistsError(session, known)
   return known
 }
 
-export function taken(session: Session, entry: Entry): CommandError {
+export function entryExistsError(session: Session, entry: Entry): CommandError {
   const hint = isLive(entry.stored)
     ? `run \`plenum edit ${nameOf(session, entry)}\` to change it`
-    : missing(session, entry).hint
+    : entryMissingError(session, entry).hint
   return new CommandError('entry-exists', `${titleOf(entry)} already exists`, {
     hint: `${hint}, or choose a different ID`,
   })
 }
 
-function theOnly<One extends Pick<Entry, 'kind' | 'id'>>(found: readonly One[]): One | undefined {
+function requireUnambiguous<One extends Pick<Entry, 'kind' | 'id'>>(found: readonly One[]): One | undefined {
   if (found.length < 2) return found[0]
   const names = [...new Set(found.map(({ kind, id }) => visible(`${kind}:${id}`)))]
   const hint =
     names.length > 1
       ? `specify ${names.join(' or ')}`
       : 'several teams use this ID: declare the entry you mean as external in its project'
-  throw wrongCall(`ambiguous ID: ${found.length} entries match`, hint)
+  throw usageError(`ambiguous ID: ${found.length} entries match`, hint)
 }

@@ -2,7 +2,7 @@
  * Reads the metadata of all entries that the token may see, using as few requests as the server and the token's
  * permissions allow.
  */
-import { placesOf, unlessDenied } from '../apply/index.ts'
+import { entryFoldersOf, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject, isCopy } from '../../hub/index.ts'
 import {
@@ -19,7 +19,7 @@ import { visibleCopy } from './team-copies.ts'
 import { unlistedPaths } from './undeclared.ts'
 
 /** Version metadata by path. */
-type Seen = Map<string, SecretVersions | 'hidden' | undefined>
+type MetadataByPath = Map<string, SecretVersions | 'hidden' | undefined>
 
 export interface Survey {
   readonly entries: Entry[]
@@ -33,7 +33,7 @@ export interface Survey {
   isListed(folder: string): boolean
 }
 
-interface Narrowing {
+interface SurveyOptions {
   /**
    * Limits the survey to this project's folders, excluding entries that other projects declare in them. Default: the
    * whole hub.
@@ -43,7 +43,7 @@ interface Narrowing {
   readonly known?: ReadonlyMap<string, SecretVersions> | undefined
 }
 
-interface Surveying extends Reading, Pick<Narrowing, 'known'> {
+interface SurveyContext extends Reading, Pick<SurveyOptions, 'known'> {
   readonly skipped: ReadonlySet<string>
 }
 
@@ -56,17 +56,17 @@ export async function readInventory(reading: Reading): Promise<Entry[]> {
  * Returns the visible entries, along with the paths and folders that the token could not read.
  * @throws {CommandError | VaultError}
  */
-export async function surveyEntries(given: Reading, { project, known }: Narrowing = {}): Promise<Survey> {
+export async function surveyEntries(given: Reading, { project, known }: SurveyOptions = {}): Promise<Survey> {
   const { hub } = given
   const skipped = new Set(hub.entries.flatMap((one) => ((project ?? one.project) === one.project ? [] : one.path)))
   const reading = { ...given, known, skipped }
-  const seen: Seen = new Map()
+  const seen: MetadataByPath = new Map()
   const listed: string[] = []
   const isListed = (path: string): boolean => listed.some((folder) => path.startsWith(folder))
   const folders =
     project === undefined
       ? [
-          ...placesOf(hub).map(({ folder }) => folder),
+          ...entryFoldersOf(hub).map(({ folder }) => folder),
           ...hub.projects.flatMap(({ name }) => foldersOfProject(hub, name)),
         ]
       : foldersOfProject(hub, project)
@@ -143,7 +143,7 @@ const NO_DETAILS: readonly string[] = [
   'vault-malformed-answer',
 ]
 
-async function readFolder(reading: Surveying, folder: string): Promise<Seen> {
+async function readFolder(reading: SurveyContext, folder: string): Promise<MetadataByPath> {
   const { hub, client, signal } = reading
   try {
     const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
@@ -159,7 +159,10 @@ async function readFolder(reading: Surveying, folder: string): Promise<Seen> {
   )
 }
 
-async function readEach({ hub, client, signal, known, skipped }: Surveying, paths: readonly string[]): Promise<Seen> {
+async function readEach(
+  { hub, client, signal, known, skipped }: SurveyContext,
+  paths: readonly string[],
+): Promise<MetadataByPath> {
   const wanted = paths.filter((path) => !skipped.has(path))
   const read = await mapBounded(wanted, client.pace, async (path) => {
     const stored =

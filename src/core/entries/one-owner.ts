@@ -4,7 +4,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isCopy, objectPath, teamFolders } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { rightsOn, unlessDenied } from '../apply/index.ts'
+import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { type Entry, isLive, titleOf } from './entry.ts'
 import type { Session } from './find.ts'
 
@@ -23,7 +23,7 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   // Test a path under the entry instead of the entry itself: a team's pipeline may write its copies in another team's
   // folder, but never that whole folder.
   const beside = (path: string): string => `${mount}/data/${path}/any`
-  const may = await rightsOn(client, paths.map(beside), signal)
+  const may = await capabilitiesOn(client, paths.map(beside), signal)
   const open = paths.filter((path) => may(beside(path), 'create', 'update', 'patch') !== false)
   const found = await mapBounded(open, client.pace, async (path) => {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, path, signal))

@@ -5,7 +5,7 @@
  * Invariant: the files and Vault change together. If Vault rejects the write, the files are restored. If Vault's
  * response is lost, the files keep the change, so that the next apply completes it.
  */
-import { rightsOn } from '../apply/index.ts'
+import { capabilitiesOn } from '../apply/index.ts'
 import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, VaultError } from '../../vault/index.ts'
@@ -145,7 +145,7 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
       },
     )
   const path = `${mount}/data/${entry.path}`
-  const may = await rightsOn(client, [path], signal)
+  const may = await capabilitiesOn(client, [path], signal)
   if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')
   await requireLayoutApplied(hub, client, signal)
   if (hub.teams === undefined || entry.declared === undefined || isLive(entry.stored)) return

@@ -34,7 +34,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type Changes, isSame, type Value, withChanges } from './content.ts'
 import { declaredEntry, type Entry, titleOf } from './entry.ts'
-import { assignVariable, isOpenToGit } from './env-files.ts'
+import { assignVariable, isUnignoredByGit } from './env-files.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
 import { mayPublish } from './secrecy.ts'
 import { sourceOf } from './summary.ts'
@@ -58,7 +58,7 @@ export function changeSources(change: SourceChange, changes: Changes): Map<strin
   const due = [...changes].filter(([field, value]) => !agrees(open, declared, field, value))
   // Apply removals first, because a new field may be nested under a removed one.
   due.sort(([, a], [, b]) => Number(a !== undefined) - Number(b !== undefined))
-  const inUri = new Map(due.filter(([field]) => deciderOf(declared, field) !== field))
+  const inUri = new Map(due.filter(([field]) => definingField(declared, field) !== field))
   const uriPlace = inUri.size === 0 ? '' : changeUri(change, inUri)
   const places = new Map(
     due.map(([field, value]) => {
@@ -101,7 +101,7 @@ export function resolveOne(
   declared: DeclaredEntry,
   field: string,
 ): ReadonlyMap<string, ResolvedField> | undefined {
-  const fields = new Map([...declared.fields].filter(([name]) => name === deciderOf(declared, field)))
+  const fields = new Map([...declared.fields].filter(([name]) => name === definingField(declared, field)))
   try {
     return resolveEntry({ ...declared, fields }, open).fields
   } catch (error) {
@@ -116,7 +116,7 @@ export function fieldKeys(hub: Hub, text: string, declared: DeclaredEntry, field
   return [...keys, ...valuePath(declared, writtenAt(text, keys) ?? null, field)]
 }
 
-function deciderOf({ kind, fields }: DeclaredEntry, field: string): string {
+function definingField({ kind, fields }: DeclaredEntry, field: string): string {
   return kind === 'connection' && fields.has(URI_FIELD) && field !== 'description' ? URI_FIELD : field
 }
 
@@ -143,7 +143,7 @@ function changeSource(
   const reference = declared.fields.get(field)
   if (value !== undefined && reference?.kind === 'env') {
     const file = assignVariable(open, edits, reference.name, textOf(value), !isPublic)
-    if (!isPublic && isOpenToGit(file, open.env.all()))
+    if (!isPublic && isUnignoredByGit(file, open.env.all()))
       notes.push(`git does not ignore ${shown(file)}: add it to .gitignore`)
     return `${reference.name} in ${shown(file)}`
   }

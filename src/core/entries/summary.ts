@@ -3,7 +3,7 @@ import { relative } from 'node:path'
 import {
   describeReference,
   type Hub,
-  isBroughtIn,
+  isImportedOrSynced,
   isMarkedFor,
   isOverridden,
   type Reference,
@@ -72,7 +72,9 @@ export function sourceOf(hub: Hub, { declared, stored }: Entry, field: string): 
 
 /** Checks whether an apply would delete the entry if it is not declared. */
 export function needsDeclaration(hub: Hub, { stored }: Entry): boolean {
-  return stored !== undefined && isMarkedFor(stored.customMetadata, hub.name) && !isBroughtIn(stored.customMetadata)
+  return (
+    stored !== undefined && isMarkedFor(stored.customMetadata, hub.name) && !isImportedOrSynced(stored.customMetadata)
+  )
 }
 
 function problemOf(hub: Hub, entry: Entry): string | null {

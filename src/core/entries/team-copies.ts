@@ -5,7 +5,7 @@
  */
 import {
   type DeclaredEntry,
-  foldersAsked,
+  lookupFoldersOf,
   type Hub,
   isCopy,
   projectNamed,
@@ -13,7 +13,7 @@ import {
   teamFolders,
 } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { locate, placesOf, unlessDenied } from '../apply/index.ts'
+import { locate, entryFoldersOf, unlessDenied } from '../apply/index.ts'
 import { declaredEntry, type Entry, isLive } from './entry.ts'
 import type { Reading } from './refusals.ts'
 
@@ -39,7 +39,7 @@ export async function visibleCopy(
  */
 export function projectReading(hub: Hub, { project, path, declared }: Entry): string | undefined {
   if (declared === undefined || declared.path === path) return project
-  return projectNamed(hub, locate(placesOf(hub, teamFolders(hub)), path)?.team)
+  return projectNamed(hub, locate(entryFoldersOf(hub, teamFolders(hub)), path)?.team)
 }
 
 export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry, project: string): boolean {
@@ -53,7 +53,7 @@ export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry,
 export function entriesSharedWith(hub: Hub, project: string): Entry[] {
   return hub.entries.flatMap((declared) => {
     if (declared.kind === 'secret' || !isSharedWith(declared, project)) return []
-    const folders = hub.teams === 'apart' ? foldersAsked(hub, readerOfProject(hub, project), declared.kind) : []
+    const folders = hub.teams === 'apart' ? lookupFoldersOf(hub, readerOfProject(hub, project), declared.kind) : []
     const copy = declared.copies?.find((path) => folders.some((folder) => path === `${folder}/${declared.id}`))
     return { ...declaredEntry(declared, undefined), path: copy ?? declared.path }
   })

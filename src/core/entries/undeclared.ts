@@ -10,7 +10,7 @@ import { foldersOfProject, newIdsOf, OBJECT_KINDS, objectFolder, vaultNameOf } f
 import { isFromUi } from '../../hub/marks.ts'
 import { listAllSecrets, readSecret, readSecretVersions } from '../../vault/index.ts'
 import { MAX_PARTS } from '../apply/applied-catalog.ts'
-import { placesOf, unlessDenied } from '../apply/index.ts'
+import { entryFoldersOf, unlessDenied } from '../apply/index.ts'
 import { parseChangeList } from '../store/index.ts'
 import { type Entry, isLive, undeclaredEntry } from './entry.ts'
 import { readGrants, type Reading } from './refusals.ts'
@@ -21,7 +21,7 @@ export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
   const { mount } = hub.vault
   const paths = new Set<string>()
   const listed: string[] = []
-  const common = placesOf(hub).map(({ folder }) => folder)
+  const common = entryFoldersOf(hub).map(({ folder }) => folder)
   for (const folder of new Set([...common, ...hub.projects.flatMap(({ name }) => foldersOfProject(hub, name))])) {
     if (listed.some((above) => folder.startsWith(`${above}/`))) continue
     const names = await unlessDenied(() => listAllSecrets(client, mount, folder, { concurrency: client.pace, signal }))

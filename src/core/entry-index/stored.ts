@@ -10,7 +10,7 @@ import {
 } from '../../hub/entry-index.ts'
 import { splitIntoParts } from '../../hub/record-parts.ts'
 import { readSecret, VaultError, writeSecret } from '../../vault/index.ts'
-import { rightsOn } from '../apply/index.ts'
+import { capabilitiesOn } from '../apply/index.ts'
 import type { Session } from '../entries/find.ts'
 import { parseChangeList } from '../store/index.ts'
 import { parsePart } from './schema.ts'
@@ -46,7 +46,7 @@ export async function mayPublish(
   vaultNames: readonly string[],
 ): Promise<string[]> {
   const pathOf = (name: string): string => `${mount}/data/${indexPath(hub.name, name)}`
-  const may = await rightsOn(client, vaultNames.map(pathOf), signal)
+  const may = await capabilitiesOn(client, vaultNames.map(pathOf), signal)
   return vaultNames.filter((name) => may(pathOf(name), 'update') !== false)
 }
 

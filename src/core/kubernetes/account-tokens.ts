@@ -14,7 +14,7 @@ import {
 } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { Kubectl } from './kubectl.ts'
-import { placeOfRelease } from './release.ts'
+import { resolveReleaseName } from './release.ts'
 
 /** A service account token, or the reason why it is unavailable. */
 export type AccountToken = { readonly jwt: Sensitive<string> } | { readonly jwt?: undefined; readonly reason: string }
@@ -39,7 +39,7 @@ export async function requestRoleTokens(
   if (kubectl === undefined) return tokens
   for (const { name, login } of roles ?? accessOf(hub.hub, hub.target).roles) {
     if (login === undefined || serviceAccountsOf(login).length === 0) continue
-    const usual = namespace ?? placeOfRelease(hub, {}).namespace
+    const usual = namespace ?? resolveReleaseName(hub, {}).namespace
     tokens.set(name, await firstToken(kubectl, login, usual).catch(asReason))
   }
   return tokens

@@ -79,7 +79,7 @@ export async function airflowWorkloads(
     const { tier, component: label = '', release = metadata.labels['app.kubernetes.io/instance'] } = metadata.labels
     const pod = spec.template
     const { containers } = pod.spec
-    const own = await thoseOfAirflow(pod, containers, COMMAND, read)
+    const own = await airflowContainers(pod, containers, COMMAND, read)
     const isLabelled = tier === 'airflow' && COMPONENTS.split('|').includes(label) && !own.some(componentOf)
     const mains = isLabelled && own.length === 0 ? containers.slice(0, 1) : own
     const inits = mains.length === 0 ? [] : await initsOf(pod, read, readData)
@@ -105,11 +105,11 @@ export async function airflowWorkloads(
 }
 
 async function initsOf(pod: Pod, read: ReadData, readData: ReadData): Promise<AirflowWorkload['inits']> {
-  const own = await thoseOfAirflow(pod, pod.spec.initContainers ?? [], INIT_COMMAND, read)
+  const own = await airflowContainers(pod, pod.spec.initContainers ?? [], INIT_COMMAND, read)
   return own.map((one) => ({ view: viewOf(pod, one, readData), isKnown: INIT_COMMAND.test(commandLine(one)) }))
 }
 
-async function thoseOfAirflow(
+async function airflowContainers(
   pod: Pod,
   containers: readonly Container[],
   command: RegExp,

@@ -19,7 +19,7 @@ import {
 } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { authAt } from '../apply/find-auth-method.ts'
-import { rightsOn } from '../apply/unreadable.ts'
+import { capabilitiesOn } from '../apply/unreadable.ts'
 import { connect } from '../runtime/connect.ts'
 import { type Endpoint, endpointOf, isLoopback } from '../runtime/endpoint.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
@@ -173,7 +173,7 @@ async function requirePermissions(
     [config, 'read'],
     [config, 'update'],
   ] as const
-  const may = await rightsOn(client, [enable, config], signal)
+  const may = await capabilitiesOn(client, [enable, config], signal)
   const lacking = needed.filter(([path, capability]) => may(path, capability) !== true)
   if (lacking.length > 0)
     throw refused(`your token lacks ${lacking.map(([path, capability]) => `${capability} on ${path}`).join(', ')}`)

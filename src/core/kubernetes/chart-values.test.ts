@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { centralAccounts, hasOwnPodTemplate } from './chart.ts'
 import { chartChanges } from './chart-values.ts'
-import { accountsBesideTeams } from './release.ts'
+import { nonTeamAccounts } from './release.ts'
 import { withValue } from '../../hub/value.ts'
 import { queueSettings } from './worker-queue.ts'
 
@@ -62,7 +62,7 @@ it('removes the workers of a former team, and does not give their account the ce
     },
   }
   expect(wired(values).workers.celery.sets.map(({ name }) => name)).toEqual(['gpu', 'cranes'])
-  expect(accountsBesideTeams(release(values), ['cranes']).slice(-2)).toEqual(['airflow-worker', 'airflow-worker-gpu'])
+  expect(nonTeamAccounts(release(values), ['cranes']).slice(-2)).toEqual(['airflow-worker', 'airflow-worker-gpu'])
 })
 
 it('names the accounts that a release has', () => {

@@ -30,7 +30,7 @@ export const BUILT_IN_OPTIONS: readonly string[] = [
 export const CHART_VERSIONS = { volumes: '1.9.0', workerSets: '1.19.0' } as const
 
 /** The key in the chart's values that has a boolean for enabling each built-in variable. */
-export const SWITCHES = 'enableBuiltInSecretEnvVars'
+export const BUILT_IN_VARIABLES_KEY = 'enableBuiltInSecretEnvVars'
 
 /** Returns an option's environment variable, such as `AIRFLOW__CORE__FERNET_KEY` for `core.fernet_key`. */
 export function variableOfOption(option: string): string {
@@ -40,7 +40,9 @@ export function variableOfOption(option: string): string {
 /** Filters `options` to those that one of the chart's built-in variables overrides. */
 export function hiddenOptions(options: Iterable<string>, values: Json): string[] {
   return [...options].filter(
-    (option) => BUILT_IN_OPTIONS.includes(option) && valueAt(values, [SWITCHES, variableOfOption(option)]) !== false,
+    (option) =>
+      BUILT_IN_OPTIONS.includes(option) &&
+      valueAt(values, [BUILT_IN_VARIABLES_KEY, variableOfOption(option)]) !== false,
   )
 }
 

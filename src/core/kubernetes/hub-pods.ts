@@ -2,7 +2,7 @@
 import { type BackendOptions, objectName, POD_FILES, secretsSettings } from '../../airflow/index.ts'
 import { certificatesIn } from '../../airflow/ca-text.ts'
 import { readsKwargsCommand } from '../../airflow/settings.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import {
   accessOf,
   type Hub,
@@ -100,7 +100,7 @@ export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole):
 
 function requireKwargsFile({ airflow }: Hub): void {
   if (readsKwargsCommand(airflow.version)) return
-  throw wrongCall(
+  throw usageError(
     `Airflow ${airflow.version} cannot read AppRole credentials from a mounted file`,
     'have the pods log in with their service accounts (docs/kubernetes.md), or upgrade to Airflow 2.6.2 or later',
   )

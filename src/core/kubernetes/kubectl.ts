@@ -7,7 +7,7 @@ import { realpathSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { installed } from '../../base/system/programs.ts'
+import { findProgramOutside } from '../../base/system/programs.ts'
 import { run } from '../../base/system/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
@@ -39,7 +39,7 @@ const TIMEOUT_MS = 120_000
  * @throws {CommandError}
  */
 export async function openKubectl({ folder, env, context, signal }: KubectlOptions): Promise<Kubectl> {
-  const program = installed('kubectl', realpathSync(folder), env)
+  const program = findProgramOutside('kubectl', realpathSync(folder), env)
   if (program === undefined) throw new CommandError('kubectl-missing', 'kubectl not found on PATH')
   const call = async (args: readonly string[], more: readonly string[], given?: Input): Promise<string> => {
     const input = typeof given === 'object' ? given.public : given

@@ -9,7 +9,7 @@ import { locateVault } from '../runtime/endpoint.ts'
 import { silent } from '../runtime/observer.ts'
 import { openHub } from '../runtime/open-hub.ts'
 import { podsOf } from './hub-pods.ts'
-import { judgeRelease } from './judge-release.ts'
+import { checkReleaseFacts } from './check-release.ts'
 import { readRelease } from './read-release.ts'
 import { renderPatch } from './render.ts'
 import { withTeamPolicy } from './team-policy.ts'
@@ -83,7 +83,14 @@ function read(items, { hub, endpoint } = DIRECT, stored = async () => sensitive(
 async function findings(items, setup = DIRECT, stored?: StoredOption) {
   const release = await read(items, setup, stored)
   const accounts = [{ namespace: 'airflow', name: 'default' }]
-  const found = judgeRelease({ hub: setup.hub.hub, release, roles: setup.roles, teams: [], podTeams: [], accounts })
+  const found = checkReleaseFacts({
+    hub: setup.hub.hub,
+    release,
+    roles: setup.roles,
+    teams: [],
+    podTeams: [],
+    accounts,
+  })
   expect(JSON.stringify(found)).not.toContain('planted')
   return found.map(({ severity, name, text, hint }) => `${severity} ${name}: ${text} (${hint})`).join('\n')
 }
@@ -95,7 +102,7 @@ it("fails if no worker of a team listens to the policy's queue", () => {
     const localSettings = withTeamPolicy('', [{ project, queue: 'cranes' }], false)
     const release = { workloads, executor: 'CeleryExecutor', localSettings }
     const hub = { teams: 'apart', airflow: { options: new Map() } }
-    return judgeRelease({ hub, release, roles: [role], teams: ['cranes'], podTeams: [], accounts: [] })
+    return checkReleaseFacts({ hub, release, roles: [role], teams: ['cranes'], podTeams: [], accounts: [] })
   }
   expect(judged(['cranes'])).toEqual([])
   expect(judged(['cranes'], 'renamed')).toMatchObject([

@@ -15,11 +15,11 @@ import type { ReadData } from './container-view.ts'
 import { exposedVariables } from './exposed-variables.ts'
 import { centralPodRole } from './hub-pods.ts'
 import type { Kubectl } from './kubectl.ts'
-import { placeOfRelease, type ReleaseOptions } from './release.ts'
+import { resolveReleaseName, type ReleaseOptions } from './release.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 import { hiddenOption, ifNotAirflow, initHint, type StoredOption, updateHint } from './workload-advice.ts'
 import {
-  type Hidden,
+  type OverriddenOptionProblem,
   initProblems,
   namedRole,
   NO_SETTINGS,
@@ -65,7 +65,7 @@ export async function readRelease(
   options: ReleaseOptions,
   stored: StoredOption,
 ): Promise<DeployedRelease> {
-  const { name: usual, namespace } = placeOfRelease(hub, options)
+  const { name: usual, namespace } = resolveReleaseName(hub, options)
   const all = readersOf(accessOf(hub.hub, hub.target)).map((role) => settingsOfRole(hub, role, endpoint))
   const ofTeams = all.flatMap(({ role: { purpose, login } }) =>
     purpose.kind === 'team' && login ? serviceAccountsOf(login) : [],
@@ -117,7 +117,7 @@ const NO_TEMPLATE: ReleaseProblem = {
 async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Promise<CheckedWorkload> {
   const { all } = roles
   let wanted = wantedRole(hub, workload, undefined, roles)
-  const hidden: Hidden = (option, given) => hiddenOption(workload, option, given, roles.stored)
+  const hidden: OverriddenOptionProblem = (option, given) => hiddenOption(workload, option, given, roles.stored)
   const problems: ReleaseProblem[] = []
   try {
     wanted = wantedRole(hub, workload, await namedRole(workload.main, all), roles)
@@ -146,7 +146,7 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
 async function checkInit(
   workload: AirflowWorkload,
   { view, isKnown }: AirflowWorkload['inits'][number],
-  { wanted, all, hidden }: { wanted: RoleSettings; all: readonly RoleSettings[]; hidden: Hidden },
+  { wanted, all, hidden }: { wanted: RoleSettings; all: readonly RoleSettings[]; hidden: OverriddenOptionProblem },
 ): Promise<ReleaseProblem[]> {
   const its = `init container ${view.container.name}`
   const named = await namedRole(view, all)

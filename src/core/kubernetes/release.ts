@@ -2,7 +2,7 @@
  * Matches a Helm release to the hub's roles: determines its name and namespace, and finds service accounts that their
  * roles do not accept. Pure.
  */
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { admitsAccount, type HubRole, serviceAccountsOf } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { centralAccounts, type Release, textAt, workerSets } from './chart.ts'
@@ -16,10 +16,10 @@ export interface ReleaseOptions {
   readonly namespace?: string | undefined
 }
 
-const USUAL = 'airflow'
+const DEFAULT_NAME = 'airflow'
 
 /** Returns the release's name and namespace. @throws {CommandError} if Kubernetes or Helm would reject either one. */
-export function placeOfRelease(
+export function resolveReleaseName(
   { target }: Pick<OpenHub, 'target'>,
   options: ReleaseOptions,
 ): { name: string; namespace: string } {
@@ -28,11 +28,11 @@ export function placeOfRelease(
   const [prefix] = accounts.flatMap(
     ({ name }) => /^([^*]*airflow[^*]*?)-(?:\*|scheduler|worker)$/.exec(name)?.[1] ?? [],
   )
-  const name = options.release ?? prefix?.replace(/-airflow$/, '') ?? USUAL
-  const namespace = options.namespace ?? accounts.find((one) => !one.namespace.includes('*'))?.namespace ?? USUAL
+  const name = options.release ?? prefix?.replace(/-airflow$/, '') ?? DEFAULT_NAME
+  const namespace = options.namespace ?? accounts.find((one) => !one.namespace.includes('*'))?.namespace ?? DEFAULT_NAME
   for (const [flag, given] of Object.entries({ release: name, namespace }))
     if (!/^[a-z\d](?:[a-z\d.-]{0,61}[a-z\d])?$/.test(given))
-      throw wrongCall(`invalid --${flag}: use only lower-case letters, digits and hyphens`)
+      throw usageError(`invalid --${flag}: use only lower-case letters, digits and hyphens`)
   return { name, namespace }
 }
 
@@ -40,7 +40,7 @@ export function placeOfRelease(
  * Returns the service accounts of the central pods. Excludes the workers of the teams with these queues and the workers
  * of former teams.
  */
-export function accountsBesideTeams(release: Release, queues: readonly string[]): string[] {
+export function nonTeamAccounts(release: Release, queues: readonly string[]): string[] {
   const central = currentSets(release.values, []).filter((set) => !queues.includes(textAt(set, ['queue']) ?? ''))
   const others = workerSets(release.values).flatMap((set) =>
     central.includes(set) ? [] : (textAt(set, ['name']) ?? []),
@@ -51,7 +51,7 @@ export function accountsBesideTeams(release: Release, queues: readonly string[])
 /** Returns the service accounts that each role's pods use in this release, in the order of `HubPods.roles`. */
 export function accountsOfRoles({ teams }: Pick<HubPods, 'teams'>, release: Release): string[][] {
   return [
-    accountsBesideTeams(
+    nonTeamAccounts(
       release,
       teams.map(({ queue }) => queue),
     ),

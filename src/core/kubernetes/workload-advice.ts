@@ -4,7 +4,7 @@
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import type { HubRole } from '../../hub/index.ts'
 import { type AirflowWorkload, NOT_AIRFLOW } from './airflow-processes.ts'
-import { BUILT_IN_OPTIONS, SWITCHES, variableOfOption } from './chart.ts'
+import { BUILT_IN_OPTIONS, BUILT_IN_VARIABLES_KEY, variableOfOption } from './chart.ts'
 import type { ContainerView, GivenOption } from './container-view.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 
@@ -57,7 +57,7 @@ export async function hiddenOption(
   stored: StoredOption,
 ): Promise<ReleaseProblem> {
   const hasSwitch = isOfChart && BUILT_IN_OPTIONS.includes(option) && given.from === variableOfOption(option)
-  const remove = hasSwitch ? `set ${SWITCHES}.${given.from}: false` : 'remove that setting'
+  const remove = hasSwitch ? `set ${BUILT_IN_VARIABLES_KEY}.${given.from}: false` : 'remove that setting'
   const problem = (result: string, hint: string): ReleaseProblem => ({
     severity: 'error',
     text: `${given.from} overrides the option ${option} in Vault (${result})`,

@@ -76,13 +76,13 @@ export const NO_SETTINGS: ReleaseProblem = error(
 )
 
 /** Builds the problem for a setting that takes precedence over an option in Vault. */
-export type Hidden = (option: string, given: GivenOption) => Promise<ReleaseProblem>
+export type OverriddenOptionProblem = (option: string, given: GivenOption) => Promise<ReleaseProblem>
 
 export async function settingsProblems(
   view: ContainerView,
   wanted: RoleSettings,
   all: readonly RoleSettings[],
-  hidden: Hidden,
+  hidden: OverriddenOptionProblem,
 ): Promise<ReleaseProblem[]> {
   const backend = wanted.settings.find(({ key }) => key === 'backend')?.value
   if ((await (await view.option('secrets.backend'))?.read()) !== backend) return [NO_SETTINGS]
@@ -103,7 +103,7 @@ export async function initProblems(
   view: ContainerView,
   named: RoleSettings,
   all: readonly RoleSettings[],
-  hidden: Hidden,
+  hidden: OverriddenOptionProblem,
 ): Promise<ReleaseProblem[]> {
   return [...(await kwargsProblems(view, KWARGS, named, all)), ...(await optionProblems(view, named, hidden))]
 }
@@ -111,7 +111,7 @@ export async function initProblems(
 async function optionProblems(
   view: ContainerView,
   { settings }: RoleSettings,
-  hidden: Hidden,
+  hidden: OverriddenOptionProblem,
 ): Promise<ReleaseProblem[]> {
   const problems: ReleaseProblem[] = []
   for (const { section, key, value } of settings.filter((one) => one.key.endsWith('_secret'))) {

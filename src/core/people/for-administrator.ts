@@ -4,10 +4,10 @@
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { command } from '../admin/shell.ts'
-import { rightsOn } from '../apply/index.ts'
+import { capabilitiesOn } from '../apply/index.ts'
 import { grantPolicy, peopleMount, personPolicy } from '../../hub/index.ts'
 import type { PeopleVault } from './context.ts'
-import { type AccessChange, grantsAsked } from './grants.ts'
+import { type AccessChange, requestedGrants } from './grants.ts'
 
 /**
  * In a confined hub, throws an error with instructions unless the token has an administrator's permissions. `name` is
@@ -21,8 +21,8 @@ export async function requireAdministrator(
 ): Promise<void> {
   const mount = peopleMount(hub)
   const path = name === undefined ? 'identity/group' : `auth/${mount}/users/${name}`
-  if ((await rightsOn(client, [path], signal))(path, 'create', 'update') === true) return
-  const policies = change.kind === 'link' ? [] : grantsAsked(hub, change).map((grant) => grantPolicy(hub, grant))
+  if ((await capabilitiesOn(client, [path], signal))(path, 'create', 'update') === true) return
+  const policies = change.kind === 'link' ? [] : requestedGrants(hub, change).map((grant) => grantPolicy(hub, grant))
   const removal = (person: string): string[] => [
     command('delete', path),
     command('lease', 'revoke', '-prefix', `auth/${mount}/login`),

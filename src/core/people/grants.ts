@@ -16,7 +16,7 @@ import {
   singlePathsOf,
 } from '../../hub/index.ts'
 import { readPolicy } from '../../vault/index.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn } from '../runtime/observer.ts'
 import type { PeopleVault } from './context.ts'
 
@@ -39,7 +39,7 @@ export async function decidePolicies(
   change: AccessChange,
 ): Promise<PolicyChange> {
   const { hub, client, signal } = at
-  const grants = grantsAsked(hub, change)
+  const grants = requestedGrants(hub, change)
   for (const grant of grants) await checkGrant(at, grant)
   const wanted = grants.map((grant) => grantPolicy(hub, grant))
   const taken = []
@@ -78,7 +78,7 @@ export function grantNamed(hub: PeopleHub, policy: string): Grant | undefined {
   return grantsOf(hub).find((grant) => grantPolicy(hub, grant) === policy)
 }
 
-export function notPlenums(what: string): CommandError {
+export function foreignResourceError(what: string): CommandError {
   return new CommandError(
     'people-name-taken',
     `${what} already exists and was not created by Plenum for this hub, so it was not changed`,
@@ -88,25 +88,25 @@ export function notPlenums(what: string): CommandError {
   )
 }
 
-export function nobodyNamed(who: string): CommandError {
+export function unknownPersonError(who: string): CommandError {
   return new CommandError('people-unknown', `${who} not found among this hub's users and groups`, {
     hint: 'run `plenum people` to list users and groups, or `plenum access` to include access granted in other ways',
   })
 }
 
-export function changedMeanwhile(who: string): CommandError {
+export function accessConflictError(who: string): CommandError {
   return new CommandError('people-changed-meanwhile', `another user has just changed the access of ${who}`, {
     hint: 'check the current access with `plenum people`, then try again',
   })
 }
 
-export function grantsAsked(hub: PeopleHub, change: AccessChange): Grant[] {
+export function requestedGrants(hub: PeopleHub, change: AccessChange): Grant[] {
   if (change.kind === 'remove') return []
   const { right, projects } = change
   if (projects === 'all') return [{ right }]
   if (projects.length === 0) {
     const hint = `add --all-projects, or --project with one of: ${hub.projects.map(({ name }) => name).join(', ')}`
-    throw wrongCall('no project specified for the role', hint)
+    throw usageError('no project specified for the role', hint)
   }
   return [...new Set(projects)].map((project) => ({ right, project }))
 }
@@ -118,7 +118,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
     throw new CommandError('people-policy-missing', `policy ${name} does not exist in Vault yet`, {
       hint: "ask the hub's operator to run `plenum apply`, which creates the policy",
     })
-  if (!isMarkedPolicy(hub, text)) throw notPlenums(`policy ${name}`)
+  if (!isMarkedPolicy(hub, text)) throw foreignResourceError(`policy ${name}`)
   if (grant.project === undefined) return
   const lacksShared = ['read', 'edit'].includes(grant.right) && sharedEntriesOf(hub) === undefined
   if (singlePathsOf(hub, grant.project) !== undefined && !lacksShared) return

@@ -23,16 +23,16 @@ import {
   writeGroupPolicies,
   writeRole,
 } from '../../vault/index.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { AccessStep } from '../runtime/steps.ts'
 import { type LogRemoval, type PeopleVault, withLog } from './context.ts'
 import {
   type AccessChange,
-  changedMeanwhile,
+  accessConflictError,
   decidePolicies,
   describePolicies,
-  nobodyNamed,
-  notPlenums,
+  unknownPersonError,
+  foreignResourceError,
   policiesAfter,
   type PolicyChange,
 } from './grants.ts'
@@ -61,7 +61,7 @@ interface GroupState extends PeopleVault {
 export function checkGroupName(name: string): void {
   if (/^[^\p{C}*]{1,256}$/u.test(name) && name.trim() === name) return
   const hint = 'use the name exactly as your OIDC provider reports it, without * wildcards'
-  throw wrongCall(`invalid group name ${JSON.stringify(name)}`, hint)
+  throw usageError(`invalid group name ${JSON.stringify(name)}`, hint)
 }
 
 /**
@@ -105,14 +105,15 @@ async function findMethod({ client, signal }: PeopleVault, named: string | undef
   if (method === undefined) throw noOidc(`has no OIDC method${named === undefined ? '' : ` at auth/${named}`}`)
   if (methods.length === 1) return method
   const hint = `pass --oidc-mount with one of: ${methods.map(({ mount }) => mount).join(', ')}`
-  throw wrongCall('this Vault has several OIDC methods', hint)
+  throw usageError('this Vault has several OIDC methods', hint)
 }
 
 async function find(at: PeopleVault, mount: string, alias: GroupAlias): Promise<GroupState> {
   const { hub, client, signal } = at
   if (!(await isAuthConfigured(client, mount, signal))) throw noOidc(`has no provider configured at auth/${mount}`)
   const role = await readRole(client, mount, oidcRole(hub), signal)
-  if (role !== undefined && role['role_type'] !== 'oidc') throw notPlenums(`role ${oidcRole(hub)} of auth/${mount}`)
+  if (role !== undefined && role['role_type'] !== 'oidc')
+    throw foreignResourceError(`role ${oidcRole(hub)} of auth/${mount}`)
   const who = `group ${JSON.stringify(alias.name)}`
   return { ...at, mount, alias, who, role, group: await findGroup(client, alias, signal) }
 }
@@ -125,7 +126,7 @@ async function decide(found: GroupState, change: AccessChange, callback: string)
   const { role = {}, group, alias, who } = found
   const policies = await decidePolicies(found, group?.policies ?? [], change)
   const isAdmitted = groupsOf(role).includes(alias.name)
-  if (change.kind !== 'add' && !isAdmitted && policies.taken.length === 0) throw nobodyNamed(who)
+  if (change.kind !== 'add' && !isAdmitted && policies.taken.length === 0) throw unknownPersonError(who)
   if (change.kind === 'remove') return [policyStep(found, policies), ...(isAdmitted ? [dismissalStep(found)] : [])]
   const creation = group === undefined ? [await creationStep(found)] : []
   return [await admissionStep(found, callback), ...creation, policyStep(found, policies)]
@@ -180,7 +181,7 @@ async function creationStep({ hub, client, signal, mount, alias }: GroupState): 
   const name = `${namePrefix(hub)}${mount}-${alias.name}`
   const begun = await findGroup(client, name, signal)
   if (begun !== undefined && (begun.hasAlias || !isMarkedFor(begun.metadata, hub.name)))
-    throw notPlenums(`identity group ${JSON.stringify(name)}`)
+    throw foreignResourceError(`identity group ${JSON.stringify(name)}`)
   return {
     says: [`create identity group ${JSON.stringify(name)}`],
     async take() {
@@ -203,7 +204,7 @@ function policyStep({ hub, client, signal, alias, who, group }: GroupState, chan
     says: [...describePolicies(hub, who, change), ...removal],
     async take() {
       const now = await findGroup(client, alias, signal)
-      if (now === undefined) throw changedMeanwhile(who)
+      if (now === undefined) throw accessConflictError(who)
       if (removal.length > 0 && isSpent(now)) await deleteGroup(client, now.id, signal)
       else await writeGroupPolicies(client, now.id, policiesAfter(now.policies, change), signal)
     },

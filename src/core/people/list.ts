@@ -45,7 +45,7 @@ export async function readPeople(at: PeopleVault, isConfined: boolean): Promise<
   else
     for (const { name, policies } of administrators) {
       const held = policies.filter((policy) => policy !== `${personPolicyPrefix(at.hub)}${name}`)
-      holders.push({ kind: 'administrator', name, mount: ADMINISTRATORS.mount, ...rightsOf(at.hub, held) })
+      holders.push({ kind: 'administrator', name, mount: ADMINISTRATORS.mount, ...splitPolicies(at.hub, held) })
     }
   for (const [path, { type, accessor }] of methods) {
     if (type !== 'oidc') continue
@@ -67,7 +67,7 @@ async function persons({ hub, client, signal }: PeopleVault): Promise<Holder[]> 
   return mapBounded(await listUsers(client, mount, signal), client.pace, async (name): Promise<Holder> => {
     const all = (await readUserPolicies(client, { mount, name }, signal)) ?? []
     const policies = all.filter((policy) => policy !== `${personPolicyPrefix(hub)}${name}`)
-    return { kind: 'person', name, mount, ...rightsOf(hub, policies) }
+    return { kind: 'person', name, mount, ...splitPolicies(hub, policies) }
   })
 }
 
@@ -75,11 +75,11 @@ async function groups({ hub, client, signal }: PeopleVault, mount: string, acces
   const role = await readRole(client, mount, oidcRole(hub), signal)
   return mapBounded(groupsOf(role ?? {}).sort(), client.pace, async (name): Promise<Holder> => {
     const group = await findGroup(client, { name, accessor }, signal)
-    return { kind: 'group', name, mount, ...rightsOf(hub, group?.policies ?? []) }
+    return { kind: 'group', name, mount, ...splitPolicies(hub, group?.policies ?? []) }
   })
 }
 
-function rightsOf(hub: PeopleHub, policies: readonly string[]): Pick<Holder, 'grants' | 'otherPolicies'> {
+function splitPolicies(hub: PeopleHub, policies: readonly string[]): Pick<Holder, 'grants' | 'otherPolicies'> {
   return {
     grants: policies.toSorted().flatMap((name) => grantNamed(hub, name) ?? []),
     otherPolicies: policies.filter((name) => grantNamed(hub, name) === undefined),

@@ -6,7 +6,7 @@
  * through the single-use link. A token keeps the policies that it had at login, so every change revokes the person's
  * sessions.
  */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { hasDenial, peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
 import {
@@ -34,11 +34,11 @@ import { type LogRemoval, type PeopleVault, withLog } from './context.ts'
 import { requireAdministrator } from './for-administrator.ts'
 import {
   type AccessChange,
-  changedMeanwhile,
+  accessConflictError,
   decidePolicies,
   describePolicies,
-  nobodyNamed,
-  notPlenums,
+  unknownPersonError,
+  foreignResourceError,
   policiesAfter,
 } from './grants.ts'
 
@@ -144,7 +144,7 @@ function randomPassword(): string {
 /** Validates a user name and returns it in lower case, as Vault stores it. @throws {CommandError} */
 export function loginName(name: string): string {
   if (/^[A-Za-z0-9](?:[\w.-]{0,62}[A-Za-z0-9])?$/.test(name)) return name.toLowerCase()
-  throw wrongCall(
+  throw usageError(
     `invalid user name ${JSON.stringify(name)}`,
     'use up to 64 letters and digits, optionally separated by ".", "_" or "-". For an e-mail address, use the part before the @',
   )
@@ -177,7 +177,7 @@ class PersonSteps {
     const { hub, client, observer, signal } = this.#at
     const { mount, name } = this.#user
     const method = (await readAuthMounts(client, signal)).get(`${mount}/`)
-    if (method !== undefined && method.type !== 'userpass') throw notPlenums(`the auth method ${mount}`)
+    if (method !== undefined && method.type !== 'userpass') throw foreignResourceError(`the auth method ${mount}`)
     const present = method === undefined ? undefined : await readUserPolicies(client, this.#user, signal)
     const own = personPolicy(hub, name)
     const ownText = await readPolicy(client, own.name, signal)
@@ -192,7 +192,7 @@ class PersonSteps {
     if (administrators === 'hidden' && (change.kind === 'remove' || change.kind === 'change'))
       warn(observer, notChecked(name), AS_ADMINISTRATOR, 'people-needs-administrator')
     if (change.kind === 'remove') {
-      if (!isKnown && !isAdministrator) throw nobodyNamed(name)
+      if (!isKnown && !isAdministrator) throw unknownPersonError(name)
       const taken = describePolicies(hub, name, { given: [], taken: (present ?? []).filter((one) => one !== own.name) })
       const isPerson = present !== undefined || (method !== undefined && !isAdministrator)
       const says = isPerson ? [...taken, `remove the user ${name}`] : []
@@ -206,14 +206,14 @@ class PersonSteps {
       throw new CommandError('revocation-in-force', `${name} is revoked`, { hint: liftHint(`person:${name}`) })
     if (present === undefined && change.kind !== 'add')
       throw isAdministrator
-        ? wrongCall(
+        ? usageError(
             `${name} is a cluster administrator, not a user of this hub`,
             `run \`plenum people remove ${name}\` to remove an administrator, or \`plenum cluster harden --admin ${name}\` to add one`,
           )
-        : nobodyNamed(name)
+        : unknownPersonError(name)
     if (isAdministrator && administrators.some((one) => one.name === name && one.canSignIn))
       warn(observer, `${name} is also an administrator, and keeps access to everything`)
-    if (ownText !== undefined && !hasOwn) throw notPlenums(`policy ${own.name}`)
+    if (ownText !== undefined && !hasOwn) throw foreignResourceError(`policy ${own.name}`)
     return [
       ...(method === undefined ? [passwordSignInStep(this.#at)] : []),
       {
@@ -234,7 +234,7 @@ class PersonSteps {
     // open for a long time.
     const settings = async (): Promise<JsonRecord> => {
       const now = await readUserPolicies(client, this.#user, signal)
-      if (now?.join() !== present?.join()) throw changedMeanwhile(name)
+      if (now?.join() !== present?.join()) throw accessConflictError(name)
       return { ...SESSION, token_policies: policiesAfter([own, ...(now ?? [])], policies) }
     }
     const invite = async (): Promise<void> => this.#invite(await settings())

@@ -12,7 +12,7 @@ import {
   type HubAccess,
   type MarkedSource,
   marksOf,
-  placeOfRole,
+  locationOfRole,
   platformMethods,
   type ResolvedEntry,
   type ResolvedField,
@@ -41,7 +41,7 @@ export function desiredState(
       return { kind: 'policy', address: addressOf('policy', name), settings: { rules: text } }
     }),
     ...vaultRoles(access).map((role): Desired => {
-      return { kind: 'role', address: addressOf('role', roleIdOf(placeOfRole(role))), settings: role.settings }
+      return { kind: 'role', address: addressOf('role', roleIdOf(locationOfRole(role))), settings: role.settings }
     }),
     ...resolved.map((one) => desiredEntry(hub, one, key)),
   ]

@@ -4,9 +4,18 @@
  * single apply is enough.
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
-import { type Expected, judgeEntry } from './entry.ts'
+import { type Expected, entryVerdict } from './entry.ts'
 import { heldBack } from './held-back.ts'
-import type { ActualEntry, ActualSource, Address, DesiredEntry, DesiredField, Hold, Judged, Verdict } from './plan.ts'
+import type {
+  ActualEntry,
+  ActualSource,
+  Address,
+  DesiredEntry,
+  DesiredField,
+  Hold,
+  ResourceVerdict,
+  Verdict,
+} from './plan.ts'
 
 export interface EntryChanges {
   /** The entries in Vault, by path. */
@@ -22,7 +31,11 @@ export interface EntryChanges {
 type Resolved = Expected | { readonly kind: 'lost'; readonly because: 'circle' | 'nothing' }
 
 /** Compares every entry with Vault. The verdicts are in the order of `desired`. */
-export function judgeEntries(desired: readonly DesiredEntry[], found: EntryChanges, overwrite: boolean): Judged[] {
+export function planEntryVerdicts(
+  desired: readonly DesiredEntry[],
+  found: EntryChanges,
+  overwrite: boolean,
+): ResourceVerdict[] {
   const declared = new Map(desired.map((entry) => [entry.path, entry]))
   const verdicts = new Map<DesiredEntry, Verdict>()
   const underWay = new Set<DesiredEntry>()
@@ -45,7 +58,12 @@ export function judgeEntries(desired: readonly DesiredEntry[], found: EntryChang
       expected.set(name, resolved)
     }
     const actual = found.entries.get(entry.path)
-    return heldBack(judgeEntry(entry, actual, expected, overwrite), actual, found.holds?.get(entry.address), overwrite)
+    return heldBack(
+      entryVerdict(entry, actual, expected, overwrite),
+      actual,
+      found.holds?.get(entry.address),
+      overwrite,
+    )
   }
 
   function resolve(entry: DesiredEntry, name: string, wanted: DesiredField): Resolved {

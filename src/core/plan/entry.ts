@@ -25,7 +25,7 @@ export type Expected =
   /** A value that does not exist yet and is created when this plan is applied. */
   | { readonly kind: 'new' }
 
-export function judgeEntry(
+export function entryVerdict(
   desired: DesiredEntry,
   actual: ActualEntry | undefined,
   expected: ReadonlyMap<string, Expected>,

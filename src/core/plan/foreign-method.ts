@@ -9,7 +9,7 @@ import type { ActualSettings, DesiredSettings, Settings, Verdict } from './plan.
  * Checks that the method is enabled, has the right type and is configured. `actual.settings.configured` is false if it
  * has no configuration.
  */
-export function judgeForeignMethod(desired: DesiredSettings, actual: ActualSettings | undefined): Verdict {
+export function foreignMethodVerdict(desired: DesiredSettings, actual: ActualSettings | undefined): Verdict {
   const { kind, address, settings } = desired
   const mount = idOf(address)
   const type = typeOf(settings)

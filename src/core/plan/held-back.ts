@@ -3,7 +3,7 @@
  * sample file. Pure.
  */
 import { idOf } from './address.ts'
-import type { ActualEntry, Blocked, Change, Drift, Hold, Return, Verdict } from './plan.ts'
+import type { ActualEntry, Blocked, Change, Drift, Hold, RevertedField, Verdict } from './plan.ts'
 
 export const SAMPLE_HINT = 'set the real value in the environment, or in a file that comes earlier in env_files'
 
@@ -48,7 +48,7 @@ export function samplesText(samples: Hold['samples']): string {
  * Describes the reverted fields, for example `password would revert to the value of version 3, from BROKER_PASSWORD in
  * .env`.
  */
-export function returnsText(returns: readonly Return[]): string {
+export function revertsText(returns: readonly RevertedField[]): string {
   return returns
     .map(({ field, reason, version, of, source }) => {
       const revoked = reason === 'revoked' ? 'revoked ' : ''
@@ -58,7 +58,7 @@ export function returnsText(returns: readonly Return[]): string {
     .join('; ')
 }
 
-export function returnsHint(returns: readonly Return[]): string {
+export function revertsHint(returns: readonly RevertedField[]): string {
   if (returns.some(({ isAfterDeletion }) => isAfterDeletion))
     return 'the newest version is deleted and may have a different value: run `plenum restore` to recover it, or pass --overwrite to write the declared value'
   return returns.every(({ reason }) => reason === 'set')

@@ -6,10 +6,10 @@
  * entry is still kept if a declared entry copies a value from it, or if an import or sync created it. Mounts and auth
  * methods are never deleted, because others may use them.
  */
-import { isBroughtIn, restoreHint, rolePlaceOf } from '../../hub/index.ts'
+import { isImportedOrSynced, restoreHint, parseRoleLocation } from '../../hub/index.ts'
 import { SOURCE, UI_SOURCE } from '../../hub/marks.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
-import { type EntryChanges, judgeEntries } from './entries.ts'
+import { type EntryChanges, planEntryVerdicts } from './entries.ts'
 import { heldDeletions } from './held-back.ts'
 import { compareText, inExecutionOrder, inOrder } from './order.ts'
 import type {
@@ -20,14 +20,14 @@ import type {
   Blocked,
   Change,
   Desired,
-  Judged,
+  ResourceVerdict,
   Plan,
   PlanOptions,
   Shadow,
 } from './plan.ts'
 import { renamesIn } from './renamed.ts'
 import { separateTeams } from './same-id.ts'
-import { judgeSettings } from './settings.ts'
+import { settingsVerdict } from './settings.ts'
 import { groupsOf, standInOf, withPlaces } from './team-folders.ts'
 
 export function makePlan(declared: readonly Desired[], stored: readonly Actual[], options: PlanOptions): Plan {
@@ -84,7 +84,7 @@ function planOriginals(all: readonly Desired[], actual: readonly Actual[], optio
   const hidden = new Set(actual.filter((one) => one.kind === 'hidden').map(({ address }) => address))
   const desired = all.filter(({ address }) => !hidden.has(address))
   const found = actual.filter((one) => isEntry(one) || isSettings(one))
-  const judged = judgeAll(desired, actual, options)
+  const judged = allVerdicts(desired, actual, options)
   const rest = undeclared(desired, found, options.usedByOthers)
   const changes = pick(judged, ({ verdict }) => (verdict.kind === 'change' ? verdict.change : undefined))
   const drifted = pick(judged, ({ verdict }) => (verdict.kind === 'drift' ? verdict.drift : undefined))
@@ -112,10 +112,14 @@ export function isEmptyPlan(plan: Plan): boolean {
   return [plan.changes, plan.drifted, plan.blocked, plan.missing].every((list) => list.length === 0)
 }
 
-function judgeAll(desired: readonly Desired[], actual: readonly Actual[], { overwrite, holds }: PlanOptions): Judged[] {
+function allVerdicts(
+  desired: readonly Desired[],
+  actual: readonly Actual[],
+  { overwrite, holds }: PlanOptions,
+): ResourceVerdict[] {
   const there = new Map(actual.filter(isSettings).map((one) => [one.address, one]))
-  const settings = inOrder(desired.filter(isSettings)).map((one): Judged => {
-    return { one, verdict: judgeSettings(one, there.get(one.address), overwrite) }
+  const settings = inOrder(desired.filter(isSettings)).map((one): ResourceVerdict => {
+    return { one, verdict: settingsVerdict(one, there.get(one.address), overwrite) }
   })
   const blocked = new Set(
     pick(settings, ({ verdict }) => (verdict.kind === 'blocked' ? verdict.blocked.address : undefined)),
@@ -128,12 +132,12 @@ function judgeAll(desired: readonly Desired[], actual: readonly Actual[], { over
     sources: new Map(actual.filter((one) => one.kind === 'source').map((one) => [one.address, one])),
     holds,
   }
-  return [...reachable, ...judgeEntries(inOrder(desired.filter(isEntry)), found, overwrite)]
+  return [...reachable, ...planEntryVerdicts(inOrder(desired.filter(isEntry)), found, overwrite)]
 }
 
 /** Returns the address of the auth method that a role belongs to. */
 function authOf({ address }: { readonly address: Address }): Address {
-  return addressOf('auth', rolePlaceOf(idOf(address)).mount)
+  return addressOf('auth', parseRoleLocation(idOf(address)).mount)
 }
 
 interface Undeclared {
@@ -148,7 +152,7 @@ function undeclared(
   users: PlanOptions['usedByOthers'] = new Map(),
 ): Undeclared {
   const declared = new Set(desired.map(({ address }) => address))
-  const rest = inOrder(found).filter((one) => !declared.has(one.address) && isThere(one))
+  const rest = inOrder(found).filter((one) => !declared.has(one.address) && existsInVault(one))
   const removable = rest.filter(({ kind }) => kind !== 'mount' && kind !== 'auth')
   const inUse = rolesInUse(desired, found)
   const isOurs = (one: ActualEntry | ActualSettings): boolean => isRemovable(one) && !inUse.has(one.address)
@@ -165,7 +169,7 @@ function undeclared(
  * because Vault may have the only copy.
  */
 function isRemovable(one: ActualEntry | ActualSettings): boolean {
-  return one.managed && !(isEntry(one) && isBroughtIn(one.metadata))
+  return one.managed && !(isEntry(one) && isImportedOrSynced(one.metadata))
 }
 
 /**
@@ -178,8 +182,8 @@ function rolesInUse(
 ): ReadonlySet<Address> {
   const there = new Set(found.map(({ address }) => address))
   const missing = desired.filter(({ kind, address }) => kind === 'role' && !there.has(address))
-  const names = new Set(missing.map(({ address }) => rolePlaceOf(idOf(address)).name))
-  const roles = found.filter(({ kind, address }) => kind === 'role' && names.has(rolePlaceOf(idOf(address)).name))
+  const names = new Set(missing.map(({ address }) => parseRoleLocation(idOf(address)).name))
+  const roles = found.filter(({ kind, address }) => kind === 'role' && names.has(parseRoleLocation(idOf(address)).name))
   return new Set(roles.map(({ address }) => address))
 }
 
@@ -210,7 +214,7 @@ function stillUsed({ kind, address }: ActualEntry | ActualSettings, user: Addres
 }
 
 /** An entry counts as absent if its newest version is deleted. Its metadata remains so that it can be undeleted. */
-function isThere(one: ActualEntry | ActualSettings): boolean {
+function existsInVault(one: ActualEntry | ActualSettings): boolean {
   return !isEntry(one) || !one.deleted
 }
 

@@ -179,7 +179,7 @@ export type Origin = {
 }
 
 /** A field that the plan would revert to an earlier value. */
-export type Return = {
+export type RevertedField = {
   readonly field: string
   /**
    * `replaced` or `revoked`: the secret's value was replaced or revoked earlier. `set`: the files are missing a change
@@ -198,7 +198,7 @@ export type Return = {
 
 /** The reasons for not writing an entry as declared. */
 export interface Hold {
-  readonly returns: readonly Return[]
+  readonly returns: readonly RevertedField[]
   /** The secrets that a sample file would replace. */
   readonly samples: readonly { readonly field: string; readonly source: string }[]
   /** A reason to block the write. Takes precedence over `returns` and `samples`. */
@@ -222,7 +222,7 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
    */
   readonly origins?: readonly Origin[]
   /** The fields that the change reverts. Set only if the caller asked to overwrite. */
-  readonly returns?: readonly Return[]
+  readonly returns?: readonly RevertedField[]
   /** A warning to show before the change is approved. Not included in JSON output. */
   readonly caution?: string
   readonly fields: readonly FieldChange[]
@@ -247,7 +247,7 @@ export interface Drift {
    */
   readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back'
   /** The fields that an overwrite would revert to earlier values. Can be set with any `reason`. */
-  readonly returns?: readonly Return[]
+  readonly returns?: readonly RevertedField[]
   /** The path of a copy that differs from its original. Default: the original itself has drifted. */
   readonly path?: string
   /** The newest version. 0 for policies and roles, which have no versions. */
@@ -348,7 +348,7 @@ export type Verdict =
   | { readonly kind: 'missing' }
   | { readonly kind: 'blocked'; readonly blocked: Blocked }
 
-export interface Judged {
+export interface ResourceVerdict {
   readonly one: Desired
   readonly verdict: Verdict
 }

@@ -18,7 +18,7 @@ import {
   type Row,
   shadowRow,
   unmanagedRow,
-} from './wording.ts'
+} from './rows.ts'
 import { table } from '../../base/text/table.ts'
 import { plural } from '../../base/text/plural.ts'
 
@@ -41,7 +41,7 @@ export interface RenderPlanOptions {
 
 /** The maximum number of rows shown per group. */
 const MAX_LINES = 40
-const WIDEST_ID = 48
+const MAX_ID_WIDTH = 48
 const KIND_WIDTH = '  + connection'.length
 
 /** Renders the plan, without a trailing newline. */
@@ -64,7 +64,7 @@ export function renderRows(
     const listed = rows.flatMap((row, at) => cellsOf(row, paint, row.hint !== rows[at + 1]?.hint))
     return hidden === 0 ? listed : [...listed, [paint.dim(`    … and ${hidden} more (--all shows them)`)]]
   })
-  const lines = table(cells, { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, WIDEST_ID], colored: true })
+  const lines = table(cells, { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, MAX_ID_WIDTH], colored: true })
   return [...(shown.length === 0 ? [] : [lines.join('\n'), '']), last].join('\n')
 }
 

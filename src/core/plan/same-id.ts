@@ -35,7 +35,8 @@ export function separateTeams(desired: readonly Desired[], actual: readonly Actu
   const handingOver: string[] = []
   for (const [address, all] of found) {
     const entry = declared.get(address)
-    const theirs = entry === undefined ? ofFurtherTeams(all) : all.filter((one) => isKeptByOthers(one, entry, all))
+    const theirs =
+      entry === undefined ? originalsOfOtherTeams(all) : all.filter((one) => isKeptByOthers(one, entry, all))
     for (const one of theirs) others.add(one)
     if (entry === undefined) continue
     const late = overwrite ? undefined : overtaken(entry, all)
@@ -105,7 +106,7 @@ function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly Actu
 }
 
 /** For an undeclared ID, returns the originals of all teams except the first. */
-function ofFurtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
+function originalsOfOtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
   const originals = all.filter(({ deleted, metadata }) => !deleted && !isCopy(metadata))
   return originals.filter(({ team }) => team !== originals[0]?.team)
 }
@@ -142,7 +143,7 @@ function notGivenUp(one: ActualEntry): Blocked {
     const text = visible(
       `not moved from ${path}: this hub never wrote or declared the entry at that path, and it may be in use elsewhere`,
     )
-    const hint = `choose a different ID. If nothing else needs the entry at that path, ask the hub's operator to move it with ${handOver(address)}`
+    const hint = `choose a different ID. If nothing else needs the entry at that path, ask the hub's operator to move it with ${handOverCommand(address)}`
     return { kind, address, text, hint }
   }
   const text = visible(`another team still owns an entry with this ID at ${path}`)
@@ -150,13 +151,13 @@ function notGivenUp(one: ActualEntry): Blocked {
     kind,
     address,
     text,
-    hint: `choose a different ID, or ask the hub's operator to move the entry with ${handOver(address)}`,
+    hint: `choose a different ID, or ask the hub's operator to move the entry with ${handOverCommand(address)}`,
   }
 }
 
 function notMoved({ kind, address, path }: ActualEntry, entry: DesiredEntry): Blocked {
   const text = visible(`not moved from ${path}, because ${entry.path} already exists with a different value`)
-  const hint = `ask the hub's operator to run ${handOver(address, true)} to keep the old value, or to pass only --overwrite to keep the new value`
+  const hint = `ask the hub's operator to run ${handOverCommand(address, true)} to keep the old value, or to pass only --overwrite to keep the new value`
   return { kind, address, text, hint }
 }
 
@@ -167,10 +168,10 @@ function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
     kind,
     address,
     text,
-    hint: `choose a different ID, or ask the hub's operator to transfer that entry with ${handOver(address, true)}`,
+    hint: `choose a different ID, or ask the hub's operator to transfer that entry with ${handOverCommand(address, true)}`,
   }
 }
 
-export function handOver(address: Address, overwrite = false): string {
+export function handOverCommand(address: Address, overwrite = false): string {
   return `\`plenum apply --hand-over ${visible(shellQuote(idOf(address)))}${overwrite ? ' --overwrite' : ''}\``
 }

@@ -10,15 +10,15 @@ import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'
 import { compareText } from './order.ts'
 import type { ActualSettings, Blocked, DesiredSettings, FieldChange, Settings, Verdict } from './plan.ts'
-import { judgeForeignMethod } from './foreign-method.ts'
+import { foreignMethodVerdict } from './foreign-method.ts'
 
-export function judgeSettings(
+export function settingsVerdict(
   desired: DesiredSettings,
   actual: ActualSettings | undefined,
   overwrite: boolean,
 ): Verdict {
   const { kind, address } = desired
-  if (desired.isForeign === true) return judgeForeignMethod(desired, actual)
+  if (desired.isForeign === true) return foreignMethodVerdict(desired, actual)
   if (actual === undefined) return { kind: 'change', change: { action: 'create', kind, address, cas: 0, fields: [] } }
   const fields = changedSettings(desired.settings, actual.settings)
   if (fields.length === 0) return { kind: 'unchanged' }

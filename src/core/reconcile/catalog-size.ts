@@ -12,7 +12,7 @@ import { exceededLimit } from '../../vault/size-limits.ts'
  * The size, in characters, above which an entry counts as large. A catalog is split into parts at entry boundaries, so
  * a part can only be too large if a single entry is large.
  */
-const LARGE = 200_000
+const LARGE_ENTRY_CHARS = 200_000
 
 /**
  * Throws if a catalog would exceed Vault's size limit. Catalogs are written last, so this check runs up front, before
@@ -25,7 +25,7 @@ export async function requireCatalogsFit(
   resolved: readonly ResolvedEntry[],
   signal: AbortSignal,
 ): Promise<void> {
-  const large = resolved.filter(({ entry }) => JSON.stringify([...entry.fields.values()]).length > LARGE)
+  const large = resolved.filter(({ entry }) => JSON.stringify([...entry.fields.values()]).length > LARGE_ENTRY_CHARS)
   for (const project of hub.projects) {
     const ids = large.flatMap(({ entry }) => (entry.project === project.name ? entry.id : []))
     for (const part of ids.length === 0 ? [] : catalogOf(hub, project)) {

@@ -98,7 +98,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     })
     options.onRead?.(actual)
     const { occupied: found, actual: related } = separateTeams(desired, actual, overwrite)
-    const occupied = partial ? [...found, ...(await occupiedByTheRest(hub, actual, options))] : found
+    const occupied = partial ? [...found, ...(await occupiedPathsOfOtherEntries(hub, actual, options))] : found
     if (occupied.length > 0) desired = desiredState(hub.hub, withoutCopiesAt(hub.hub, access, occupied), resolved, key)
     const wanted = new Set<string>(desired.map(({ address }) => address))
     const included = withoutLeftOut(hub.hub, desired, actual)
@@ -165,7 +165,7 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
  * Returns the occupied copy paths of the entries that an import does not compare. They matter because an import also
  * writes the team policies, which list those paths.
  */
-async function occupiedByTheRest(
+async function occupiedPathsOfOtherEntries(
   { hub }: OpenHub,
   actual: readonly Actual[],
   { resolved, client, signal }: ComparisonOptions,

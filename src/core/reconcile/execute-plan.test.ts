@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ChangeResult } from '../apply/index.ts'
-import { sumUp } from './execute-plan.ts'
+import { summarizeResults } from './execute-plan.ts'
 
 const result = (id: string, rest: Pick<ChangeResult, 'status'> & Partial<ChangeResult>): ChangeResult => ({
   kind: 'variable',
@@ -18,7 +18,7 @@ describe('the summary of results', () => {
   ]
 
   it('gives the reason for each change that was not made, and a hint if there is one', () => {
-    const { done, notDone, left } = sumUp(results, 1.4, false)
+    const { done, notDone, left } = summarizeResults(results, 1.4, false)
     expect(done).toEqual([{ action: 'create', address: 'variable:a' }])
     expect(notDone.map(({ status, text }) => `${status}: ${text}`)).toEqual([
       'drifted: somebody wrote it',
@@ -30,11 +30,11 @@ describe('the summary of results', () => {
   })
 
   it('only counts the changes that an interruption left, and does not list them', () => {
-    const { notDone, left } = sumUp(results, 0, true)
+    const { notDone, left } = summarizeResults(results, 0, true)
     expect([notDone.length, left]).toEqual([2, 1])
   })
 
   it('is plain data: no error object travels to another process', () => {
-    expect(JSON.stringify(sumUp(results, 0, false))).not.toContain('"error"')
+    expect(JSON.stringify(summarizeResults(results, 0, false))).not.toContain('"error"')
   })
 })

@@ -22,7 +22,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
   const { access, resolved, client, observer, signal } = options
   const started = performance.now()
   return withStep(observer, 'apply', async (onProgress) => {
-    await rememberLeftBehind(hub, plan, options)
+    await recordHistoryOfMovedEntries(hub, plan, options)
     const { results } = await applyPlan(plan, {
       client,
       hub: hub.hub,
@@ -45,7 +45,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
           `ask a Vault administrator to run \`${disableLockoutCommand(access.authMount)}\``,
           'credentials-lockout-on',
         )
-    return sumUp(results, performance.now() - started, signal.aborted)
+    return summarizeResults(results, performance.now() - started, signal.aborted)
   })
 }
 
@@ -54,7 +54,11 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
  * versions, so their secrets would otherwise no longer count as replaced. If the token cannot write the record, the
  * user still gets the warning about the lost history.
  */
-async function rememberLeftBehind({ hub }: OpenHub, { changes }: Plan, options: ExecuteOptions): Promise<void> {
+async function recordHistoryOfMovedEntries(
+  { hub }: OpenHub,
+  { changes }: Plan,
+  options: ExecuteOptions,
+): Promise<void> {
   const { resolved, client, signal } = options
   const moves = new Map(
     changes.flatMap(({ action, address, place }) =>
@@ -69,7 +73,11 @@ async function rememberLeftBehind({ hub }: OpenHub, { changes }: Plan, options: 
 }
 
 /** Pure. */
-export function sumUp(results: readonly ChangeResult[], milliseconds: number, interrupted: boolean): ApplyResult {
+export function summarizeResults(
+  results: readonly ChangeResult[],
+  milliseconds: number,
+  interrupted: boolean,
+): ApplyResult {
   const notDone = results.flatMap((result): NotDone[] => {
     const { action, address, status } = result
     if (status === 'applied' || (status === 'skipped' && interrupted)) return []

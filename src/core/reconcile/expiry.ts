@@ -47,7 +47,7 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
     const paths = all.map(({ path }) => path)
     return [`Vault ${verb} ${plural(all.length, 'entry', 'entries')} ${when}: ${abridged(paths, 3)}`]
   }
-  const apart = copiesApart(hub, expiries)
+  const apart = copiesWithDifferentExpiry(hub, expiries)
   const parts = [
     ...sentence(
       'deleted',
@@ -93,7 +93,7 @@ export async function warnOfWrittenExpiry(
   }
 }
 
-function copiesApart({ entries }: Hub, expiries: Expiries): string[] {
+function copiesWithDifferentExpiry({ entries }: Hub, expiries: Expiries): string[] {
   return entries.flatMap(({ path, copies = [] }) =>
     copies.flatMap((copy) => {
       const [original, own] = [expiries.get(path) ?? Infinity, expiries.get(copy) ?? Infinity]

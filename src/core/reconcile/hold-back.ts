@@ -136,7 +136,7 @@ export function warnOfSamples(environment: string, fields: readonly string[], ob
   warn(observer, visible(text), SAMPLE_HINT, 'plan-sample-value')
 }
 
-interface Known {
+interface HoldCheckContext {
   readonly kv: KvMount
   readonly revoked: RevokedValues
   readonly inPredecessors: Awaited<ReturnType<typeof readPredecessors>>
@@ -146,7 +146,7 @@ async function check(
   open: OpenHub,
   resolved: ResolvedEntry,
   stored: ActualEntry | undefined,
-  { kv, revoked, inPredecessors }: Known,
+  { kv, revoked, inPredecessors }: HoldCheckContext,
 ): Promise<Hold & { readonly written: Hold['samples'] }> {
   const { entry } = resolved
   const { path = entry.path, version = 0, metadata: marks = {} } = stored ?? {}

@@ -11,7 +11,7 @@ import {
   foldersOfProject,
   formatPosition,
   type Hub,
-  isBroughtIn,
+  isImportedOrSynced,
   isCopy,
   isOutsidePath,
   projectsLeftOut,
@@ -132,7 +132,7 @@ export function withoutLeftOut(hub: Hub, desired: readonly Desired[], actual: re
   const alone = theirs.filter(({ address }) => !ofOthers.has(address))
   const leaving = alone.filter(({ address, keptBy }) => wanted.has(address) && keptBy === undefined)
   const arriving = others.filter(
-    ({ address, managed, metadata }) => declared.has(address) && managed && !isBroughtIn(metadata),
+    ({ address, managed, metadata }) => declared.has(address) && managed && !isImportedOrSynced(metadata),
   )
   const undeclared = alone.filter(({ address }) => !wanted.has(address))
   const frozen = new Set<string>([...declared, ...[...leaving, ...undeclared].map(({ address }) => address)])

@@ -10,7 +10,7 @@ import type { LoginFacts, RoleFacts } from '../verify/index.ts'
 import { pendingOfRole } from '../credentials/pending-revocations.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
-interface Asking {
+interface LoginFactsOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   /**
@@ -27,7 +27,7 @@ interface Asking {
 export async function readLoginFacts(
   { name }: HubRole,
   refused: Credentials | undefined,
-  { hub: { hub, target }, endpoint, operator, signal }: Asking,
+  { hub: { hub, target }, endpoint, operator, signal }: LoginFactsOptions,
 ): Promise<LoginFacts> {
   const role = refused && (await ifPossible(() => readRoleFacts(operator(), name, refused, signal), undefined))
   const lockout = await ifPossible(() => readLockout(endpoint, operator(), signal), { accessor: undefined })

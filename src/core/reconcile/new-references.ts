@@ -35,10 +35,10 @@ import {
 } from '../../hub/index.ts'
 import { readSecret, type SecretData, type VaultClient } from '../../vault/index.ts'
 import { readAppliedReferences, readClaimTimes } from '../apply/applied-references.ts'
-import { placesOf, sourceField, unlessDenied, unreadablePaths } from '../apply/index.ts'
+import { entryFoldersOf, sourceField, unlessDenied, unreadablePaths } from '../apply/index.ts'
 import { type OpenHub, problemOf, reopenHub } from '../runtime/open-hub.ts'
 
-interface Reading {
+interface ReferenceReadOptions {
   readonly client: VaultClient
   readonly signal: AbortSignal
 }
@@ -47,7 +47,7 @@ interface Reading {
 export async function refuseNewReferences(
   open: OpenHub,
   isChecked: (use: ReferenceUse) => boolean,
-  reading: Reading,
+  reading: ReferenceReadOptions,
 ): Promise<void> {
   const { hub } = open
   const uses = unlistedUses(hub).filter(isChecked)
@@ -66,7 +66,7 @@ export async function refuseNewReferences(
  * @throws {ProblemsError | VaultError}
  */
 export async function requireAllowedReferences(
-  session: OpenHub & Reading,
+  session: OpenHub & ReferenceReadOptions,
   entries: readonly DeclaredEntry[],
 ): Promise<void> {
   const refused = referenceUses(entries).flatMap((use) => {
@@ -85,7 +85,7 @@ export async function requireAllowedReferences(
 export async function findNewReferences(
   open: OpenHub,
   uses: readonly ReferenceUse[],
-  reading: Reading,
+  reading: ReferenceReadOptions,
 ): Promise<BrokenReference[]> {
   const history = new History(open, reading)
   const { onlyFor } = open.hub
@@ -149,11 +149,11 @@ function valuesOf({ entry, field }: ReferenceUse, fields: ReadonlyMap<string, Se
 /** Reads what earlier applies have stored in Vault. */
 class History {
   readonly #open: OpenHub
-  readonly #reading: Reading
+  readonly #reading: ReferenceReadOptions
   readonly #applied = new Map<string, ReturnType<typeof readAppliedReferences>>()
   readonly #claims = new Map<string, ReturnType<typeof readClaimTimes>>()
 
-  constructor(open: OpenHub, reading: Reading) {
+  constructor(open: OpenHub, reading: ReferenceReadOptions) {
     this.#open = open
     this.#reading = reading
   }
@@ -194,7 +194,7 @@ class History {
     const values = new Map<string, Sensitive<Json>>()
     if (reference.kind === 'vault') {
       const data = await this.#read(reference.path)
-      const value = data && sourceField(placesOf(this.#open.hub), reference.path, data, reference.field)
+      const value = data && sourceField(entryFoldersOf(this.#open.hub), reference.path, data, reference.field)
       if (value !== undefined) values.set(field, value)
     } else {
       const resolved = resolveField(this.#open, entry, field)

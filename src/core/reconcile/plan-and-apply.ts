@@ -19,7 +19,7 @@ import type { OperationOptions } from '../runtime/observer.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { resolveIncluded, withoutBrokenReferences } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
-import { warnOfEndings } from '../credentials/expiry-warnings.ts'
+import { warnOfExpiringCredentials } from '../credentials/expiry-warnings.ts'
 import { withVault } from '../runtime/with-vault.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import type { VaultClient } from '../../vault/index.ts'
@@ -57,7 +57,7 @@ export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<P
     isLook: true,
     async work({ storeId }, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
-      await warnOfEndings(hub, wanted.access, storeId, observer)
+      await warnOfExpiringCredentials(hub, wanted.access, storeId, observer)
       return compareWithVault(hub, { ...wanted, overwrite, atOnce, handOver, adding: options.adding })
     },
   })
@@ -117,11 +117,11 @@ export async function warnOfNewExpiry(
 }
 
 /** Returns whether the plan has findings that an apply does not fix: drift, or blocked or missing entries. */
-export function leavesAlone(plan: Plan): boolean {
+export function hasUnappliedFindings(plan: Plan): boolean {
   return !isEmptyPlan({ ...plan, changes: [] })
 }
 
 /** Returns whether Vault now fully matches plenum.yaml. */
 export function isApplied({ plan, applied }: Applied): boolean {
-  return applied?.notDone.length === 0 && applied.left === 0 && !leavesAlone(plan)
+  return applied?.notDone.length === 0 && applied.left === 0 && !hasUnappliedFindings(plan)
 }

@@ -2,7 +2,7 @@
  * Updates the catalogs and the user policies after an apply. Missing permissions are not an error, so the CI job of a
  * hub that predates the web UI keeps working and only warns about what the operator must apply.
  */
-import { publishCatalogs, publishPolicies, rightsOn, unlessDenied } from '../apply/index.ts'
+import { publishCatalogs, publishPolicies, capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import {
   type Hub,
   type HubAccess,
@@ -111,7 +111,7 @@ export async function withoutOperatorsPart(
       .some((text) => text.startsWith(rules.trimEnd()))
   })
   const pathOf = ({ address }: Plan['changes'][number]): string => `sys/policies/acl/${idOf(address)}`
-  const may = await rightsOn(client, grown.map(pathOf), signal)
+  const may = await capabilitiesOn(client, grown.map(pathOf), signal)
   const left = grown.filter((one) => may(pathOf(one), 'update') === false)
   if (left.length === 0) return plan
   leaveToOperator(`new rules in ${left.map(({ address }) => `policy ${idOf(address)}`).join(' and ')}`, observer)

@@ -7,13 +7,13 @@ import {
   parseRealAnswer,
   REAL_BACKEND_PROGRAM,
   type RealAnswer,
-  type RealBackendOrder,
+  type RealBackendRequest,
   realBackendInput,
 } from '../verify/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { run } from '../../base/system/run.ts'
 
-export interface RealBackendOptions extends RealBackendOrder {
+export interface RealBackendOptions extends RealBackendRequest {
   /** Path of the interpreter. */
   readonly python: string
   readonly env: NodeJS.ProcessEnv

@@ -1,8 +1,8 @@
 /** Parses `--hand-over`, which moves an entry between teams, and warns when two teams use the same ID. */
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Hub } from '../../hub/index.ts'
-import { type Actual, type Address, addressOf, handOver, isEntry, type Plan } from '../plan/index.ts'
+import { type Actual, type Address, addressOf, handOverCommand, isEntry, type Plan } from '../plan/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 
 /**
@@ -12,21 +12,21 @@ import { type Observer, warn } from '../runtime/observer.ts'
  */
 export function handedOver(hub: Hub, names: readonly string[] = [], project?: string): ReadonlySet<Address> {
   if (names.length > 0 && hub.teams === undefined)
-    throw wrongCall('--hand-over moves an entry between teams, but this hub does not use team isolation')
+    throw usageError('--hand-over moves an entry between teams, but this hub does not use team isolation')
   if (names.length > 0 && project !== undefined)
-    throw wrongCall('--hand-over cannot be used with --project, because it affects two teams', 'remove --project')
+    throw usageError('--hand-over cannot be used with --project, because it affects two teams', 'remove --project')
   return new Set(
     names.map((name) => {
       const [address, other] = hub.entries
         .filter(({ kind, id }) => kind !== 'secret' && [id, addressOf(kind, id)].includes(name))
         .map(({ kind, id }) => addressOf(kind, id))
       if (address === undefined)
-        throw wrongCall(
+        throw usageError(
           `no project declares a connection or variable named ${visible(name)}`,
           'declare the entry in the project that should receive it',
         )
       if (other !== undefined)
-        throw wrongCall(`both a connection and a variable have the ID ${name}`, `specify ${address} or ${other}`)
+        throw usageError(`both a connection and a variable have the ID ${name}`, `specify ${address} or ${other}`)
       return address
     }),
   )
@@ -42,7 +42,7 @@ export function warnOfSameIds({ changes }: Plan, actual: readonly Actual[], obse
     warn(
       observer,
       visible(text),
-      `to move the existing entry instead, ask the hub's operator to run ${handOver(address)} first`,
+      `to move the existing entry instead, ask the hub's operator to run ${handOverCommand(address)} first`,
       'teams-same-id',
     )
   }

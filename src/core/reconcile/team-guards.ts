@@ -1,7 +1,7 @@
 /** Rejects operations that would damage a hub that uses team isolation or is migrating to or from it. */
 import { readLayout, unlessDenied } from '../apply/index.ts'
 import {
-  copiesLeftOut,
+  excludedCopies,
   type Hub,
   type HubAccess,
   withoutCopiesAt,
@@ -43,7 +43,7 @@ export async function requireSameIsolation(
     const read = await unlessDenied(() => readPolicy(client, name, signal))
     if (read === 'hidden') continue
     const stored = withoutDenials(read ?? '')
-    const rules = withoutCopiesAt(hub, access, copiesLeftOut(stored)).policies.get(name) ?? ''
+    const rules = withoutCopiesAt(hub, access, excludedCopies(stored)).policies.get(name) ?? ''
     const { rest, hasOriginals } = withoutSharedSources(hub, stored)
     const [wanted, there] = hasOriginals ? [withoutSharedSources(hub, rules).rest, rest] : [rules, stored]
     if (![wanted, withoutRevokedRules(wanted)].some((text) => sameSettings({ rules: text }, { rules: there })))

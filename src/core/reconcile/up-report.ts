@@ -1,6 +1,6 @@
 /** The result of `plenum up` as plain data, which the detached process sends to the waiting parent process. */
 import { EXTERNAL_HINT } from '../../hub/index.ts'
-import { type Drift, type Plan, returnsHint, returnsText } from '../plan/index.ts'
+import { type Drift, type Plan, revertsHint, revertsText } from '../plan/index.ts'
 import type { VerifyReport } from '../verify/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
 import type { IssuedCredentials } from '../credentials/credentials.ts'
@@ -62,7 +62,7 @@ export function leftAloneOf(
   return [
     ...blocked.map(({ address, text, hint }) => ({ address, text, hint })),
     ...drifted.map(({ address, reason, version, path, returns = [] }) => {
-      if (reason === 'goes-back') return { address, text: returnsText(returns), hint: returnsHint(returns) }
+      if (reason === 'goes-back') return { address, text: revertsText(returns), hint: revertsHint(returns) }
       const text = `${path === undefined ? '' : `${path}: `}${DRIFT_LABELS[reason]}${version === 0 ? '' : ` (version ${version})`}`
       return { address, text, hint: driftHint }
     }),

@@ -12,7 +12,7 @@ import {
   roleOf,
 } from '../../hub/index.ts'
 import { fingerprintKey, type FingerprintKey } from '../../base/sensitive/index.ts'
-import { ProblemsError, wrongCall } from '../../base/findings/failure.ts'
+import { ProblemsError, usageError } from '../../base/findings/failure.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../backups/unfinished-restore.ts'
 import { noToken } from '../../vault/index.ts'
 import {
@@ -33,12 +33,12 @@ import {
 } from '../credentials/airflow-files.ts'
 import { requestRoleTokens } from '../kubernetes/account-tokens.ts'
 import type { Kubectl } from '../kubernetes/kubectl.ts'
-import { placeOfRelease, type ReleaseOptions } from '../kubernetes/release.ts'
+import { resolveReleaseName, type ReleaseOptions } from '../kubernetes/release.ts'
 import type { ReleaseReport } from '../kubernetes/release-findings.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../runtime/open-hub.ts'
 import { type Endpoint, openClient } from '../runtime/endpoint.ts'
-import { warnOfEndings } from '../credentials/expiry-warnings.ts'
+import { warnOfExpiringCredentials } from '../credentials/expiry-warnings.ts'
 import { findOutdatedSettings } from '../credentials/outdated-settings.ts'
 import { type VerificationOptions, verifyWithCredentials } from './verify-roles.ts'
 import { checkServing, withVault } from '../runtime/with-vault.ts'
@@ -78,7 +78,10 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   const { python, project, kubectl, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
   if (kubectl !== undefined && hub.target.kind === 'embedded')
-    throw wrongCall('pods cannot reach the embedded server', 'use -e to select an environment that has a Vault address')
+    throw usageError(
+      'pods cannot reach the embedded server',
+      'use -e to select an environment that has a Vault address',
+    )
   if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
   const access = accessOf(hub.hub, hub.target)
   const key = fingerprintKey()
@@ -93,12 +96,12 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     enter: (endpoint) => openClient(endpoint, noToken),
     async work(endpoint) {
       await requireNonePending(hub, endpoint, options)
-      await warnOfEndings(hub, access, endpoint.storeId, observer)
+      await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)
       const roles = project === undefined ? readersOf(access) : [roleOf(access, readerOfProject(hub.hub, project))]
       const release =
         kubectl &&
         (await (await import('./verify-release.ts')).verifyRelease(hub, { ...options, kubectl, endpoint, roles }))
-      const tokens = kubectl && (await requestRoleTokens(hub, kubectl, { ...placeOfRelease(hub, options), roles }))
+      const tokens = kubectl && (await requestRoleTokens(hub, kubectl, { ...resolveReleaseName(hub, options), roles }))
       const ofRoles = await verifyWithCredentials(hub, { access, endpoint, observer, key, project, tokens, signal })
       const report = withSettings(ofRoles, hub, access, endpoint, observer)
       const real =
@@ -201,13 +204,13 @@ async function compareOneRole(
 }
 
 /** Returns whether a version matches the declared version, where `4.8` matches every 4.8.x. */
-function isOfLine(version: string, declared: string): boolean {
+function matchesDeclaredVersion(version: string, declared: string): boolean {
   return version === declared || version.startsWith(`${declared}.`)
 }
 
 function warnOfOtherVersions({ airflow, provider }: RealReport, { hub }: OpenHub, observer: Observer): void {
   const { airflow: declared } = hub
-  if (isOfLine(airflow, declared.version) && isOfLine(provider, declared.provider)) return
+  if (matchesDeclaredVersion(airflow, declared.version) && matchesDeclaredVersion(provider, declared.provider)) return
   warn(
     observer,
     `the Python interpreter has Airflow ${airflow} and provider ${provider}, but ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,

@@ -17,19 +17,19 @@ import {
   type Admission,
   admissionsToTry,
   checkedWorkloads,
-  judgeRelease,
+  checkReleaseFacts,
   namespacesOf,
   type ReleaseFacts,
-} from '../kubernetes/judge-release.ts'
+} from '../kubernetes/check-release.ts'
 import type { Kubectl } from '../kubernetes/kubectl.ts'
 import { readRelease } from '../kubernetes/read-release.ts'
-import { placeOfRelease, type ReleaseOptions } from '../kubernetes/release.ts'
+import { resolveReleaseName, type ReleaseOptions } from '../kubernetes/release.ts'
 import { inOrder, type ReleaseFinding, type ReleaseReport } from '../kubernetes/release-findings.ts'
 import type { StoredOption } from '../kubernetes/workload-advice.ts'
 import { connect, tokensFor } from '../runtime/connect.ts'
 import { type Endpoint, openClient } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { NO_ACCOUNT_TOKEN, refusedAccountHint, requireAnswer } from './verify-roles.ts'
+import { NO_ACCOUNT_TOKEN, refusedAccountHint, requireVaultReachable } from './verify-roles.ts'
 
 interface VerifyReleaseOptions extends ReleaseOptions {
   readonly kubectl: Kubectl
@@ -47,7 +47,7 @@ const PARALLEL_TOKENS = 4
  */
 export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions): Promise<ReleaseReport> {
   const { kubectl, endpoint, roles, signal } = options
-  await requireAnswer(endpoint, signal)
+  await requireVaultReachable(endpoint, signal)
   const release = await readRelease(hub, kubectl, endpoint, options, storedOptions(hub, options))
   const namespaces = namespacesOf({ release, roles })
   const accounts = (await Promise.all(namespaces.map((one) => listAccounts(kubectl, one)))).flat()
@@ -60,7 +60,7 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
   )
   const logins = await mapBounded([...byToken.values()], PARALLEL_TOKENS, (group) => loginFindings(hub, group, options))
   const permissions = hub.hub.teams === 'apart' ? await permissionFindings(facts, kubectl) : []
-  const findings = inOrder([...judgeRelease(facts), ...logins.flat(), ...permissions])
+  const findings = inOrder([...checkReleaseFacts(facts), ...logins.flat(), ...permissions])
   return {
     context: kubectl.context,
     namespace: release.namespace,
@@ -87,7 +87,7 @@ function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOptio
     const secret = airflow.options.get(option)
     if (role === undefined || secret === undefined) return undefined
     try {
-      const tokens = await requestRoleTokens(hub, kubectl, { ...placeOfRelease(hub, options), roles: [role] })
+      const tokens = await requestRoleTokens(hub, kubectl, { ...resolveReleaseName(hub, options), roles: [role] })
       const found = await withClient(connect(hub, { as: role, endpoint, jwt: tokens.get(role.name)?.jwt }), (client) =>
         readSecret(client, vault.mount, `${vault.projects}/${optionKey(hub.hub, secret)}`, { signal }),
       )
@@ -184,7 +184,13 @@ async function permissionFindings(facts: ReleaseFacts, kubectl: Kubectl): Promis
           namespace === account.namespace && namespace !== facts.release.namespace && isOfOneRole(namespace, facts)
         const text = `runs DAG code and is allowed to ${may.join(', ')} in namespace ${namespace}, which breaks team isolation`
         if (may.length > 0 && !isOwn)
-          findings.push({ severity: 'warning', kind: 'account', name: accountName(account), text, hint: RESTRICT })
+          findings.push({
+            severity: 'warning',
+            kind: 'account',
+            name: accountName(account),
+            text,
+            hint: RESTRICT_PERMISSION_HINT,
+          })
       }
     } catch (error) {
       if (!(error instanceof CommandError) || error.code !== 'kubectl-failed') throw error
@@ -205,5 +211,5 @@ function isOfOneRole(namespace: string, { release, roles }: ReleaseFacts): boole
   return roles.filter((role) => namespacesOf({ release, roles: [role] }).includes(namespace)).length === 1
 }
 
-const RESTRICT =
+const RESTRICT_PERMISSION_HINT =
   "this permission lets a DAG obtain any team's token or credentials. Remove it (in the chart: allowPodLaunching: false, unless the executor needs it), or restrict it with an admission policy"

@@ -8,11 +8,11 @@ import { borrowCredentials } from '../credentials/borrowed-credentials.ts'
 import type { RoleTokens } from '../kubernetes/account-tokens.ts'
 import { isCaCopyOutdated } from '../credentials/ca-copies.ts'
 import { readCredentials } from '../runtime/credential-files.ts'
-import { callFor, type OpenHub, shown } from '../runtime/open-hub.ts'
+import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import { readLoginFacts } from './login-facts.ts'
-import { roleFiles, requireCredentials, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
+import { roleFiles, requireCredentials, isReadable, platformTokenHint } from '../runtime/role-files.ts'
 import { connect } from '../runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { expiryOf } from '../../vault/kv2-expiry.ts'
@@ -29,17 +29,17 @@ export interface VerificationOptions extends OperationOptions {
 }
 
 /** Error codes that mean the server did not respond. */
-const SILENCE: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeout', 'vault-tls'])
+const NO_RESPONSE_CODES: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeout', 'vault-tls'])
 
 /**
  * Throws if the server does not respond, so that the user gets one error instead of one per role. An error response
  * counts as a response: the per-role checks deal with it.
  */
-export async function requireAnswer(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
+export async function requireVaultReachable(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
   try {
     await withClient(openClient(endpoint, noToken), (client) => health(client, signal))
   } catch (error) {
-    if (!(error instanceof VaultError) || SILENCE.has(error.code)) throw error
+    if (!(error instanceof VaultError) || NO_RESPONSE_CODES.has(error.code)) throw error
   }
 }
 
@@ -47,7 +47,7 @@ export async function verifyWithCredentials(
   hub: OpenHub,
   { access, endpoint, observer, key, project, tokens, signal }: VerificationOptions,
 ): Promise<VerifyReport> {
-  await requireAnswer(endpoint, signal)
+  await requireVaultReachable(endpoint, signal)
   const borrowed = await borrowCredentials(hub, { access, endpoint, project, signal })
   const outdated = await rolesWithOutdatedCa(hub, { access, endpoint })
   // Share one operator client between all roles, so that a failing operator login is attempted only once.
@@ -93,8 +93,8 @@ const BROKEN_METHOD = {
 export function refusedAccountHint(hub: OpenHub): string {
   const causes = new Set(podLogins(hub.target).map(({ kind }) => BROKEN_METHOD[kind]))
   return [
-    `run \`${callFor('plan', hub)}\` to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
-    `to set up the auth method again for this cluster, run \`${callFor('airflow config helm', hub)} --setup --reconfigure --kubectl\``,
+    `run \`${commandLineFor('plan', hub)}\` to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
+    `to set up the auth method again for this cluster, run \`${commandLineFor('airflow config helm', hub)} --setup --reconfigure --kubectl\``,
   ].join('\n')
 }
 
@@ -110,7 +110,7 @@ export async function rolesWithOutdatedCa(
   for (const role of access.roles.filter(({ purpose }) => isReader(purpose) || purpose.kind === 'project')) {
     const files = hub.run.credentials(hub.environment, shortRoleName(role))
     if (!(await isCaCopyOutdated(files, endpoint))) continue
-    const hint = `run \`${callFor('up', hub)}\`, then copy the folder to the machines that use it`
+    const hint = `run \`${commandLineFor('up', hub)}\`, then copy the folder to the machines that use it`
     outdated.set(
       role.name,
       new Elsewhere(`${shown(files.authority)} does not contain the CA that signed Vault's certificate`, hint),
@@ -148,7 +148,7 @@ export function missingToken(hub: OpenHub, { name, login }: HubRole, tokens?: Ro
   if (login === undefined || token?.jwt !== undefined) return undefined
   if (token !== undefined) return new Elsewhere(token.reason, NO_ACCOUNT_TOKEN, true)
   if (isReadable(login.tokenFile)) return undefined
-  return new Elsewhere(`cannot read ${login.tokenFile} on this machine`, whereAirflowIs(hub, login), true)
+  return new Elsewhere(`cannot read ${login.tokenFile} on this machine`, platformTokenHint(hub, login), true)
 }
 
 export const NO_ACCOUNT_TOKEN =
@@ -162,5 +162,5 @@ export function warnOfUntried(hub: OpenHub, names: readonly string[], observer: 
   const login = accessOf(hub.hub, hub.target).roles.find(({ name }) => names.includes(name))?.login
   if (login === undefined) return
   const text = `Airflow's login was not tested: this machine has no token for ${names.join(', ')}`
-  warn(observer, text, whereAirflowIs(hub, login))
+  warn(observer, text, platformTokenHint(hub, login))
 }

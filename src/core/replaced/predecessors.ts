@@ -4,7 +4,7 @@
  */
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
-import { type ActualEntry, idOf, type Return } from '../plan/index.ts'
+import { type ActualEntry, idOf, type RevertedField } from '../plan/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 
@@ -16,8 +16,8 @@ import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 export async function readPredecessors(
   kv: KvMount,
   deleted: readonly ActualEntry[],
-): Promise<(entry: EntryName, after: Fields) => Return[]> {
-  const replaced = new Map<string, Pick<Return, 'version' | 'of'>>()
+): Promise<(entry: EntryName, after: Fields) => RevertedField[]> {
+  const replaced = new Map<string, Pick<RevertedField, 'version' | 'of'>>()
   const current = new Set<string>()
   for (const { kind, address, path, version: newest } of deleted) {
     const entry = { kind, id: idOf(address) }
@@ -28,7 +28,7 @@ export async function readPredecessors(
         else replaced.set(text, { version, of: address })
   }
   return (entry, after) =>
-    secretsOf(entry, after).flatMap(([field, text]): Return[] => {
+    secretsOf(entry, after).flatMap(([field, text]): RevertedField[] => {
       const found = current.has(text) ? undefined : replaced.get(text)
       return found === undefined ? [] : [{ field, reason: 'replaced', ...found }]
     })

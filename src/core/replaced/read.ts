@@ -1,14 +1,14 @@
 /** Reads the data that `returns.ts` needs for one entry. The history is read only if a guarded field changes. */
 import { RENAMED_FROM } from '../../hub/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
-import type { Return } from '../plan/index.ts'
+import type { RevertedField } from '../plan/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { pendingFields } from './pending-set.ts'
 import { changedFields, findReturns, guardedFields, type Write } from './returns.ts'
 import type { RevokedValues } from './revoked.ts'
 import { isSecretValue, revocableFields } from './secrets.ts'
 
-interface Reading extends Omit<Write, 'isPending'> {
+interface ReadReturnsOptions extends Omit<Write, 'isPending'> {
   readonly path: string
   /** The newest version of the entry, or 0 if it has none. */
   readonly version: number
@@ -20,7 +20,10 @@ interface Reading extends Omit<Write, 'isPending'> {
 }
 
 /** @throws {CommandError | VaultError} */
-export async function readReturns(kv: Pick<KvMount, 'readValue'>, reading: Reading): Promise<Return[]> {
+export async function readReturns(
+  kv: Pick<KvMount, 'readValue'>,
+  reading: ReadReturnsOptions,
+): Promise<RevertedField[]> {
   const { entry, present, after, version, files } = reading
   const write = {
     ...reading,

@@ -8,7 +8,7 @@
  * | is anything else                 | was revoked, and the entry has no secret field      |
  */
 import { isSameJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
-import type { Return } from '../plan/index.ts'
+import type { RevertedField } from '../plan/index.ts'
 import { type EntryName, type Fields, isSecretValue } from './secrets.ts'
 
 export interface Write {
@@ -19,7 +19,7 @@ export interface Write {
   readonly isPending: (field: string) => boolean
 }
 
-export interface Earlier {
+export interface EarlierVersion {
   readonly version: number
   readonly fields: Fields
 }
@@ -43,13 +43,13 @@ export function guardedFields({ entry, present, after, isPending }: Write): stri
  */
 export function findReturns(
   write: Write,
-  earlier: readonly Earlier[],
+  earlier: readonly EarlierVersion[],
   revoked: ReadonlySet<string>,
   leftBehind: ReadonlySet<string>,
-): Return[] {
+): RevertedField[] {
   const { entry, present, after } = write
-  return [...new Set([...guardedFields(write), ...revoked])].flatMap((field): Return[] => {
-    const had = ({ fields }: Earlier): boolean => isSame(fields.get(field), after.get(field))
+  return [...new Set([...guardedFields(write), ...revoked])].flatMap((field): RevertedField[] => {
+    const had = ({ fields }: EarlierVersion): boolean => isSame(fields.get(field), after.get(field))
     const version = earlier.find(had)?.version ?? null
     if (revoked.has(field)) return [{ field, reason: 'revoked', version }]
     if (leftBehind.has(field)) return [{ field, reason: 'replaced', version }]
@@ -72,11 +72,12 @@ export function findReturns(
  */
 function wasReplacedBeforeDeletion(
   after: Fields,
-  earlier: readonly Earlier[],
-  had: (version: Earlier) => boolean,
+  earlier: readonly EarlierVersion[],
+  had: (version: EarlierVersion) => boolean,
 ): boolean {
   const [last] = earlier
-  const isWhole = ({ fields }: Earlier): boolean => [...after].every(([name, value]) => isSame(fields.get(name), value))
+  const isWhole = ({ fields }: EarlierVersion): boolean =>
+    [...after].every(([name, value]) => isSame(fields.get(name), value))
   return last !== undefined && (!had(last) || earlier.some(isWhole))
 }
 

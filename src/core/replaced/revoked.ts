@@ -58,7 +58,7 @@ interface Vault {
 }
 
 /** A record of revoked values, indexed so that `entries` maps each digest to the entries that had it. */
-interface Index {
+interface RevokedIndex {
   readonly key: string
   readonly entries: ReadonlyMap<string, readonly string[]>
   /** The digests of replaced secrets, keyed by entry. */
@@ -73,7 +73,7 @@ export class RevokedValues {
   /** The entries, as `kind:id`, that could not be checked because this token cannot read their record. */
   readonly unchecked: Set<string> = new Set()
   readonly #vault: Vault
-  readonly #records = new Map<string, Promise<Index | 'hidden' | undefined>>()
+  readonly #records = new Map<string, Promise<RevokedIndex | 'hidden' | undefined>>()
   #listed: Promise<{ readonly paths: readonly string[]; readonly isComplete: boolean }> | undefined
 
   constructor(vault: Vault) {
@@ -128,7 +128,7 @@ export class RevokedValues {
     return { paths: lists.flatMap((paths) => paths ?? []), isComplete: !lists.includes(undefined) }
   }
 
-  #read(path: string): Promise<Index | 'hidden' | undefined> {
+  #read(path: string): Promise<RevokedIndex | 'hidden' | undefined> {
     const reading = this.#records.get(path) ?? unlessMissing(() => readIndex(this.#vault, path))
     this.#records.set(path, reading)
     return reading
@@ -228,7 +228,7 @@ function digestOf(value: Sensitive<Json>, key: string): string {
   return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)
 }
 
-async function readIndex(vault: Vault, path: string): Promise<Index | undefined> {
+async function readIndex(vault: Vault, path: string): Promise<RevokedIndex | undefined> {
   const { record } = await readRecord(vault, path)
   if (record === undefined) return undefined
   const entries = new Map<string, string[]>()

@@ -6,7 +6,7 @@ import { operatorName } from '../../hub/confinement.ts'
 import { lookupSelf, type TokenInfo, type VaultClient, VaultError } from '../../vault/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import { kvMount, type KvMountOptions, type Recording } from '../../vault/kv2-mount.ts'
-import { locate, placesOf } from '../apply/locate.ts'
+import { locate, entryFoldersOf } from '../apply/locate.ts'
 import { holderOf } from './identity.ts'
 import type { OpenHub } from './open-hub.ts'
 import { addWritten } from './written.ts'
@@ -19,7 +19,7 @@ export function authoredMount(hub: OpenHub, client: VaultClient, options: KvMoun
 }
 
 export function recordingOf(hub: OpenHub, client: VaultClient): Recording {
-  const places = placesOf(hub.hub)
+  const places = entryFoldersOf(hub.hub)
   return {
     author: authorOf(hub, client),
     isConnection: (path) => locate(places, path)?.kind === 'connection',

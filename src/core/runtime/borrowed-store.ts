@@ -21,7 +21,7 @@ const POLL_MS = 25
 /** How often to check, while waiting for the store, whether the other command has started a server. */
 const RECHECK_MS = 250
 /** How long to wait for a server that is shutting down to release the store. */
-const PATIENCE_MS = 15_000
+const STORE_RELEASE_TIMEOUT_MS = 15_000
 
 interface Loan {
   /** Resolves to undefined if another process has started the server in the meantime. */
@@ -93,7 +93,7 @@ export class BorrowedStore {
     requireStoreConsent(hub)
     const { startUnlisted } = await import('./embedded.ts')
     await waitUntil({ waitMs: RECHECK_MS, intervalMs: POLL_MS }, () => !isTurnWanted(hub))
-    const deadline = Date.now() + PATIENCE_MS
+    const deadline = Date.now() + STORE_RELEASE_TIMEOUT_MS
     while ((await findRunning(hub.run)) === undefined) {
       const signal = AbortSignal.any([this.#closing.signal, AbortSignal.timeout(RECHECK_MS)])
       try {

@@ -50,10 +50,10 @@ import { refusalFolderOf } from '../../vault/login-guard.ts'
 import { afterCheck, issuedPlatformToken } from '../../vault/token-providers.ts'
 import { type CredentialFiles, type Credentials, readCredentials } from './credential-files.ts'
 import { type Endpoint, openClient } from './endpoint.ts'
-import { callFor, type OpenHub, shown } from './open-hub.ts'
+import { commandLineFor, type OpenHub, shown } from './open-hub.ts'
 import { refuseOtherEnvironment, requireOwnServer, type ServerCheck } from './own-server.ts'
 import { homeOf } from './process-env.ts'
-import { isReadable, requireCredentials, roleFiles, whereAirflowIs } from './role-files.ts'
+import { isReadable, requireCredentials, roleFiles, platformTokenHint } from './role-files.ts'
 import { readSession, type SavedSession } from './saved-session.ts'
 import { sessionTokens } from './session-tokens.ts'
 
@@ -159,7 +159,7 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
   const mount = jobPlatform(hub.target, job)?.mount
   if (tokenFile && mount !== undefined && job !== 'sync') {
     const role = timerRoleName(hub.hub, job)
-    const hint = `the role ${role} was moved, revoked or deleted: run the job's command again with \`--schedule kubernetes\` and this namespace, then apply the manifests\nif Airflow's logins also fail, run \`${callFor('verify', hub)} --kubectl\` to check auth/${mount}`
+    const hint = `the role ${role} was moved, revoked or deleted: run the job's command again with \`--schedule kubernetes\` and this namespace, then apply the manifests\nif Airflow's logins also fail, run \`${commandLineFor('verify', hub)} --kubectl\` to check auth/${mount}`
     const isRefusal = ({ code }: VaultError): boolean => code === 'vault-denied' || code === 'vault-bad-request'
     return guarded(hub, endpoint, withHint(platformToken({ mount, role, tokenFile, now: Date.now }), isRefusal, hint))
   }
@@ -207,7 +207,7 @@ function roleTokens(hub: OpenHub, role: HubRole, { endpoint, jwt }: ConnectOptio
       'platform-token-missing',
       `cannot read ${tokenFile}, the token that role ${name} logs in with`,
       {
-        hint: whereAirflowIs(hub, login),
+        hint: platformTokenHint(hub, login),
       },
     )
   return guarded(hub, endpoint, platformToken({ mount, role: name, tokenFile, now: Date.now }))
@@ -240,7 +240,7 @@ function fromFiles(
   hub: OpenHub,
   { folder }: CredentialFiles,
   tokens: TokenProvider,
-  fix = `run \`${callFor('credentials renew', hub)}\``,
+  fix = `run \`${commandLineFor('credentials renew', hub)}\``,
 ): TokenProvider {
   const isInvalid = ({ errors }: VaultError): boolean => errors.some((text) => /invalid (?:role|secret)/i.test(text))
   return withHint(tokens, isInvalid, `the credentials in ${shown(folder)} no longer work: ${fix}`)

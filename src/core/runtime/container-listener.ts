@@ -14,7 +14,7 @@ import { canListen } from './ports.ts'
  * The hostname that Docker and Podman containers use to reach their host. On Linux it works only if `extra_hosts`
  * defines it.
  */
-export const HOST_OF_CONTAINERS = 'host.docker.internal'
+export const CONTAINER_HOST_NAME = 'host.docker.internal'
 
 export interface ContainerEndpoint {
   /** For example `https://host.docker.internal:8200`. */
@@ -49,13 +49,13 @@ export async function listenForContainers(listen: string): Promise<ContainerList
   // Imported lazily because loading it takes 250 ms, and only servers with a container listener need it.
   const { issueDevPair } = await import('../../base/system/issue-certificate.ts')
   const { authority, certificate, key } = await issueDevPair({
-    names: [HOST_OF_CONTAINERS, host],
-    commonName: HOST_OF_CONTAINERS,
+    names: [CONTAINER_HOST_NAME, host],
+    commonName: CONTAINER_HOST_NAME,
     now: Date.now(),
     random: randomBytes,
   })
   return {
-    endpoint: { address: `https://${HOST_OF_CONTAINERS}:${port}`, authority },
+    endpoint: { address: `https://${CONTAINER_HOST_NAME}:${port}`, authority },
     listener: {
       kind: 'tcp',
       host,

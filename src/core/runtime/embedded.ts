@@ -1,6 +1,6 @@
 /**
  * Runs a hub's embedded server in this process: starts it, initialises its store on first use, unseals it and enables
- * its audit log. For read-only work, `lookInto` serves an in-memory copy of the store instead.
+ * its audit log. For read-only work, `serveInMemoryCopy` serves an in-memory copy of the store instead.
  *
  * Invariants:
  * - The unseal key is on disk before anything in the store depends on it, so a crash cannot leave a store without a
@@ -29,7 +29,7 @@ import type { RunFolder } from './run-folder.ts'
 import { prepareHome } from './store-location.ts'
 import { removeServerFile, writeServerFile } from './server-file.ts'
 import { type ServerErrors, watchServerErrors } from './server-errors.ts'
-import { endSharing, keepStores } from './stores.ts'
+import { endSharing, ensureStoresFile } from './stores.ts'
 import { readVersion } from '../../base/system/version.ts'
 import { userLockoutOf } from './user-lockout.ts'
 import { embeddedEndpoint, type Endpoint, notRunning } from './endpoint.ts'
@@ -60,7 +60,7 @@ export async function startEmbedded(
   const { run, environment } = hub
   checkStore(hub, observer)
   prepareHome(hub)
-  keepStores(run.data, hub.stores)
+  ensureStoresFile(run.data, hub.stores)
   let firstToken: Sensitive<string> | undefined
   const serverErrors = watchServerErrors(observer)
   const containers = listen === undefined ? undefined : await listenForContainers(listen)
@@ -144,7 +144,7 @@ export interface Unlisted extends Pick<Embedded, 'asRoot' | 'close'> {
  * is written to disk except audit log entries, if the store exists on disk.
  * @throws {StoreError | KeyFileError}
  */
-export async function lookInto(
+export async function serveInMemoryCopy(
   hub: OpenHub,
   observer: Observer,
 ): Promise<Pick<Embedded, 'endpoint' | 'asRoot' | 'close'>> {
@@ -179,7 +179,7 @@ function firstRun(hub: OpenHub): RunFolder {
 }
 
 /** The address shown in messages for a server that has no listener. */
-const NOWHERE = 'http://embedded'
+const IN_PROCESS_ADDRESS = 'http://embedded'
 
 interface InMemoryOptions {
   /** The contents of the store on disk. Empty if there is no store. */
@@ -208,7 +208,7 @@ async function openInMemory(hub: OpenHub, { content, audit, observer, port }: In
   })
   const { core } = server
   return {
-    endpoint: embeddedEndpoint({ address: NOWHERE, storeId: core.storeId }, server),
+    endpoint: embeddedEndpoint({ address: IN_PROCESS_ADDRESS, storeId: core.storeId }, server),
     asRoot: rootOf(server, {
       serverErrors,
       auditLog: ownKey === undefined ? audit.auditLog : undefined,
@@ -309,11 +309,11 @@ async function withKey<T>(hub: OpenHub, storeId: string, use: (key: Buffer) => P
  * The maximum number of concurrent requests for an in-process client. It is high because concurrent writes share one
  * disk sync and no network is involved.
  */
-const AT_ONCE = 128
+const MAX_LOCAL_REQUESTS = 128
 
 export function openLocally(local: EmbeddedServer, token: Sensitive<string>): VaultClient {
-  const address = local.address === '' ? NOWHERE : local.address
-  return new VaultClient({ address, local, tokens: staticToken(token), maxRetries: 0, connections: AT_ONCE })
+  const address = local.address === '' ? IN_PROCESS_ADDRESS : local.address
+  return new VaultClient({ address, local, tokens: staticToken(token), maxRetries: 0, connections: MAX_LOCAL_REQUESTS })
 }
 
 async function withRootToken<T>(client: VaultClient, work: (client: VaultClient) => Promise<T>): Promise<T> {

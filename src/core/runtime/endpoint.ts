@@ -5,7 +5,7 @@
  * Invariant: `endpointOf` returns an address from the hub's files only with the user's consent (consent.ts).
  */
 import { existsSync } from 'node:fs'
-import type { Pace } from '../../base/concurrency/index.ts'
+import type { AdaptiveLimit } from '../../base/concurrency/index.ts'
 import type { VaultTarget } from '../../hub/index.ts'
 import { CRON_JOB_VARIABLE } from '../../hub/job-account.ts'
 import { isLoopbackHost } from '../../base/text/index.ts'
@@ -22,7 +22,7 @@ import {
 } from '../../vault/index.ts'
 import type { ContainerEndpoint } from './container-listener.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { callFor, type OpenHub, shown } from './open-hub.ts'
+import { commandLineFor, type OpenHub, shown } from './open-hub.ts'
 import { findRunning } from './running.ts'
 import { readSession } from './saved-session.ts'
 import type { RunningServer } from './server-file.ts'
@@ -57,7 +57,7 @@ export interface Endpoint {
   readonly namespace: string | undefined
   /** The absolute path of the CA certificate (PEM), for Airflow's settings. */
   readonly caCertFile: string | undefined
-  readonly connection: Omit<VaultClientOptions, 'tokens' | 'pace'> & { readonly pace: Pace }
+  readonly connection: Omit<VaultClientOptions, 'tokens' | 'pace'> & { readonly pace: AdaptiveLimit }
 }
 
 /** The address used if neither VAULT_ADDR nor plenum.yaml specifies one. */
@@ -218,6 +218,6 @@ export function notRunning(hub: OpenHub): CommandError {
   const { name } = hub.hub
   const whose = hub.environment === hub.stores.first ? name : `${name} for ${hub.environment}`
   return new CommandError('embedded-not-running', `the embedded server of ${whose} is not running`, {
-    hint: `start it with \`${callFor('up', hub)}\` (in another terminal, or with --detach)`,
+    hint: `start it with \`${commandLineFor('up', hub)}\` (in another terminal, or with --detach)`,
   })
 }

@@ -19,7 +19,7 @@ export interface FoundHub {
 export function findHub(given: string | undefined, from: string = process.cwd()): FoundHub {
   if (given !== undefined) return givenHub(resolve(from, given))
   const found = nearestHub(from)
-  if (found === undefined) throw noHub(noneFrom(from))
+  if (found === undefined) throw noHub(hubNotFoundMessage(from))
   return found
 }
 
@@ -33,7 +33,7 @@ export function nearestHub(from: string = process.cwd()): FoundHub | undefined {
 }
 
 /** Returns the error message for when no plenum.yaml is found. */
-export function noneFrom(from: string = process.cwd()): string {
+export function hubNotFoundMessage(from: string = process.cwd()): string {
   return `no ${HUB_FILE} found in ${resolve(from)} or any parent folder`
 }
 

@@ -96,12 +96,12 @@ export async function findAirflow(
   const python = findAirflowPython(env)
   if (python === undefined) return undefined
   const isForeign = [python, findProgram('airflow', env) ?? python].some((path) => isInRepository(folder, path))
-  const found = isForeign ? listedBeside(python) : await probeAirflow(python, pythonEnv(env, folder), signal)
+  const found = isForeign ? versionsFromDistInfo(python) : await probeAirflow(python, pythonEnv(env, folder), signal)
   return found?.airflow === undefined ? undefined : { ...found, airflow: found.airflow, python }
 }
 
 /** Reads the versions from the names of a virtualenv's `.dist-info` folders. */
-function listedBeside(python: string): InstalledAirflow {
+function versionsFromDistInfo(python: string): InstalledAirflow {
   const namesIn = (folder: string): string[] => (existsSync(`${folder}/`) ? readdirSync(folder) : [])
   const lib = join(dirname(python), '../lib')
   const names = namesIn(lib).flatMap((one) => namesIn(join(lib, one, 'site-packages')))

@@ -2,7 +2,7 @@
  * Logs in with a password to start a saved session, and revokes tokens. Shared by `plenum login` and `plenum cluster
  * harden`.
  */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS } from '../../hub/index.ts'
 import {
@@ -93,7 +93,7 @@ export async function revokeToken({ endpoint, signal }: LoginTarget, token: Sens
 export function checkNewPassword(password: Sensitive<string>): void {
   const text = password.reveal()
   if (text.length >= 12 && Buffer.byteLength(text) <= 72 && !/[\r\n]/.test(text)) return
-  throw wrongCall(
+  throw usageError(
     'the password must be a single line of at least 12 characters and at most 72 bytes',
     'nothing was changed; to generate a password, run `openssl rand -base64 24`',
   )

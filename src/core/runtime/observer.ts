@@ -5,7 +5,7 @@
  * Invariant: events and prompts never contain a secret value. An answer may contain one, and is then wrapped in
  * `Sensitive`.
  */
-import type { FilePlace } from '../../base/findings/index.ts'
+import type { FilePosition } from '../../base/findings/index.ts'
 import type { Plan } from '../plan/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { ServerEvent } from '../../server/index.ts'
@@ -20,7 +20,7 @@ export type OperationEvent =
       /** The code in docs/errors.md, if there is one. */
       readonly code: string | undefined
       /** The file position that the warning refers to, if any. The text also includes it. */
-      readonly at?: FilePlace | undefined
+      readonly at?: FilePosition | undefined
       /** Shows the warning even with `-q`. Set when data was lost. Default false. */
       readonly isUrgent?: boolean | undefined
     }

@@ -16,7 +16,7 @@ import {
   type VaultTarget,
 } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { type ConfigFolder, configFolder } from './config-folder.ts'
 import type { ConsentOptions } from './consent.ts'
 import { CommandError, type Problem, ProblemsError, systemHint } from '../../base/findings/failure.ts'
@@ -176,7 +176,7 @@ export function prepareRecordsFolder(hub: OpenHub): void {
  * has errors.
  */
 export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | undefined {
-  const text = textWithGaps({ bytes: readFile(file) ?? Buffer.alloc(0) })
+  const text = decodeLossy({ bytes: readFile(file) ?? Buffer.alloc(0) })
   const { environment } = options
   const result = loadHub({ file, text, env: envSourceOf(options), files: DISK, references: 'unchecked', environment })
   return result.kind === 'errors' ? undefined : result.hub
@@ -217,7 +217,7 @@ export function embeddedOf({ environments }: Hub): string[] {
 }
 
 /** Returns the command line for this environment, such as `plenum up` or `plenum up -e staging`. */
-export function callFor(command: string, { environment }: Pick<OpenHub, 'environment'>): string {
+export function commandLineFor(command: string, { environment }: Pick<OpenHub, 'environment'>): string {
   return environment === 'dev' ? `plenum ${command}` : `plenum ${command} -e ${environment}`
 }
 

@@ -9,7 +9,7 @@
  * the one on this machine. If that is not possible either, `acceptUnknown` decides.
  */
 import { existsSync } from 'node:fs'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
 import { clusterIdsAt, readClusterId } from '../../vault/cluster-id.ts'
 import { readRoleId, readVaultEnvironment, staticToken, VaultError } from '../../vault/index.ts'
@@ -59,7 +59,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   const known = [given, ...declared, ...(isOutranked ? [] : recorded)].filter((id) => id !== undefined)
   if (reported !== undefined && known.includes(reported)) return
   if (reported !== undefined && known.length > 0)
-    throw wrongCall(
+    throw usageError(
       `VAULT_ADDR points to a Vault that does not belong to environment ${environment}`,
       'unset VAULT_ADDR',
     )
@@ -67,7 +67,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   const isUnknown = known.length === 0 && !(target.kind === 'embedded' && existsSync(hub.run.vault))
   if ((await showsRoleId(hub, endpoint, roles)) ?? (isUnknown && check.acceptUnknown === true)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
-  throw wrongCall(
+  throw usageError(
     `cannot confirm that VAULT_ADDR points to the Vault of environment ${environment}, so no stored credentials were sent`,
     `unset VAULT_ADDR; if it does point to the right Vault, ${confirm}declare the address in plenum.yaml`,
   )

@@ -23,10 +23,10 @@ const LAST_PORT = 65_535
  * A port range that the system does not assign automatically. Ephemeral ports start at 32768 on Linux and 49152 on
  * macOS, and Kubernetes node ports start at 30000.
  */
-const LASTING = { first: 14_000, count: 16_000 } as const
+const STABLE_PORT_RANGE = { first: 14_000, count: 16_000 } as const
 
 /** Derived from the process ID, so that commands started at the same time choose different ports. */
-let offset = isMainThread ? process.pid % LASTING.count : randomInt(LASTING.count)
+let offset = isMainThread ? process.pid % STABLE_PORT_RANGE.count : randomInt(STABLE_PORT_RANGE.count)
 
 /**
  * Returns the port for a server that is about to start. Warns if the environment used to share another environment's
@@ -50,7 +50,7 @@ export function addressAt(port: number): string {
 
 /** Returns the port for the environment's server. `named` is the requested port, if any, and 0 means any free port. */
 export async function portFor(hub: OpenHub, named?: number): Promise<number> {
-  if (named === 0) return lastingPorts(1)
+  if (named === 0) return findStablePorts(1)
   const known = named ?? readPort(hub.run)
   if (known !== undefined) return known
   const { first } = hub.stores
@@ -72,7 +72,7 @@ export async function atAnyPort<T>(port: number, start: (port: number) => Promis
     return await start(port)
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'listen-port-taken')) throw error
-    return start(await lastingPorts(1))
+    return start(await findStablePorts(1))
   }
 }
 
@@ -93,9 +93,9 @@ export function readPort({ portFile }: RunFolder): number | undefined {
  * Returns the first of `count` consecutive free ports, for a server that starts later or restarts. An ephemeral port
  * would not work, because an outgoing connection could take it while the server is down.
  */
-export function lastingPorts(count: number): Promise<number> {
-  const from = LASTING.first + offset
-  offset = randomInt(LASTING.count)
+export function findStablePorts(count: number): Promise<number> {
+  const from = STABLE_PORT_RANGE.first + offset
+  offset = randomInt(STABLE_PORT_RANGE.count)
   return freePorts(count, from)
 }
 

@@ -38,7 +38,7 @@ export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string 
   )
 }
 
-export function whereAirflowIs({ environment }: OpenHub, login: PlatformLogin): string {
+export function platformTokenHint({ environment }: OpenHub, login: PlatformLogin): string {
   return serviceAccountsOf(login).length > 0
     ? `run \`plenum verify --kubectl -e ${environment}\` to log in with a token from the cluster`
     : `run \`plenum verify -e ${environment}\` on a machine that runs Airflow and has the token file`

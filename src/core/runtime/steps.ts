@@ -47,7 +47,7 @@ export function atVault<T>(
   })
 }
 
-export async function takeSteps(
+export async function executeAccessSteps(
   { client }: AtVault,
   all: readonly AccessStep[],
   { approve }: AccessOptions,

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { decideStores, endSharing, findStores, keepStores } from './stores.ts'
+import { decideStores, endSharing, findStores, ensureStoresFile } from './stores.ts'
 
 let run: string
 beforeEach(() => {
@@ -35,12 +35,12 @@ describe('a store that exists already', () => {
   })
 
   it('stays with its environment if others are added or the order changes', () => {
-    keepStores(run, findStores(run, ['local']))
+    ensureStoresFile(run, findStores(run, ['local']))
     makeStore()
     const kept = { first: 'local', copies: [] }
     for (const embedded of [['dev', 'local'], ['other', 'local'], []]) {
       expect(findStores(run, embedded)).toEqual(kept)
-      keepStores(run, decideStores(embedded, true))
+      ensureStoresFile(run, decideStores(embedded, true))
     }
     expect(findStores(run, ['dev', 'local'])).toEqual(kept)
   })
@@ -49,7 +49,7 @@ describe('a store that exists already', () => {
     makeStore()
     endSharing(run, 'staging')
     expect(existsSync(join(run, 'stores.json'))).toBe(false)
-    keepStores(run, findStores(run, ['dev', 'staging', 'qa']))
+    ensureStoresFile(run, findStores(run, ['dev', 'staging', 'qa']))
     endSharing(run, 'staging')
     endSharing(run, 'dev')
     expect(findStores(run, ['dev', 'staging', 'qa'])).toEqual({ first: 'dev', copies: ['qa'] })

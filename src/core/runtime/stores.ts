@@ -54,7 +54,7 @@ export function isMixed(runPath: string, { copies }: Stores, environment: string
 }
 
 /** Writes `stores.json` if it does not exist. Must be called before a store is created. */
-export function keepStores(runPath: string, stores: Stores): void {
+export function ensureStoresFile(runPath: string, stores: Stores): void {
   if (readStores(runPath) === undefined) writeStores(runPath, stores)
 }
 

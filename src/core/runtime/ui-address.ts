@@ -4,13 +4,13 @@
  * Invariant: passwords and tokens never cross a network over plain HTTP.
  */
 import { isLoopback } from './endpoint.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 
 const UI_PORT = 8190
 /** The URL of `plenum ui` when it runs without options. */
 export const DEFAULT_ORIGIN: string = `http://127.0.0.1:${UI_PORT}`
 
-export interface PlaceOptions {
+export interface UiAddressOptions {
   /** The address to listen on. Default 127.0.0.1. */
   readonly host?: string | undefined
   /** The port to listen on. Default 8190. 0 picks a free port. */
@@ -31,18 +31,18 @@ export interface UiAddress {
 }
 
 /** @throws {CommandError} */
-export function placeOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKey, url }: PlaceOptions): UiAddress {
+export function uiAddressOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKey, url }: UiAddressOptions): UiAddress {
   if ((tlsCert === undefined) !== (tlsKey === undefined))
-    throw wrongCall('--tls-cert and --tls-key must be used together', 'pass both options')
+    throw usageError('--tls-cert and --tls-key must be used together', 'pass both options')
   const tls = tlsCert === undefined || tlsKey === undefined ? undefined : { cert: tlsCert, key: tlsKey }
   const plain = `http://${inUrl(host)}`
   if (tls === undefined && !(URL.canParse(plain) && isLoopback(plain)))
     throw needsTls(`on ${host}`, 'pass --tls-cert, --tls-key and --url, or listen on 127.0.0.1 behind a TLS proxy')
   if (tls !== undefined && url === undefined)
-    throw wrongCall('serving the web UI over TLS requires its public URL', 'pass --url https://plenum.example.com')
+    throw usageError('serving the web UI over TLS requires its public URL', 'pass --url https://plenum.example.com')
   const publicOrigin = url === undefined ? undefined : originOf(url)
   if (publicOrigin?.startsWith('http:') === true)
-    throw wrongCall(
+    throw usageError(
       '--url must be the public https address of the web UI',
       'omit --url to use the web UI on this machine only',
     )
@@ -62,7 +62,7 @@ export function originsOf({ host, publicOrigin }: UiAddress, port: number): [str
 export function originOf(text: string): string {
   const url = /^https?:\/\//.test(text) && URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !['/', '/ui', '/ui/'].some((path) => url.href === `${url.origin}${path}`))
-    throw wrongCall(
+    throw usageError(
       '--url is not a valid web UI address',
       'use an address without a path, such as https://plenum.example.com',
     )

@@ -132,8 +132,8 @@ export async function checkServing(hub: OpenHub, observer: Observer): Promise<vo
 }
 
 async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unknown>, 'work'>) {
-  const { lookInto, startEmbedded } = await import('./embedded.ts')
-  if (isLook) return lookInto(hub, observer)
+  const { serveInMemoryCopy, startEmbedded } = await import('./embedded.ts')
+  if (isLook) return serveInMemoryCopy(hub, observer)
   const usual = await settlePort(hub, undefined, observer)
   const startAt = async (at: number) => asTemporary(hub, await startEmbedded(hub, at, observer))
   const embedded = await (port === undefined ? atAnyPort(usual, startAt) : startAt(port))

@@ -10,7 +10,7 @@ import { type Hub, projectNamed, teamFolders, vaultNameOf } from '../../hub/inde
 import { projectByPrefix } from '../../hub/people-policies.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
-import { locate, placesOf } from '../apply/locate.ts'
+import { locate, entryFoldersOf } from '../apply/locate.ts'
 import { type Observer, warn } from './observer.ts'
 
 /**
@@ -57,7 +57,7 @@ export async function noteWritten(hub: Hub, client: VaultClient, observer: Obser
 function byChangeList(hub: Hub, paths: ReadonlyMap<string, string | undefined>) {
   const declared = new Map(hub.entries.map(({ path, project }) => [path, project]))
   const copies = new Set(hub.entries.flatMap((entry) => entry.copies ?? []))
-  const places = placesOf(hub, teamFolders(hub))
+  const places = entryFoldersOf(hub, teamFolders(hub))
   const byPrefix = projectByPrefix(hub)
   const changed = [...paths].flatMap(([path, known]) => {
     const located = locate(places, path)

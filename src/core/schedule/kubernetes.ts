@@ -7,7 +7,7 @@
  */
 import { posix, relative, resolve, sep } from 'node:path'
 import { POD_FILES, shellQuote } from '../../airflow/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { admitsAccount, type PlatformLogin, serviceAccountsOf } from '../../hub/index.ts'
 import { jobPlatform, loginOfAccount, podLogins } from '../../hub/job-account.ts'
 import { readCredentials } from '../runtime/credential-files.ts'
@@ -52,7 +52,7 @@ export interface PlannedFiles {
 export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Observer): Promise<PlannedFiles> {
   const { name, image, namespace, login, pod = {} } = job
   if (!image)
-    throw wrongCall('a CronJob requires --image', "build an image from Plenum's Dockerfile (see docs/image.md)")
+    throw usageError('a CronJob requires --image', "build an image from Plenum's Dockerfile (see docs/image.md)")
   const output = pod.output === undefined ? undefined : ownVolumeAt(pod.output)
   const account = accountOf(hub, job, observer)
   // `--trust` writes to the configuration folder, which is read-only in the pod.
@@ -60,7 +60,7 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
   const copied =
     namespace === undefined
       ? undefined
-      : (needOfFolder(hub, pod, output, account) ?? (await copyHub(hub, args, pod.recipients ?? [])))
+      : (reasonForHubClaim(hub, pod, output, account) ?? (await copyHub(hub, args, pod.recipients ?? [])))
   const copy = typeof copied === 'object' ? copied : undefined
   await login?.setUp?.(account)
   const own =
@@ -116,7 +116,7 @@ function repeatsTarget({ target }: OpenHub, variable: string, value: string): bo
 }
 
 /** Folders used by the image or by the pod's other volumes. Mounting a volume there would hide their contents. */
-const TAKEN = [
+const RESERVED_MOUNT_PATHS = [
   '/bin',
   '/dev',
   '/etc',
@@ -138,15 +138,19 @@ function ownVolumeAt(given: string): string | undefined {
   const path = posix.resolve(HUB_FOLDER, given)
   const isWithin = (folder: string, one: string): boolean => `${one}/`.startsWith(posix.join(folder, '/'))
   if (isWithin(HUB_FOLDER, path)) return undefined
-  if (path === '/tmp' || path.includes(':') || TAKEN.some((one) => isWithin(one, path) || isWithin(path, one)))
-    throw wrongCall(
+  if (
+    path === '/tmp' ||
+    path.includes(':') ||
+    RESERVED_MOUNT_PATHS.some((one) => isWithin(one, path) || isWithin(path, one))
+  )
+    throw usageError(
       `cannot mount the CronJob's volume at ${path}`,
       'choose another folder, such as /var/backups/plenum',
     )
   return path
 }
 
-function needOfFolder(
+function reasonForHubClaim(
   { target }: OpenHub,
   pod: PodNeeds,
   output: string | undefined,
@@ -175,7 +179,7 @@ function accountOf(
     return undefined
   }
   if (!/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace))
-    throw wrongCall('invalid --namespace: expected a name with only lower-case letters, digits and hyphens')
+    throw usageError('invalid --namespace: expected a name with only lower-case letters, digits and hyphens')
   const isAirflows = (one: PlatformLogin): boolean =>
     serviceAccountsOf(one).some((other) => admitsAccount(one, { namespace, name: other.name }))
   if (podLogins(target).some(isAirflows))

@@ -11,7 +11,7 @@ import { requireTimerLogin, type TimerLogin } from './login.ts'
 import type { Scheduler } from './periods.ts'
 import { type Service, serviceUnit } from './service.ts'
 import { type Invocation, isSchedulable, timerFiles, variablesFile } from './timer.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import type { Observer } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
@@ -30,7 +30,7 @@ export interface WrittenSchedule {
  * Environment variables that specify paths and addresses. They are passed to the timer, so that it uses the same ones
  * as this command.
  */
-const PLACES = [
+const INHERITED_VARIABLES = [
   'XDG_CONFIG_HOME',
   'XDG_DATA_HOME',
   'PLENUM_OPENBAO',
@@ -44,8 +44,8 @@ const PLACES = [
   'AWS_ENDPOINT_URL_S3',
 ]
 
-const SERVICE_PLACES = [
-  ...PLACES,
+const INHERITED_SERVICE_VARIABLES = [
+  ...INHERITED_VARIABLES,
   'HOME',
   'PLENUM_CREDENTIALS',
   'AIRFLOW_HOME',
@@ -68,7 +68,7 @@ export async function scheduleJob(
   observer: Observer,
 ): Promise<WrittenSchedule & Pick<PlannedFiles, 'notes'>> {
   const name = jobName(hub, job.name)
-  const env = pick(hub.env.all(), PLACES)
+  const env = pick(hub.env.all(), INHERITED_VARIABLES)
   const timer = { ...job, name, env, folder: process.cwd(), user: userInfo().username }
   requireSchedulable(timer)
   const { texts, ...rest } =
@@ -78,7 +78,7 @@ export async function scheduleJob(
 
 async function planTimer(hub: OpenHub, scheduler: 'systemd' | 'cron', timer: KubernetesJob): Promise<PlannedFiles> {
   const { name, login, variables = [] } = timer
-  if (timer.namespace !== undefined) throw wrongCall('--namespace requires --schedule kubernetes')
+  if (timer.namespace !== undefined) throw usageError('--namespace requires --schedule kubernetes')
   await login?.setUp?.(undefined)
   return {
     texts: timerFiles(scheduler, timer),
@@ -116,7 +116,7 @@ export function scheduleService(
     user,
     isRoot: uid === 0,
     folder: process.cwd(),
-    env: pick(processEnv, SERVICE_PLACES),
+    env: pick(processEnv, INHERITED_SERVICE_VARIABLES),
     reads: [...job.reads, ...named],
     needsVariables: variables.length > 0,
   }
@@ -132,7 +132,7 @@ function pick(env: NodeJS.ProcessEnv, names: readonly string[]): Record<string, 
 
 function requireSchedulable(invocation: Invocation): void {
   if (!isSchedulable(invocation))
-    throw wrongCall(
+    throw usageError(
       'a path or argument contains a backslash or a line break',
       'a timer or service cannot use these characters: choose another name',
     )

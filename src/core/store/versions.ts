@@ -13,7 +13,7 @@ import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../
 import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
 import { type CustomMetadata, isChangeRecord, isCopy } from '../../hub/marks.ts'
 import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
-import { MAX_ATTEMPTS } from '../../vault/lost-answer.ts'
+import { MAX_ATTEMPTS } from '../../vault/lost-response.ts'
 
 /**
  * A write to an entry's data. `patch` is a JSON merge patch, which does not need permission to read the other fields.

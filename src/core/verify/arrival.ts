@@ -49,7 +49,7 @@ export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
 
 export interface ArrivalOptions
   extends Pick<VerifyOptions, 'hub' | 'access' | 'concurrency' | 'onProgress' | 'signal'> {
-  /** Creates a client that logs in as the role. Called once per role. `proveArrival` closes the client. */
+  /** Creates a client that logs in as the role. Called once per role. `verifyImportedEntries` closes the client. */
   readonly clientFor: (role: HubRole) => VaultClient
   /** Returns whether `clientFor` uses the user's own login for this role. Default: never. */
   readonly isUntried?: ((role: HubRole) => boolean) | undefined
@@ -58,7 +58,7 @@ export interface ArrivalOptions
 }
 
 /** Verifies the imported entries and returns one finding per entry, in the order of `objects`. */
-export async function proveArrival(options: ArrivalOptions): Promise<ArrivalFinding[]> {
+export async function verifyImportedEntries(options: ArrivalOptions): Promise<ArrivalFinding[]> {
   const { hub, access, clientFor, isUntried, objects, concurrency, onProgress } = options
   const clients = new Map<HubRole, VaultClient>()
   /** Returns the role's client, creating it on first use. */
@@ -73,7 +73,7 @@ export async function proveArrival(options: ArrivalOptions): Promise<ArrivalFind
     const backwards = await mapBounded(objects.toReversed(), concurrency, async ({ data, ...object }) => {
       const { kind, project } = object
       const role = roleOf(access, kind === 'secret' ? { kind: 'project', project } : readerOfProject(hub, project))
-      const outcome = await proveOne({ data, ...object }, clientOf(role), options)
+      const outcome = await verifyImportedEntry({ data, ...object }, clientOf(role), options)
       done += 1
       onProgress?.(done, objects.length)
       return { ...object, outcome, ...(isUntried?.(role) === true && { untriedRole: role.name }) }
@@ -93,8 +93,12 @@ export function compareDigests(
   return fields.length === 0 ? { kind: 'equal' } : { kind: 'different', fields: [...fields].sort() }
 }
 
-async function proveOne(object: ExpectedObject, client: VaultClient, options: ArrivalOptions): Promise<ArrivalOutcome> {
-  if (object.kind === 'secret') return proveSecret(object, client, options)
+async function verifyImportedEntry(
+  object: ExpectedObject,
+  client: VaultClient,
+  options: ArrivalOptions,
+): Promise<ArrivalOutcome> {
+  if (object.kind === 'secret') return verifyImportedSecret(object, client, options)
   const { hub, key, signal } = options
   const { kind, id, project, path, data } = object
   const { generation } = providerOf(hub.airflow.provider)
@@ -121,7 +125,7 @@ export function isTypeTranslated(data: Sensitive<JsonObject>, read: AirflowReadi
   return read.kind === 'connection' && (read.connection.connType ?? '') !== (data.reveal()['conn_type'] ?? '')
 }
 
-async function proveSecret(
+async function verifyImportedSecret(
   { path, data }: ExpectedObject,
   client: VaultClient,
   { hub, key, signal }: ArrivalOptions,

@@ -6,12 +6,12 @@
 import {
   type CustomMetadata,
   type DeclaredEntry,
-  foldersAsked,
+  lookupFoldersOf,
   type Hub,
   type HubAccess,
   hubOfProject,
   type HubRole,
-  isBroughtIn,
+  isImportedOrSynced,
   isMarked,
   isMeantFor,
   isReader,
@@ -34,7 +34,7 @@ import type { OnRead } from './lookup.ts'
  * An entry name that is never declared. Vault must respond with 404. A 403 makes Airflow's backend raise an error, and
  * Airflow then misses secrets that it would find in other sources.
  */
-export const NO_SUCH = 'plenum-verify-no-such-entry'
+export const NONEXISTENT_ENTRY = 'plenum-verify-no-such-entry'
 
 export interface Check {
   readonly role: HubRole
@@ -76,12 +76,14 @@ function readerChecks(hub: Hub, role: HubRole): Check[] {
   const { mount } = hub.vault
   const check = checkOf(role)
   return [
-    ...OBJECT_KINDS.flatMap((kind) => foldersAsked(hub, role.purpose, kind)).flatMap((prefix) => [
-      check('miss', 'GET', `${mount}/data/${prefix}/${NO_SUCH}`),
+    ...OBJECT_KINDS.flatMap((kind) => lookupFoldersOf(hub, role.purpose, kind)).flatMap((prefix) => [
+      check('miss', 'GET', `${mount}/data/${prefix}/${NONEXISTENT_ENTRY}`),
       check('refused', 'LIST', `${mount}/metadata/${prefix}`),
-      check('refused', 'GET', `${mount}/metadata/${prefix}/${NO_SUCH}`),
+      check('refused', 'GET', `${mount}/metadata/${prefix}/${NONEXISTENT_ENTRY}`),
     ]),
-    ...hub.projects.map(({ name }) => check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NO_SUCH}`)),
+    ...hub.projects.map(({ name }) =>
+      check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NONEXISTENT_ENTRY}`),
+    ),
   ]
 }
 
@@ -96,10 +98,10 @@ function isolationChecks(hub: Hub, role: HubRole): Check[] {
   const open = 'project' in purpose ? [SHARED, vaultNameOf(hub, purpose.project)] : [SHARED]
   const foreign = hub.entries.filter((entry) => entry.kind !== 'secret' && !isMeantFor(purpose, entry))
   return [
-    ...foldersBut(hub, open).map((folder) => get('refused', `${folder}/${NO_SUCH}`)),
+    ...foldersExcept(hub, open).map((folder) => get('refused', `${folder}/${NONEXISTENT_ENTRY}`)),
     ...sampleOf(foreign).flatMap(({ kind, id, path }) => [
       get('refused', path),
-      ...(kind === 'secret' ? [] : foldersAsked(hub, purpose, kind)).map((folder, index): Check => {
+      ...(kind === 'secret' ? [] : lookupFoldersOf(hub, purpose, kind)).map((folder, index): Check => {
         const own = { mount: hub.vault.mount, path: `${folder}/${id}` }
         return { ...get('gone', own.path), ...(purpose.kind === 'team' && index === 0 ? { own } : {}) }
       }),
@@ -116,14 +118,14 @@ function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const secrets = hub.projects.flatMap(({ name }) => (name === project ? [] : projectFolder(hub, name)))
   return [
     check('gone', 'GET', `sys/policies/acl/${layoutPolicies(hub)[0]}`),
-    ...[...foldersBut(hub, [vaultNameOf(hub, project)]), ...secrets].map((folder) =>
-      check('refused', 'GET', `${hub.vault.mount}/data/${folder}/${NO_SUCH}`),
+    ...[...foldersExcept(hub, [vaultNameOf(hub, project)]), ...secrets].map((folder) =>
+      check('refused', 'GET', `${hub.vault.mount}/data/${folder}/${NONEXISTENT_ENTRY}`),
     ),
   ]
 }
 
 /** Returns the common folders and the folders of all teams except `teams`. */
-function foldersBut(hub: Hub, teams: readonly string[]): string[] {
+function foldersExcept(hub: Hub, teams: readonly string[]): string[] {
   const others = [undefined, ...teamFolders(hub).filter((team) => !teams.includes(team))]
   return others.flatMap((team) => OBJECT_KINDS.map((kind) => objectFolder(hub.vault, kind, team)))
 }
@@ -145,9 +147,13 @@ function projectChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const own = hub.entries.filter((entry) => entry.kind === 'secret' && entry.project === project)
   const others = hub.projects.filter(({ name }) => name !== project)
   return [
-    ...[connections, variables].map((prefix) => check('refused', 'GET', `${mount}/data/${prefix}/${NO_SUCH}`)),
+    ...[connections, variables].map((prefix) =>
+      check('refused', 'GET', `${mount}/data/${prefix}/${NONEXISTENT_ENTRY}`),
+    ),
     check('refused', 'LIST', `${mount}/metadata/${projects}`),
-    ...others.map(({ name }) => check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NO_SUCH}`)),
+    ...others.map(({ name }) =>
+      check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NONEXISTENT_ENTRY}`),
+    ),
     ...own.map((entry) => check('found', 'GET', `${mount}/data/${entry.path}`, { mount, entry })),
   ]
 }
@@ -156,9 +162,9 @@ function pageChecks(hub: Hub, role: HubRole): Check[] {
   const { mount, connections, variables } = hub.vault
   const check = checkOf(role)
   const withValues = [
-    ...foldersBut(hub, []).map((folder) => `${folder}/${NO_SUCH}`),
+    ...foldersExcept(hub, []).map((folder) => `${folder}/${NONEXISTENT_ENTRY}`),
     ...hub.projects.flatMap(({ name, vaultName = name }) => [
-      `${projectFolder(hub, name)}/${NO_SUCH}`,
+      `${projectFolder(hub, name)}/${NONEXISTENT_ENTRY}`,
       catalogPath(hub.name, vaultName),
     ]),
   ]
@@ -230,12 +236,12 @@ async function answerTo(
  * yet.
  */
 function isPlacedByApply(marks: CustomMetadata): boolean {
-  return isMarked(marks) && !isBroughtIn(marks)
+  return isMarked(marks) && !isImportedOrSynced(marks)
 }
 
-type Judge = (answer: Exclude<Answer, { kind: 'failed' }>, check: Check) => IsolationFinding['problem']
+type ResponseCheck = (answer: Exclude<Answer, { kind: 'failed' }>, check: Check) => IsolationFinding['problem']
 
-const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
+const PROBLEMS: Readonly<Record<Check['expected'], ResponseCheck>> = {
   found: (answer, { path, role, secret }) => {
     if (answer.kind === 'found') return undefined
     return answer.kind === 'denied'

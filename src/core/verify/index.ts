@@ -5,19 +5,19 @@
  *   arrival        verifies an import by comparing what each client reads with the source
  *   real-backend   compares the results with those of a real Airflow installation
  */
-export { type ArrivalFinding, type ArrivalOutcome, type ExpectedObject, proveArrival } from './arrival.ts'
+export { type ArrivalFinding, type ArrivalOutcome, type ExpectedObject, verifyImportedEntries } from './arrival.ts'
 export type { VerifyReport } from './findings.ts'
 export {
   compareReal,
   parseRealAnswer,
   type RealAnswer,
-  type RealBackendOrder,
+  type RealBackendRequest,
   type RealFinding,
   realBackendInput,
 } from './real-backend.ts'
 export { type Cause, causesOf, lostOptionCauses } from './real-backend-causes.ts'
 export { REAL_BACKEND_PROGRAM } from './real-backend-program.ts'
-export { findingLines, problemsOf, problemTable, renderVerify, verifyDocument, verifySums } from './render.ts'
+export { findingLines, problemsOf, problemTable, renderVerify, verifyDocument, verifySummaryLines } from './render.ts'
 export {
   explainRefusedLogin,
   type LoginFacts,

@@ -11,7 +11,7 @@ import {
 } from '../../airflow/index.ts'
 import {
   type DeclaredEntry,
-  foldersAsked,
+  lookupFoldersOf,
   type Hub,
   type HubRole,
   interruptedHistory,
@@ -41,7 +41,7 @@ export function lookupsOf(hub: Hub, { name, purpose }: HubRole): DeclaredLookup[
   const { entries, vault, airflow } = hub
   const lookup = (kind: Lookup['kind'], id: string, entry: DeclaredEntry): DeclaredLookup => {
     const { project, external, copies = [] } = entry
-    const asked = kind === 'option' ? [] : foldersAsked(hub, purpose, kind).map((folder) => `${folder}/${id}`)
+    const asked = kind === 'option' ? [] : lookupFoldersOf(hub, purpose, kind).map((folder) => `${folder}/${id}`)
     const path = asked.find((one) => one === entry.path || copies.includes(one)) ?? entry.path
     const before = asked.slice(0, asked.indexOf(path))
     const role = hub.teams === undefined ? {} : { role: name }
@@ -80,7 +80,7 @@ export async function makeLookup(
   const { mount, generation, key, signal, onFound } = options
   const found = (data: SecretData): LookupOutcome => {
     onFound?.(data)
-    return judgeStored(lookup, data, generation, key)
+    return outcomeOfStored(lookup, data, generation, key)
   }
   try {
     for (const path of lookup.before ?? []) {
@@ -102,7 +102,7 @@ export async function makeLookup(
 }
 
 /** Returns the outcome of Airflow reading the stored data of an entry. Pure. */
-export function judgeStored(
+export function outcomeOfStored(
   lookup: Lookup,
   data: SecretData,
   generation: ProviderGeneration,

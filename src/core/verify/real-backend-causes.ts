@@ -2,7 +2,7 @@
  * Examines the settings and environment of a real Airflow installation to explain why it cannot read its entries from
  * Vault. Pure.
  */
-import type { AskedBackend } from './real-backend.ts'
+import type { AirflowBackendInfo } from './real-backend.ts'
 
 export interface Cause {
   readonly text: string
@@ -12,7 +12,7 @@ export interface Cause {
 /**
  * Returns the likely causes of failed lookups. `settingsFile` is the settings file that Plenum wrote for this Airflow.
  */
-export function causesOf(asked: AskedBackend, settingsFile: string): readonly Cause[] {
+export function causesOf(asked: AirflowBackendInfo, settingsFile: string): readonly Cause[] {
   const { backend, isVault, backendFrom = "Airflow's configuration", kwargsFrom = "Airflow's configuration" } = asked
   const startWith = `start Airflow with the settings in ${settingsFile}`
   if (!isVault) {
@@ -43,7 +43,7 @@ export function causesOf(asked: AskedBackend, settingsFile: string): readonly Ca
  * Returns a cause for each option that Airflow looks up in Vault and does not find. These are reported even if all
  * other lookups succeed.
  */
-export function lostOptionCauses({ lostOptions }: AskedBackend): readonly Cause[] {
+export function lostOptionCauses({ lostOptions }: AirflowBackendInfo): readonly Cause[] {
   return lostOptions.map((setting) => ({
     text: `${setting} refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value`,
     hint: 'map the option to its secret under airflow.options in plenum.yaml, and remove the setting',

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { fingerprint, fingerprintKey, sensitive } from '../../base/sensitive/index.ts'
 import type { LookupFinding } from './findings.ts'
-import { type AskedBackend, compareReal, parseRealAnswer, realBackendInput } from './real-backend.ts'
+import { type AirflowBackendInfo, compareReal, parseRealAnswer, realBackendInput } from './real-backend.ts'
 import { causesOf, lostOptionCauses } from './real-backend-causes.ts'
 
 const lookup = (id: string, outcome: LookupFinding['outcome']): LookupFinding => ({
@@ -19,7 +19,7 @@ const resolved = (digests: Record<string, string>): LookupFinding['outcome'] => 
 })
 const line = (record: object): string => `plenum-answer:${JSON.stringify(record)}`
 
-const ASKED: AskedBackend = {
+const ASKED: AirflowBackendInfo = {
   backend: 'a.VaultBackend',
   isVault: true,
   backendFrom: 'AIRFLOW__SECRETS__BACKEND',
@@ -121,10 +121,10 @@ it('the input has the look-ups, the settings, and only digests of the keyword ar
 })
 
 describe('the causes', () => {
-  const texts = (asked: Partial<AskedBackend>): readonly string[] =>
+  const texts = (asked: Partial<AirflowBackendInfo>): readonly string[] =>
     causesOf({ ...ASKED, ...asked }, '.plenum/airflow.env').map(({ text }) => text)
 
-  it.each<[Partial<AskedBackend>, string]>([
+  it.each<[Partial<AirflowBackendInfo>, string]>([
     [
       { isVault: false, backend: 'a.Other', differing: ['url'] },
       'AIRFLOW__SECRETS__BACKEND names a.Other, which is not VaultBackend',

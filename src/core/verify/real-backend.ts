@@ -25,14 +25,14 @@ export type RealAnswer =
       readonly kind: 'answers'
       readonly airflow: string
       readonly provider: string
-      readonly asked: AskedBackend
+      readonly asked: AirflowBackendInfo
       readonly outcomes: ReadonlyMap<string, RealOutcome>
     }
   /** The backend could not be created. `kwargsFrom` is the setting that contains its keyword arguments. */
   | { readonly kind: 'broken'; readonly reason: string; readonly kwargsFrom: string | undefined }
 
 /** The secrets backend that Airflow uses, and the settings that affect how it connects to Vault. */
-export interface AskedBackend {
+export interface AirflowBackendInfo {
   /** The backend's class, such as `airflow.providers.hashicorp.secrets.vault.VaultBackend`. */
   readonly backend: string
   readonly isVault: boolean
@@ -62,7 +62,7 @@ export interface RealFinding extends Lookup {
   readonly difference: string | undefined
 }
 
-export interface RealBackendOrder {
+export interface RealBackendRequest {
   readonly lookups: readonly Lookup[]
   readonly key: FingerprintKey
   /** The settings to use if Airflow has no secrets backend configured. */
@@ -79,7 +79,14 @@ export interface RealBackendOrder {
  * Builds the Python program's standard input. It contains the digest key, so it must never be written to a file or
  * passed as an argument.
  */
-export function realBackendInput({ lookups, key, settings, kwargs, replacesKwargs, token }: RealBackendOrder): string {
+export function realBackendInput({
+  lookups,
+  key,
+  settings,
+  kwargs,
+  replacesKwargs,
+  token,
+}: RealBackendRequest): string {
   const given = replacesKwargs === true ? withInlineKwargs(settings, kwargs.reveal()) : settings
   const digests = Object.entries(kwargs.reveal()).map(([name, value]) => [name, fingerprint(sensitive(value), key)])
   return JSON.stringify({
@@ -93,7 +100,7 @@ export function realBackendInput({ lookups, key, settings, kwargs, replacesKwarg
 
 export function parseRealAnswer(stdout: string): RealAnswer {
   let versions: { readonly airflow: string; readonly provider: string } | undefined
-  let asked: AskedBackend | undefined
+  let asked: AirflowBackendInfo | undefined
   const outcomes = new Map<string, RealOutcome>()
   for (const line of stdout.split('\n')) {
     const record = line.startsWith(ANSWER_MARK) ? parseRecord(line.slice(ANSWER_MARK.length)) : undefined
@@ -102,7 +109,7 @@ export function parseRealAnswer(stdout: string): RealAnswer {
       return { kind: 'broken', reason: String(record['reason']), kwargsFrom: textOf(record['kwargsFrom']) }
     if (record['kind'] === 'versions')
       versions = { airflow: String(record['airflow']), provider: String(record['provider']) }
-    if (record['kind'] === 'asked') asked = askedBackend(record)
+    if (record['kind'] === 'asked') asked = parseBackendInfo(record)
     const outcome = outcomeOf(record)
     if (outcome !== undefined) outcomes.set(keyOf({ kind: String(record['kind']), id: String(record['id']) }), outcome)
   }
@@ -111,7 +118,7 @@ export function parseRealAnswer(stdout: string): RealAnswer {
     : { kind: 'answers', ...versions, asked, outcomes }
 }
 
-function askedBackend(record: Readonly<Record<string, unknown>>): AskedBackend {
+function parseBackendInfo(record: Readonly<Record<string, unknown>>): AirflowBackendInfo {
   return {
     backend: String(record['backend']),
     isVault: record['isVault'] === true,

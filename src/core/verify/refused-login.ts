@@ -49,7 +49,7 @@ export function explainRefusedLogin(
   if (code !== 'vault-bad-request') return undefined
   if (errors.some((text) => text.includes('source address')))
     return { text: 'the role is not allowed to log in from this address' }
-  return { text: explainWrong(facts), hint: `the role ID or secret ID is invalid: ${newCredentialsHint}` }
+  return { text: explainInvalidCredentials(facts), hint: `the role ID or secret ID is invalid: ${newCredentialsHint}` }
 }
 
 /** Returns the hint for a rejected platform token. Vault's own error message gives the specific reason. */
@@ -72,7 +72,7 @@ function explainDenial(found: LoginFacts | undefined): RefusedLogin {
   }
 }
 
-function explainWrong(facts: RoleFacts | undefined): string {
+function explainInvalidCredentials(facts: RoleFacts | undefined): string {
   if (facts === undefined)
     return 'the secret ID has expired, has no uses left or was destroyed, or the role was recreated'
   const { settings, isItsRoleId, secretId } = facts

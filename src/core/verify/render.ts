@@ -22,11 +22,11 @@ export interface Line {
 
 /** Renders one line per finding, each followed by its hint, and then the totals. */
 export function renderVerify(report: VerifyReport, paint: VerifyPaint): string {
-  return [...findingLines(report, paint), ...verifySums(report)].join('\n')
+  return [...findingLines(report, paint), ...verifySummaryLines(report)].join('\n')
 }
 
 /** Returns the summary lines, such as `3 of 3 projects can read their own secrets and nothing else`. */
-export function verifySums({ lookups, isolation, provider, values = [] }: VerifyReport): string[] {
+export function verifySummaryLines({ lookups, isolation, provider, values = [] }: VerifyReport): string[] {
   const resolved = lookups.filter(({ outcome }) => outcome.kind === 'resolved').length
   const elsewhere = lookups.filter(
     ({ outcome }) => outcome.kind === 'untried' && outcome.elsewhere !== undefined,

@@ -8,7 +8,7 @@
  * Values are not compared with plenum.yaml (`plan` does that), so none of the file's references need to be resolved.
  */
 import { providerOf } from '../../airflow/index.ts'
-import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
+import { type ConcurrencyLimit, mapBounded } from '../../base/concurrency/index.ts'
 import {
   type DeclaredEntry,
   type Hub,
@@ -16,7 +16,7 @@ import {
   hubOfProject,
   type HubRole,
   isReader,
-  placeOfRole,
+  locationOfRole,
   readerOfProject,
   restoreHint,
   roleOf,
@@ -47,7 +47,7 @@ export interface VerifyOptions {
   /** Returns the hint to show when a role's platform token is rejected. The default refers to the token file. */
   readonly refusedHintOf?: ((role: HubRole) => string | undefined) | undefined
   /** The maximum number of concurrent requests. */
-  readonly concurrency: Bound
+  readonly concurrency: ConcurrencyLimit
   /**
    * The key for computing digests of the values that Airflow reads, so that they can be compared. Default: no digests
    * are computed.
@@ -73,7 +73,7 @@ export class Elsewhere {
 }
 
 /** A role with the result of its first check and, if it could log in, its client and remaining checks. */
-interface Entered {
+interface RoleLoginResult {
   readonly role: HubRole
   readonly first: IsolationFinding
   readonly inside: { readonly client: VaultClient; readonly rest: readonly Check[] } | undefined
@@ -92,15 +92,15 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
       return { role, client, checks }
     })
     const entered = await mapBounded(roles, concurrency, async ({ role, client, checks }) =>
-      client instanceof Elsewhere ? leaveOut(role, client, checks) : enter(role, client, checks, options),
+      client instanceof Elsewhere ? skipRole(role, client, checks) : logInAndCheck(role, client, checks, options),
     )
-    return await verifyEntered(entered, options)
+    return await verifyLoggedInRoles(entered, options)
   } finally {
     await Promise.all(clients.map((client) => client.close()))
   }
 }
 
-async function verifyEntered(entered: readonly Entered[], options: VerifyOptions): Promise<VerifyReport> {
+async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options: VerifyOptions): Promise<VerifyReport> {
   const { hub, project, concurrency, signal } = options
   // With team roles, a key is always needed to compare copies with their originals by digest.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
@@ -192,12 +192,12 @@ function comparedWithOriginals(
 }
 
 /** Runs a role's first check, which also logs it in. If the login fails, the role's other checks are skipped. */
-async function enter(
+async function logInAndCheck(
   role: HubRole,
   client: VaultClient,
   [first, ...rest]: readonly Check[],
   { factsOf, newCredentialsHint, refusedHintOf, signal }: VerifyOptions,
-): Promise<Entered> {
+): Promise<RoleLoginResult> {
   const loginPath = loginPathOf(role)
   if (first === undefined) throw new Error(`no checks for role ${role.name}`)
   try {
@@ -219,7 +219,7 @@ async function enter(
   }
 }
 
-function leaveOut(role: HubRole, { text, hint, lacksToken }: Elsewhere, [first]: readonly Check[]): Entered {
+function skipRole(role: HubRole, { text, hint, lacksToken }: Elsewhere, [first]: readonly Check[]): RoleLoginResult {
   if (first === undefined) throw new Error(`no checks for role ${role.name}`)
   const problem = { text: `permissions were not tested from this machine: ${text}`, hint }
   const finding = { ...loginFinding(role, first, problem), isUntried: true as const, ...(lacksToken && { lacksToken }) }
@@ -231,5 +231,5 @@ function loginFinding(role: HubRole, { subject }: Check, problem: IsolationFindi
 }
 
 function loginPathOf(role: HubRole): string {
-  return `auth/${placeOfRole(role).mount}/login`
+  return `auth/${locationOfRole(role).mount}/login`
 }

@@ -3,13 +3,13 @@ import { statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type AccessReview, reportFiles } from './model/report.ts'
 import { surveyLogs } from './model/review.ts'
-import { judgeGrants } from './model/verdicts.ts'
+import { evaluateGrants } from './model/verdicts.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type Hub, namePrefix, personPolicyPrefix } from '../../hub/index.ts'
 import { readMountAccessors } from '../../vault/sys.ts'
 import { openAuditLogs } from '../../core/audit-log/find.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
@@ -40,7 +40,7 @@ export async function reviewAccess(
   const { hub, environment } = open
   const until = Date.now()
   const { since = until - QUARTER, maxSilence, observer, signal } = options
-  if (since >= until) throw wrongCall('--since must be in the past', 'pass a duration such as 90d, or a past date')
+  if (since >= until) throw usageError('--since must be in the past', 'pass a duration such as 90d, or a past date')
   const { logs, writers } = await openAuditLogs(open, options.auditLog, signal)
   if (logs.length === 0)
     throw new CommandError('access-no-log', `no audit log for environment ${environment} found on this machine`, {
@@ -64,7 +64,7 @@ export async function reviewAccess(
     return surveyLogs(granted, { ...survey, progress })
   })
   const isCovered = surveyed.gaps.length === 0
-  const grants = judgeGrants(granted, usage, {
+  const grants = evaluateGrants(granted, usage, {
     isCovered,
     now: until,
     isManaged: (policy) => policy.startsWith(namePrefix(hub)),

@@ -1,6 +1,6 @@
 /** Shows who can access an entry, and what a role, person or group can access, based on Vault's current policies. */
-import { reach, widestAcl } from './model/holders.ts'
-import type { EntryRight } from '../../core/access/rights.ts'
+import { accessToEntry, widestAcl } from './model/holders.ts'
+import type { EntryPermission } from '../../core/access/permissions.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { namePrefix } from '../../hub/index.ts'
 import { type EntryOptions, inSession, parseName } from '../../core/entries/find.ts'
@@ -17,7 +17,7 @@ export interface AccessShown {
     readonly kind: string
     readonly name: string
     readonly policies: readonly string[]
-    readonly entries: readonly { kind: string; id: string; right: EntryRight; policies: readonly string[] }[]
+    readonly entries: readonly { kind: string; id: string; right: EntryPermission; policies: readonly string[] }[]
   }[]
   /** Vault paths that could not be read or evaluated. */
   readonly unseen: readonly string[]
@@ -41,7 +41,7 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
       const isNamed = named.includes(holder)
       const acl = widestAcl(granted, holder.policies, Date.now())
       const reached = (isNamed ? all : entries).flatMap(({ kind, id, path, copies = [] }) => {
-        const found = reach(acl, mount, [path, ...copies])
+        const found = accessToEntry(acl, mount, [path, ...copies])
         return found ? { kind, id, ...found } : []
       })
       if (!isNamed && reached.length === 0) return []

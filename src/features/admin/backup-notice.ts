@@ -2,7 +2,7 @@
 import { backupRole } from '../../core/backups/policy.ts'
 import { AUTH_MOUNT, type Hub } from '../../hub/index.ts'
 
-export function backupReach({ vault }: Hub): string {
+export function describeBackupAccess({ vault }: Hub): string {
   return `can download a snapshot of the whole Vault, with every team's data (encrypted with Vault's keys), and can read every secret in the mount ${vault.mount} in plaintext, including other teams' secrets`
 }
 
@@ -10,7 +10,7 @@ export function backupReach({ vault }: Hub): string {
 export function backupNotice(hub: Hub): string {
   const role = `auth/${AUTH_MOUNT}/role/${backupRole(hub)}`
   return [
-    `# WARNING: the role ${backupRole(hub)} ${backupReach(hub).replace(', and ', ',\n# and ')}.`,
+    `# WARNING: the role ${backupRole(hub)} ${describeBackupAccess(hub).replace(', and ', ',\n# and ')}.`,
     "# The hub's operator cannot issue its credentials. On the machine that takes the backups, run `plenum backup setup`",
     '# with your token, or put these files into .plenum/credentials/ENVIRONMENT/backup, with mode 0600:',
     `#   vault read -field=role_id ${role}/role-id >role_id`,

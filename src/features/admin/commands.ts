@@ -6,7 +6,7 @@ import { backupRole } from '../../core/backups/policy.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { type DesiredSettings, idOf } from '../../core/plan/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { accessOf, namePrefix, operatorName, rolePlaceOf } from '../../hub/index.ts'
+import { accessOf, namePrefix, operatorName, parseRoleLocation } from '../../hub/index.ts'
 import { backupNotice } from './backup-notice.ts'
 import { type AdminSetup, rulesOf } from './setup.ts'
 import { requireUnusedFolders } from './shared-folders.ts'
@@ -47,9 +47,9 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
       last.includes(name) ? [] : [...(name === backupRole(hub) ? [backupNotice(hub)] : []), writePolicy(name, text)],
     ),
     ...ofKind(written, 'role').map(({ address, settings }) =>
-      writeJson(rolePath(rolePlaceOf(idOf(address))), settings),
+      writeJson(rolePath(parseRoleLocation(idOf(address))), settings),
     ),
-    ...ofKind(deleted, 'role').map(({ address }) => command('delete', rolePath(rolePlaceOf(idOf(address))))),
+    ...ofKind(deleted, 'role').map(({ address }) => command('delete', rolePath(parseRoleLocation(idOf(address))))),
     ...gone.map(([name]) => command('policy', 'delete', name)),
     ...last.flatMap((name) => policies.flatMap(([other, text]) => (other === name ? writePolicy(name, text) : []))),
   ])

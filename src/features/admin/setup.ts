@@ -1,8 +1,8 @@
 /** `plenum admin`: determines what Vault's administrator must set up for a confined hub. Changes nothing. */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { rolePath } from '../../core/admin/shell.ts'
-import { ASK_ADMINISTRATOR, isOfAdministrator, type OptionalPart, settingsOfPart } from '../../core/admin/state.ts'
+import { ASK_ADMINISTRATOR, needsAdministrator, type OptionalPart, settingsOfPart } from '../../core/admin/state.ts'
 import {
   type ActualSettings,
   type Address,
@@ -15,7 +15,7 @@ import {
 } from '../../core/plan/index.ts'
 import { planHub, type PlanHubOptions } from '../../core/reconcile/plan-and-apply.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { accessOf, hasDenial, isConfined, namePrefix, rolePlaceOf, withLeftovers } from '../../hub/index.ts'
+import { accessOf, hasDenial, isConfined, namePrefix, parseRoleLocation, withLeftovers } from '../../hub/index.ts'
 
 export interface AdminOptions extends Omit<PlanHubOptions, 'project'> {
   /** Skips contacting Vault, and assumes that nothing is set up for the hub yet. Default: false. */
@@ -39,7 +39,7 @@ export interface AdminSetup {
 /** @throws {HubReferenceError | CommandError | VaultError} */
 export async function planAdminSetup(open: OpenHub, options: AdminOptions): Promise<AdminSetup> {
   if (!isConfined(open.target))
-    throw wrongCall(
+    throw usageError(
       `environment ${open.environment} is not confined, so \`plenum apply\` writes its policies and roles itself`,
       open.target.kind === 'embedded'
         ? 'use -e to select an environment that uses your own Vault'
@@ -51,7 +51,7 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
     const hint = "run `plenum admin --offline` to print the initial setup; later changes require the operator's token"
     throw new CommandError('token-missing', cause.message, { hint, cause })
   })
-  const drifted = plan.drifted.find(isOfAdministrator)
+  const drifted = plan.drifted.find(needsAdministrator)
   if (drifted !== undefined)
     throw new CommandError(
       'plan-drifted',
@@ -60,7 +60,7 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
         hint: 'ask its owner to rename it, or pass --overwrite if it belongs to this hub',
       },
     )
-  const blocked = plan.blocked.find((one) => isOfAdministrator(one) && one.hint !== ASK_ADMINISTRATOR)
+  const blocked = plan.blocked.find((one) => needsAdministrator(one) && one.hint !== ASK_ADMINISTRATOR)
   if (blocked !== undefined) throw new CommandError('plan-blocked', blocked.text, { hint: blocked.hint })
   return setupOf(open, plan)
 }
@@ -87,7 +87,7 @@ function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   const known = new Set([...desired, ...due].map(({ address }) => address))
   const kept = stored.filter(({ managed, address }) => managed && !known.has(address))
   const paths = kept.map(({ kind, address }) =>
-    kind === 'role' ? rolePath(rolePlaceOf(idOf(address))) : `sys/policies/acl/${idOf(address)}`,
+    kind === 'role' ? rolePath(parseRoleLocation(idOf(address))) : `sys/policies/acl/${idOf(address)}`,
   )
   const comparing = ['ci', 'operator'].map((role) => `policy:${namePrefix(hub)}${role}`)
   const wanted = desired.map((one): DesiredSettings => {

@@ -9,7 +9,14 @@ import { AUTH_DESCRIPTION, maxLeaseTtlOf, MOUNT_DESCRIPTION } from '../../core/a
 import { backupRole } from '../../core/backups/policy.ts'
 import { type DesiredSettings, idOf } from '../../core/plan/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { accessOf, AUTH_MOUNT, REVOCATION_HEAD, rolePlaceOf, SETTING_NAMES, withoutDenials } from '../../hub/index.ts'
+import {
+  accessOf,
+  AUTH_MOUNT,
+  REVOCATION_HEAD,
+  parseRoleLocation,
+  SETTING_NAMES,
+  withoutDenials,
+} from '../../hub/index.ts'
 import { backupNotice } from './backup-notice.ts'
 import { type AdminSetup, rulesOf } from './setup.ts'
 import { folderGrant } from './shared-folders.ts'
@@ -144,7 +151,7 @@ function policyEntry(policy: DesiredSettings): string {
  * claim at commas and would accept each part.
  */
 function role({ address, settings }: DesiredSettings): string {
-  const place = rolePlaceOf(idOf(address))
+  const place = parseRoleLocation(idOf(address))
   // Underscores are doubled so that `a.b` and `a_b` get different labels.
   const label = idOf(address).replaceAll(/[^a-z0-9-]/gi, (one) => (one === '_' ? '__' : `_${one.charCodeAt(0)}_`))
   const isAppRole = place.mount === AUTH_MOUNT

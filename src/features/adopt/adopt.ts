@@ -23,7 +23,7 @@ import { activeAirflow } from './load-dags.ts'
 import { locateAirflow, projectFolder } from './locate.ts'
 import { planAdoption, type Planned, type PlanOptions } from './plan.ts'
 import { prepareFiles, writeFiles } from './project.ts'
-import { type AdoptionProof, loadBefore, prove } from './verify.ts'
+import { type AdoptionVerification, loadBefore, verifyAdoption } from './verify.ts'
 import { surveyProject } from './survey.ts'
 import { recordLabel } from './undo.ts'
 import { type Verdict, verdictOf } from './verdict.ts'
@@ -38,14 +38,14 @@ export interface Proposal {
   readonly vault: readonly string[]
 }
 
-export interface Asking {
+export interface ConfirmationOptions {
   readonly dryRun?: boolean | undefined
   readonly allowDirty?: boolean | undefined
   readonly show: (proposal: Proposal) => void
   readonly approve: () => Promise<boolean>
 }
 
-export interface AdoptOptions extends PlanOptions, Asking {
+export interface AdoptOptions extends PlanOptions, ConfirmationOptions {
   /** The Python interpreter used to load the DAGs. Must have Airflow installed. */
   readonly airflow?: string | undefined
 }
@@ -59,7 +59,7 @@ export interface Adoption extends Proposal, Verdict {
    * The number of connections and variables whose lookups were compared, and the Airflow services that look them up.
    */
   readonly compared: { readonly lookups: number; readonly services: readonly string[] }
-  readonly proof: AdoptionProof | undefined
+  readonly proof: AdoptionVerification | undefined
   /** Commands to run in the project's folder. */
   readonly next: readonly string[]
   /** Whether the values are in an embedded store in `.plenum`, which `git clean` would delete. */
@@ -121,7 +121,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
     recordHowItStarts(planned, isNew, options)
     await changeFiles(planned, edits, options)
   }
-  const proof = proves ? await prove(planned, before, { ...options, airflow }) : undefined
+  const proof = proves ? await verifyAdoption(planned, before, { ...options, airflow }) : undefined
   const next = connection?.next(vault.flatMap((one) => /^(?:connection|variable):(.*)/.exec(one)?.[1] ?? [])) ?? []
   const status = isIdle ? 'unchanged' : 'done'
   const { hub, target } = planned.hub

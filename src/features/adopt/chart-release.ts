@@ -2,11 +2,11 @@
  * Inspects the Helm release being adopted: its name, and whether Vault has the same values as its Kubernetes Secrets.
  */
 import { NotEditable, type VaultTarget } from '../../hub/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { checkAuthMethods } from '../../core/kubernetes/auth-setup.ts'
 import { BUILT_IN_OPTIONS, variableOfOption } from '../../core/kubernetes/chart.ts'
 import { type Kubectl, requestedKubectl } from '../../core/kubernetes/kubectl.ts'
-import { placeOfRelease, type ReleaseOptions } from '../../core/kubernetes/release.ts'
+import { resolveReleaseName, type ReleaseOptions } from '../../core/kubernetes/release.ts'
 import { readSecretKey, readWorkloads, type Workload } from '../../core/kubernetes/workloads.ts'
 import type { Plan } from '../../core/plan/index.ts'
 import { HUB_FILE, type OpenHub } from '../../core/runtime/open-hub.ts'
@@ -51,13 +51,13 @@ export function chartFlags(options: Omit<ChartOptions, 'signal'>): [flag: string
 export function amendHub(options: ChartOptions): (text: string, isNew: boolean) => string {
   for (const [flag, value] of chartFlags(options))
     if (flag.endsWith('-address') && !(/^https?:\/\/[^\s@]+$/.test(value) && URL.canParse(value)))
-      throw wrongCall(`${flag} must be a URL without credentials, such as https://vault.example.com:8200`)
+      throw usageError(`${flag} must be a URL without credentials, such as https://vault.example.com:8200`)
   return (text, isNew) => {
     try {
       return withVaultOptions(text, options, isNew)
     } catch (error) {
       if (!(error instanceof NotEditable)) throw error
-      throw wrongCall(
+      throw usageError(
         `cannot add the environment to ${HUB_FILE}: ${error.message}`,
         'add the environment to the file manually',
       )
@@ -69,7 +69,7 @@ export function amendHub(options: ChartOptions): (text: string, isNew: boolean) 
  * Rejects unreadable chart values, and options that would produce a plenum.yaml that does not match the release.
  * @throws {CommandError | NotEditable}
  */
-export function requireFitting(
+export function validateChartOptions(
   { draft, deployment }: Project,
   { hub, target, environment }: OpenHub,
   { doubts }: ImportHub,
@@ -81,27 +81,27 @@ export function requireFitting(
     vaultAddress !== undefined &&
     (target.kind === 'embedded' || new URL(target.address).href !== new URL(vaultAddress).href)
   )
-    throw wrongCall(`environment ${environment} already uses a different Vault`, 'pass a new environment name with -e')
+    throw usageError(`environment ${environment} already uses a different Vault`, 'pass a new environment name with -e')
   const [twin] = [...hub.environments].find(([name, other]) => name !== environment && isSameVault(target, other)) ?? []
   if (twin !== undefined)
-    throw wrongCall(
+    throw usageError(
       `environment ${twin} already uses this Vault, so the two environments would share entries and roles`,
       'use a separate Vault or Vault namespace for each environment',
     )
   if (teams !== undefined && hub.teams === undefined)
-    throw wrongCall(
+    throw usageError(
       `--teams can only be used when creating a new ${HUB_FILE}`,
       'see docs/teams.md to migrate an existing hub',
     )
   if (login === 'approle' && target.kind === 'remote' && target.airflowAuth !== undefined)
-    throw wrongCall(
+    throw usageError(
       `--login approle conflicts with airflow_auth for environment ${environment} in ${HUB_FILE}`,
       'remove airflow_auth, or omit --login',
     )
   if (target.kind === 'embedded' && (doubts.length > 0 || chartFlags(options).length > 0))
-    throw wrongCall(NO_EMBEDDED, `specify your Vault: \`${WITH_VAULT}\``)
+    throw usageError(NO_EMBEDDED, `specify your Vault: \`${WITH_VAULT}\``)
   if (doubts.length > 0 && deployment.chart?.isOfficial === true && options.airflowVersion === undefined)
-    throw wrongCall(
+    throw usageError(
       "cannot determine the Airflow version from the chart values, and the chart's service accounts depend on it",
       'pass --airflow-version',
     )
@@ -122,7 +122,7 @@ export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['
   const hasLogin = ({ target }: OpenHub): boolean => target.kind === 'remote' && target.airflowAuth !== undefined
   const taken = changes.filter(({ kind, action }) => kind === 'role' && action === 'update')
   if (hasLogin(before) || !hasLogin(after) || taken.length === 0) return
-  throw wrongCall(
+  throw usageError(
     `Vault already has ${someOf(taken.map(({ address }) => address))} for other service accounts, which would be locked out`,
     'use a different Vault, or pass --overwrite if no release uses these roles',
   )
@@ -143,7 +143,7 @@ export async function readRelease(
 ): Promise<ReleaseFacts> {
   const { chart } = project.deployment
   const given = { release: options.release ?? chart?.release, namespace: options.namespace ?? chart?.namespace }
-  const { name, namespace } = placeOfRelease(hub, given)
+  const { name, namespace } = resolveReleaseName(hub, given)
   const hasAccounts = hub.target.kind === 'remote' && hub.target.airflowAuth !== undefined
   const place = { name, namespace, isGuess: !hasAccounts && Object.values(given).includes(undefined) }
   const own = [...hub.hub.airflow.options].filter(([option]) => BUILT_IN_OPTIONS.includes(option))
@@ -163,7 +163,7 @@ export async function readRelease(
 }
 
 /** Describes what is missing from the pods' auth method, with the script that sets it up. */
-export interface Unready {
+export interface AuthMethodProblem {
   readonly text: string
   readonly script: string | undefined
 }
@@ -172,7 +172,10 @@ export interface Unready {
  * Returns the first auth method that is not set up, since its roles cannot be written yet. Methods that the token
  * cannot check are left to the plan.
  */
-export async function unreadyMethod(hub: OpenHub, options: ChartOptions): Promise<Unready | undefined> {
+export async function findAuthMethodProblem(
+  hub: OpenHub,
+  options: ChartOptions,
+): Promise<AuthMethodProblem | undefined> {
   const { methods, script } = await checkAuthMethods(hub, options)
   const method = methods.find(({ state }) => state !== 'ready' && state !== 'unknown')
   return method && { text: method.text, script }

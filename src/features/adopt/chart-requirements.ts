@@ -22,7 +22,7 @@ import type { ReleaseFacts } from './chart-release.ts'
 import { backendSettings } from './model/chart-backend.ts'
 import { chartValues } from './model/chart-files.ts'
 import { PROVIDER, provideImage } from './model/provider.ts'
-import { AGAIN, NotWirable, someOf } from './model/step.ts'
+import { RERUN_ADOPT, NotWirable, someOf } from './model/step.ts'
 import { leadsToHub } from './model/wiring.ts'
 import { inScheduler } from './database.ts'
 import type { Project } from './project.ts'
@@ -42,7 +42,7 @@ export function requireOwnFile({ draft, deployment }: Project, { hub, environmen
   if (other !== undefined && !isNamed(hub.environments.get(environment)))
     throw new NotWirable(
       `${someOf(files)} points to the Vault of environment ${other}. Create a separate values file for this release`,
-      [`${AGAIN} ${[...deployment.files.map(shellQuote), 'FILE'].map((file) => `--file ${file}`).join(' ')}`],
+      [`${RERUN_ADOPT} ${[...deployment.files.map(shellQuote), 'FILE'].map((file) => `--file ${file}`).join(' ')}`],
     )
 }
 
@@ -53,7 +53,7 @@ export function requireQueues({ teams }: HubPods, values: Json): void {
     if (isMapping(set) && queueSettings(set, values, queue) === undefined)
       throw new NotWirable(
         `with their current command or args, the workers would not consume the queue ${queue}. Change the command to \`airflow celery worker -q {{ .Values.workers.queue }}\``,
-        [AGAIN],
+        [RERUN_ADOPT],
       )
   }
 }
@@ -70,49 +70,49 @@ export function requireWirable(
   if (chart?.isOfficial !== true)
     throw new NotWirable(
       "these values are not for the official Airflow chart. Add the environment variables and volumes from the generated patch to the chart's pods",
-      ['plenum airflow config patch', `${AGAIN} --wired`],
+      ['plenum airflow config patch', `${RERUN_ADOPT} --wired`],
     )
   const last = files.at(-1) ?? ''
   // If the shared file already points to Vault, the other releases must override its settings anyway.
   if (chart.shared.includes(last) && !leadsToHub(project.draft.read(last), undefined))
     throw new NotWirable(
       `other releases also use ${last} and would be connected to this Vault too. Specify the values files for this release`,
-      [`${AGAIN} --file ${shellQuote(last)} --file FILE`],
+      [`${RERUN_ADOPT} --file ${shellQuote(last)} --file FILE`],
     )
   const [deployed] = sources.versions.flatMap(({ of, versions }) => (of === 'airflow' ? versions : []))
   if (deployed !== undefined && Number.parseInt(deployed) !== Number.parseInt(release.airflowVersion))
     throw new NotWirable(
       `the chart values specify Airflow ${deployed}, but ${HUB_FILE} specifies ${release.airflowVersion}. Correct the version and provider in that file, because the service accounts and settings depend on them`,
-      [AGAIN],
+      [RERUN_ADOPT],
     )
   const needed = pods.teams.length === 0 ? CHART_VERSIONS.volumes : CHART_VERSIONS.workerSets
   if (chart.version !== undefined && chart.version.localeCompare(needed, 'en', { numeric: true }) < 0)
     throw new NotWirable(
       `the repository uses chart version ${chart.version}, but these settings require ${needed}. Upgrade the chart first`,
-      [AGAIN],
+      [RERUN_ADOPT],
     )
   if (hasOwnPodTemplate(values))
     throw new NotWirable(
       'task pods use a custom pod template, so they would not get the token for logging in to Vault. Add the generated values to the release, and copy their volume and settings into the template',
-      ['plenum airflow config helm', `${AGAIN} --wired`],
+      ['plenum airflow config helm', `${RERUN_ADOPT} --wired`],
     )
   const [refused] = unadmittedAccounts(pods, release, facts.namespace)
   if (refused !== undefined)
     throw new NotWirable(
       `${HUB_FILE} does not allow ${someOf(refused.accounts)} in namespace ${facts.namespace} to log in as ${shortRoleName(refused.role)}. Correct the service accounts and namespaces in that file, or correct --release and --namespace`,
-      [AGAIN],
+      [RERUN_ADOPT],
     )
   if (pods.teams.length === 0) return
   if (!/Celery|Kubernetes/.test(executorOf(values)))
     throw new NotWirable(
       `the ${executorOf(values)} runs all tasks in one pod, so teams cannot be isolated. Use the CeleryExecutor or the KubernetesExecutor`,
-      [AGAIN],
+      [RERUN_ADOPT],
     )
   const own = code.find(({ path }) => posix.basename(path) === 'airflow_local_settings.py')
   if (own !== undefined && textAt(values, [LOCAL_SETTINGS]) === undefined)
     throw new NotWirable(
       `Plenum puts the policy that routes each team's tasks in ${LOCAL_SETTINGS}, and Airflow loads only one local settings file. Move the contents of ${own.path} into that key`,
-      [AGAIN],
+      [RERUN_ADOPT],
     )
 }
 

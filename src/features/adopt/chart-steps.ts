@@ -4,7 +4,7 @@ import { isSameJson, type Json } from '../../base/sensitive/index.ts'
 import {
   hiddenOptions,
   type Release,
-  SWITCHES,
+  BUILT_IN_VARIABLES_KEY,
   textAt,
   variableOfOption,
   workerSets,
@@ -17,10 +17,10 @@ import type { DeclaredEntry } from '../../hub/index.ts'
 import { valueAt } from '../../hub/value.ts'
 import { caselessKey } from '../../sources/clean-up/index.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
-import { isAsked } from '../../sources/read/candidate.ts'
+import { isSelected } from '../../sources/read/candidate.ts'
 import type { ReleaseFacts } from './chart-release.ts'
 import { type Code, refusedReader } from './model/chart-sharing.ts'
-import { AGAIN, inEnvironment, type Item, someOf } from './model/step.ts'
+import { RERUN_ADOPT, inEnvironment, type Item, someOf } from './model/step.ts'
 
 interface Wired {
   readonly hub: OpenHub
@@ -43,21 +43,21 @@ function* address({ hub: { target } }: Wired): Generator<Item> {
       'left',
       'wiring',
       `Pods cannot reach ${target.address}, so do not upgrade the release yet. Specify a Vault address that they can reach`,
-      `${AGAIN} --airflow-address URL`,
+      `${RERUN_ADOPT} --airflow-address URL`,
     ]
 }
 
 function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
   for (const option of hiddenOptions(hub.airflow.options.keys(), release.values)) {
     const hidden = `Airflow ignores ${option} in Vault, because the chart sets ${variableOfOption(option)}`
-    const off = `${SWITCHES}.${variableOfOption(option)} to false`
+    const off = `${BUILT_IN_VARIABLES_KEY}.${variableOfOption(option)} to false`
     const state = facts.options.get(option)
     if (state === undefined)
       yield [
         'notes',
         'wiring',
         `${hidden}. Adopt will set ${off} after confirming that the cluster has the same value`,
-        `${AGAIN} --kubectl`,
+        `${RERUN_ADOPT} --kubectl`,
       ]
     else if (state === 'absent')
       yield [
@@ -70,7 +70,7 @@ function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
         'left',
         'wiring',
         `${hidden}, and the two values differ. Store the cluster's value in ${hub.airflow.options.get(option)} so that adopt can set ${off}`,
-        `${AGAIN} --kubectl`,
+        `${RERUN_ADOPT} --kubectl`,
       ]
   }
 }
@@ -85,7 +85,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
   const text = JSON.stringify(places.map((keys) => valueAt(values, keys))).replaceAll(/#.*?(?:\\n|")/g, '')
   const objects = [...new Set(text.match(/AIRFLOW_(?:CONN|VAR)_\w+/g))]
     .flatMap((name) => objectOfName(name) ?? [])
-    .filter(({ kind, id }) => isAsked([id, id.toUpperCase()], kind, { only: [], except }))
+    .filter(({ kind, id }) => isSelected([id, id.toUpperCase()], kind, { only: [], except }))
   const entries = new Map(hub.entries.map((entry) => [caselessKey(entry), entry]))
   const idsOf = (matches: (entry: DeclaredEntry | undefined) => boolean): string[] =>
     objects.flatMap((one) => (matches(entries.get(caselessKey(one))) ? one.id : []))
@@ -100,7 +100,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
       'value',
       `Not in Vault: ${someOf(unknown)}. If the values are in Kubernetes Secrets, import them`,
       `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${inEnvironment(`plenum import helm - --holding ${holding} --yes`, open)}`,
-      AGAIN,
+      RERUN_ADOPT,
     ]
   const exposed = hub.teams === undefined ? [] : idsOf((entry) => entry?.sharedWith !== 'all')
   if (exposed.length > 0)
@@ -108,7 +108,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
       'left',
       'value',
       `Every team's workers receive ${someOf(exposed)} as environment variables. Remove them from the chart values once every release has them in Vault, or exclude them from the adoption`,
-      [AGAIN, ...exposed.map((id) => `--except ${shellQuote(id)}`)].join(' '),
+      [RERUN_ADOPT, ...exposed.map((id) => `--except ${shellQuote(id)}`)].join(' '),
     ]
 }
 
@@ -142,7 +142,7 @@ function* teams({ hub: { hub }, pods, release, code }: Wired): Generator<Item> {
       'left',
       'value',
       `Lookups would fail after the upgrade. In ${HUB_FILE}, add shared: true or share_with to ${someOf(refused)}`,
-      AGAIN,
+      RERUN_ADOPT,
     ]
   const shared = hub.entries.flatMap(({ id, sharedWith }) => (sharedWith === 'all' ? id : []))
   yield [

@@ -13,7 +13,7 @@ import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
 import { planComposeService, writeClusterFiles } from '../cluster/index.ts'
 import { readText } from '../../core/cluster/folder.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { addressAt, portFor } from '../../core/runtime/ports.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
@@ -21,14 +21,14 @@ import type { Project } from './project.ts'
 import { WHEN_UNSET } from './safe-edits.ts'
 import { isInside } from '../../base/system/programs.ts'
 
-export interface WayOptions {
+export interface VaultChoiceOptions {
   /** Default: `service` if the compose file has a Vault dev server. */
   readonly vault?: 'service' | 'embedded' | undefined
   /** The `HOST:PORT` on which the chosen Vault listens on this machine. */
   readonly listen?: string | undefined
 }
 
-export interface Way {
+export interface VaultChoice {
   /** The hub, opened in the environment that Airflow uses. */
   readonly hub: OpenHub
   readonly endpoint: AirflowEndpoint
@@ -44,21 +44,26 @@ export interface Way {
 
 /** The name of the plenum.yaml environment for the compose service. */
 const SERVICE = 'compose'
-const AUTHORITY = '.plenum/compose-ca.pem'
+const COMPOSE_CA_FILE = '.plenum/compose-ca.pem'
 export const KEYS = 'PLENUM_VAULT_FOLDER'
 
 /** Chooses the Vault for Airflow. `compose` is the `docker compose` prefix for the suggested commands. */
-export async function chooseWay(
+export async function chooseVault(
   project: Project,
   hub: OpenHub,
-  { vault, listen, hasDevServer, compose }: WayOptions & { readonly hasDevServer: boolean; readonly compose: string },
-): Promise<Way> {
+  {
+    vault,
+    listen,
+    hasDevServer,
+    compose,
+  }: VaultChoiceOptions & { readonly hasDevServer: boolean; readonly compose: string },
+): Promise<VaultChoice> {
   const { target, environment } = hub
   const { deployment, draft, hasContainers } = project
   const up = inEnvironment('plenum up', hub)
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
-    throw wrongCall(
+    throw usageError(
       '--vault and --listen apply only to a compose project that does not use your own Vault',
       'omit these options',
     )
@@ -75,7 +80,7 @@ export async function chooseWay(
     deployment.kind === 'compose' &&
     (deployment.files.some((file) => draft.read(file).includes(`/credentials/${SERVICE}/`)) ||
       (target.listen === undefined && target.containers !== true && hasDevServer))
-  if (vault === undefined ? wantsService : vault === 'service') return serviceWay(project, hub, listen, compose)
+  if (vault === undefined ? wantsService : vault === 'service') return planVaultService(project, hub, listen, compose)
   return {
     ...plain,
     endpoint: { address: addressAt(await portFor(hub)), namespace: undefined, caCertFile: undefined, connection: {} },
@@ -87,7 +92,12 @@ export async function chooseWay(
  * Plans the Vault compose service. Its keys are stored in the user's configuration folder, because project folders get
  * mounted into containers and copied into images.
  */
-async function serviceWay(project: Project, hub: OpenHub, listen: string | undefined, compose: string): Promise<Way> {
+async function planVaultService(
+  project: Project,
+  hub: OpenHub,
+  listen: string | undefined,
+  compose: string,
+): Promise<VaultChoice> {
   const known = project.draft.variable(KEYS)
   const name = `${hub.hub.name}-${createHash('sha256').update(project.folder).digest('hex').slice(0, 8)}`
   const clusters = join(hub.config.path, 'clusters')
@@ -95,7 +105,7 @@ async function serviceWay(project: Project, hub: OpenHub, listen: string | undef
   const declared = hub.hub.environments.get(SERVICE)
   const node = [declared?.kind === 'remote' ? declared.address : (listen ?? '127.0.0.1:8220')]
   const planned = await planComposeService({ environment: SERVICE, dir, node }, dir)
-  const lines = environmentYaml({ ...planned.cluster, caFile: AUTHORITY }, SERVICE)
+  const lines = environmentYaml({ ...planned.cluster, caFile: COMPOSE_CA_FILE }, SERVICE)
   const services = JSON.stringify(planned.services).replace('".//', () => `"\${${KEYS}:?${WHEN_UNSET}}/`)
   const port = new URL(planned.cluster.nodes[0]?.address ?? '').port
   return {
@@ -103,7 +113,7 @@ async function serviceWay(project: Project, hub: OpenHub, listen: string | undef
     endpoint: {
       address: `https://openbao:${port}`,
       namespace: undefined,
-      caCertFile: project.at(AUTHORITY),
+      caCertFile: project.at(COMPOSE_CA_FILE),
       connection: {},
     },
     service: {
@@ -119,8 +129,8 @@ async function serviceWay(project: Project, hub: OpenHub, listen: string | undef
     write() {
       // Do not overwrite the files of a service that is already in use, because its owner may have edited them.
       if (!existsSync(join(dir, 'cluster.json')) || declared === undefined) writeClusterFiles(planned)
-      writePrivateFile(project.at(AUTHORITY), readText(join(dir, planned.cluster.caFile)))
-      chmodSync(project.at(AUTHORITY), 0o644)
+      writePrivateFile(project.at(COMPOSE_CA_FILE), readText(join(dir, planned.cluster.caFile)))
+      chmodSync(project.at(COMPOSE_CA_FILE), 0o644)
     },
     next: [
       `${compose} up -d --wait openbao`,

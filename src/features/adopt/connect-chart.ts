@@ -8,14 +8,14 @@ import {
   executorOf,
   hiddenOptions,
   type Release,
-  SWITCHES,
+  BUILT_IN_VARIABLES_KEY,
   textAt,
   variableOfOption,
 } from '../../core/kubernetes/chart.ts'
 import { chartChanges, type ValueChange } from '../../core/kubernetes/chart-values.ts'
 import { type HubPods, podsOf, secretNameOf, teamsWithWorkers } from '../../core/kubernetes/hub-pods.ts'
 import { secretCommands, writeSecretFolders } from '../../core/kubernetes/pod-secrets.ts'
-import { placeOfRelease } from '../../core/kubernetes/release.ts'
+import { resolveReleaseName } from '../../core/kubernetes/release.ts'
 import { renderChartValues } from '../../core/kubernetes/render.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -30,7 +30,7 @@ import { backendSettings, withoutBackendVariables } from './model/chart-backend.
 import { changeValues, chartValues } from './model/chart-files.ts'
 import { withLogins } from './model/chart-logins.ts'
 import { type Code, refusedReader, sharingFor } from './model/chart-sharing.ts'
-import { AGAIN, inEnvironment, type Item, NotWirable, someOf } from './model/step.ts'
+import { RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf } from './model/step.ts'
 import { importVaultCommand, leadsToHub } from './model/wiring.ts'
 import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
@@ -130,11 +130,13 @@ export async function connectChart(
     if (foreign !== undefined)
       throw new NotWirable(
         `${foreign.where} configures another secrets backend. Import its secrets, then remove that setting`,
-        [importVaultCommand(survey.facts.backends[0]?.kwargs), AGAIN],
+        [importVaultCommand(survey.facts.backends[0]?.kwargs), RERUN_ADOPT],
       )
     if (settings.length === 0 && options.provider === undefined) requireProvider(project, survey, release.values, facts)
     const switches = hiddenOptions(hub.hub.airflow.options.keys(), release.values).flatMap((option): ValueChange[] =>
-      facts.options.get(option) === 'same' ? [{ keys: [SWITCHES, variableOfOption(option)], value: false }] : [],
+      facts.options.get(option) === 'same'
+        ? [{ keys: [BUILT_IN_VARIABLES_KEY, variableOfOption(option)], value: false }]
+        : [],
     )
     changeValues(draft, deployment, switches)
     // Leave settings from an earlier Plenum release unchanged, because they still work with the Secret in the cluster.
@@ -147,7 +149,7 @@ export async function connectChart(
   if (refusal !== undefined) return refusal
   const release = releaseOf(project, facts, hub)
   const isNamed = (options.release ?? options.namespace ?? options.file) !== undefined
-  const reminder = isNamed ? remindOfRelease(project, facts) : ''
+  const reminder = isNamed ? recordHelmCommand(project, facts) : ''
   project.ownText = reminder + renderChartValues(pods, { ...release, values: { executor: executorOf(release.values) } })
   const guess = facts.isGuess ? ' (guessed; override with --release and --namespace)' : ''
   draft.remarks.push({
@@ -155,7 +157,7 @@ export async function connectChart(
     text: `release ${facts.name} in namespace ${facts.namespace}${guess}`,
   })
   const rebuilt = draft.changed().filter((path) => !others.has(path) && !deployment.files.includes(path))
-  const usual = placeOfRelease(hub, {})
+  const usual = resolveReleaseName(hub, {})
   const isUsual = usual.name === facts.name && usual.namespace === facts.namespace
   const verify = inEnvironment(
     `plenum verify --kubectl${isUsual ? '' : ` --release ${facts.name} --namespace ${facts.namespace}`}`,
@@ -206,7 +208,7 @@ const REMINDER = '# Plenum takes the release from this line: '
  * Records the `helm` command as a comment in the values file, where later runs find it, so the flags are needed only
  * once. Returns the added line, if any.
  */
-function remindOfRelease(project: Project, facts: ReleaseFacts): string {
+function recordHelmCommand(project: Project, facts: ReleaseFacts): string {
   const {
     draft,
     deployment: { files, chart },

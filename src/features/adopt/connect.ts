@@ -26,7 +26,7 @@ import {
   mountedSettings,
 } from '../../core/credentials/airflow-files.ts'
 import { MOUNTED } from '../../core/runtime/container-folder.ts'
-import { HOST_OF_CONTAINERS } from '../../core/runtime/container-listener.ts'
+import { CONTAINER_HOST_NAME } from '../../core/runtime/container-listener.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { isLoopback } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -34,12 +34,12 @@ import { requireRunnable, startOnHost } from './on-host.ts'
 import { processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
-import { chooseWay, KEYS, type Way, type WayOptions } from './choose-vault.ts'
+import { chooseVault, KEYS, type VaultChoice, type VaultChoiceOptions } from './choose-vault.ts'
 import { isInside } from '../../base/system/programs.ts'
 
-export type ConnectOptions = WayOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion'>
+export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion'>
 
-export interface Connection extends Pick<Way, 'declare' | 'write'> {
+export interface Connection extends Pick<VaultChoice, 'declare' | 'write'> {
   /**
    * Returns the commands that start Vault and Airflow. `changed` lists the IDs that this run writes to the embedded
    * store.
@@ -67,7 +67,7 @@ export async function connect(
     .filter(({ image, command, environment }) => isDevServer({ image, command, names: [...environment.keys()] }))
     .map(({ name }) => name)
   const compose = composeWords(deployment).map(shellQuote).join(' ')
-  const way = await chooseWay(project, survey.early, { ...options, compose, hasDevServer: devServers.length > 0 })
+  const way = await chooseVault(project, survey.early, { ...options, compose, hasDevServer: devServers.length > 0 })
   const { service, endpoint, hub } = way
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
   const place = { address: endpoint.airflowAddress ?? endpoint.address, vault: hub.hub.vault }
@@ -194,7 +194,7 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
 
 type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'>
 
-function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRole): ReaderWiring {
+function readerOf(project: Project, { hub, endpoint, service }: VaultChoice, role: HubRole): ReaderWiring {
   // Warnings about the settings are ignored here, because `plenum up` prints them.
   const named = ({ settings }: AirflowSettings): Map<string, string> =>
     new Map(settings.map((one) => [environmentName(one), one.value]))
@@ -222,7 +222,7 @@ function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRo
     settings,
     mounts: [{ source, target: MOUNTED.target }],
     envFile: isOld ? `${source}/${MOUNTED.envFile}` : undefined,
-    host: isEmbedded ? HOST_OF_CONTAINERS : undefined,
+    host: isEmbedded ? CONTAINER_HOST_NAME : undefined,
   }
 }
 

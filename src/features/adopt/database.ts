@@ -154,18 +154,18 @@ const EXPORT_VARIABLES =
   'import json,os; o=os.dup(1); os.dup2(2,1); from airflow import models,settings; print(json.dumps({v.key:v.val for v in settings.Session().query(models.Variable)}),file=os.fdopen(o,"w"),flush=True)'
 
 /** Returns the prefix that runs a command in a release's scheduler pod. */
-export function inScheduler({ name, namespace }: Place): string {
+export function inScheduler({ name, namespace }: ReleaseLocation): string {
   const pod = `kubectl -n ${namespace} get pod -l component=scheduler,release=${name} -o name | head -1`
   return `kubectl -n ${namespace} exec "$(${pod})" -c scheduler --`
 }
 
-interface Place {
+interface ReleaseLocation {
   readonly name: string
   readonly namespace: string
 }
 
 /** Returns the commands that export Airflow's connections and variables. Pass `release` for a Helm chart. */
-export function exportCommands(project: Project, release?: Place): string[] {
+export function exportCommands(project: Project, release?: ReleaseLocation): string[] {
   const { deployment } = project
   const programs = [`sh -c ${shellQuote(EXPORT_CONNECTIONS)}`, `python -c ${shellQuote(EXPORT_VARIABLES)}`]
   if (release !== undefined) return EXPORTS.map((file, index) => `${inScheduler(release)} ${programs[index]} > ${file}`)

@@ -3,7 +3,7 @@
  * git.
  */
 import { isAcceptedRead } from './model/accepted.ts'
-import { declareConnection, keepDollar, meantOption, respelt } from './model/corrections.ts'
+import { declareConnection, escapeDollar, intendedOption, respelt } from './model/corrections.ts'
 import { formatOf } from './model/settings.ts'
 import type { FileEdit, LookupChange } from '../../sources/clean-up/index.ts'
 import { editDagCode } from '../../sources/dags/edits/index.ts'
@@ -20,12 +20,12 @@ import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { HUB_FILE, nearestHub, openHubText, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
-import { type Adoption, type Asking, diffsOf } from './adopt.ts'
+import { type Adoption, type ConfirmationOptions, diffsOf } from './adopt.ts'
 import { locateAirflow } from './locate.ts'
 import { writeFiles, Project } from './project.ts'
 import { draftSafeEdits } from './safe-edits.ts'
 
-export interface FixOptions extends Omit<Asking, 'dryRun'>, EnvironmentOptions {
+export interface FixOptions extends Omit<ConfirmationOptions, 'dryRun'>, EnvironmentOptions {
   readonly exclude?: readonly string[] | undefined
 }
 
@@ -54,7 +54,7 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   project.takeCode(code, made)
   const edits = await project.edits()
   const files = diffsOf(edits)
-  if (edits.length > 0 && options.allowDirty !== true) requireWayBack(project, edits)
+  if (edits.length > 0 && options.allowDirty !== true) requireRevertible(project, edits)
   options.show({ files, remarks: project.draft.remarks, findings: [], vault: [] })
   if (edits.length === 0) return { status: 'unchanged', files }
   if (!(await options.approve())) return { status: 'declined', files }
@@ -66,7 +66,7 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
  * Requires that git can revert the edits. Edits that only add lines lose nothing, so they are allowed in untracked
  * files too.
  */
-function requireWayBack(project: Project, edits: readonly FileEdit[]): void {
+function requireRevertible(project: Project, edits: readonly FileEdit[]): void {
   project.requireClean(true)
   const lost = edits.filter(
     ({ path, hunks }) =>
@@ -89,7 +89,7 @@ const STOPS_AIRFLOW = new Set([
   'settings-lost-to-quoting',
 ])
 
-function faultAtStart(facts: Facts): string | undefined {
+function startupProblem(facts: Facts): string | undefined {
   const given = facts.settings.filter(({ name, value }) => name.startsWith('AIRFLOW__SECRETS__BACKEND') && value !== '')
   if (given.every(({ value }) => value.endsWith('.VaultBackend')))
     return "no file contains the backend's login settings"
@@ -106,7 +106,7 @@ async function correctOptions(
   { exclude }: FixOptions,
 ): Promise<void> {
   const misspelt = findings.flatMap(({ code, severity, at, id = '' }) => {
-    const meant = code === 'backend-setting-without-effect' && severity !== 'note' ? meantOption(id) : undefined
+    const meant = code === 'backend-setting-without-effect' && severity !== 'note' ? intendedOption(id) : undefined
     return meant === undefined || at === undefined || formatOf(at.file) === undefined ? [] : { ...at, id, meant }
   })
   if (misspelt.length === 0) return
@@ -118,7 +118,7 @@ async function correctOptions(
   const twin = (await gatherFacts(files)).settings.find(({ name, value, at }) =>
     misspelt.some(({ meant, file }) => name === meant && (value !== '' || at.file === file)),
   )
-  const fault = faultAtStart(await gatherFacts({ ...files, read }))
+  const fault = startupProblem(await gatherFacts({ ...files, read }))
   const where = [...texts.keys()].join(', ')
   draft.attempt(where, () => {
     if (twin !== undefined) throw new NotEditable(`${twin.at.file} already sets ${twin.name}`)
@@ -140,7 +140,7 @@ function correctEntries(project: Project, findings: readonly DoctorFinding[], op
   for (const { code, severity, at, where, id } of findings) {
     if (severity === 'note' || at === undefined || id === undefined) continue
     if (code === 'password-changed-by-dollar' && settings.includes(at.file))
-      draft.attempt(where, () => keepDollar(draft, at, id, composeFiles, airflow))
+      draft.attempt(where, () => escapeDollar(draft, at, id, composeFiles, airflow))
     if (code === 'connection-used-but-not-defined' && hub?.file === project.at(HUB_FILE))
       draft.attempt(where, () => {
         declareConnection(draft, at, id, HUB_FILE)

@@ -13,7 +13,7 @@ import { type FoundEntry, type ImportedEntry, readServices, type TextFile } from
 import { addressOf } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { decodeText } from '../../base/text/index.ts'
-import { declaredEntries, filesNamed, type OpenedImport, variablesIn } from '../import/index.ts'
+import { declaredEntries, diskFilesWith, type OpenedImport, variablesIn } from '../import/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isFreshExport } from './database.ts'
 import type { ChosenEntries } from './entries.ts'
@@ -47,7 +47,7 @@ export function removeLeftovers(
   const drafted = (path: string): TextFile => project.draftedFile(project.pathOf(path))
   const values = project.deployment.kind === 'helm' ? project.deployment.files : []
   const paths = [...filesToEdit(entries), ...[...project.settings, ...values].map((path) => project.at(path))]
-  const disk = filesNamed(new Map())
+  const disk = diskFilesWith(new Map())
   const composeFiles = (project.composeFiles() ?? []).flatMap((path) => disk.read(path) ?? [])
   const reading = readingCode(code).map(({ path, text }) => ({ path: project.at(path), text }))
   const { files, left, byHand } = planFinish({

@@ -9,8 +9,8 @@ import { leadsToHub } from './model/wiring.ts'
 import { withoutComments } from '../../sources/clean-up/index.ts'
 import { chosenComposeFiles, readContainers } from '../../sources/read/index.ts'
 import { type FolderFiles, projectFiles } from '../doctor/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
-import { filesNamed, ofOtherEnvironments } from '../import/index.ts'
+import { usageError } from '../../base/findings/failure.ts'
+import { diskFilesWith, otherEnvironmentFiles } from '../import/index.ts'
 import { type EnvironmentOptions, HUB_FILE, nearestHub, peekHub } from '../../core/runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { envSourceOf } from '../../core/runtime/process-env.ts'
@@ -31,7 +31,7 @@ export function locateAirflow(folder: string, options: LocateOptions): readonly 
   const ofChart = (found: readonly Deployment[]): readonly [Deployment, ...Deployment[]] => {
     const [first, ...rest] = found
     if (first?.kind === 'helm') return [first, ...rest]
-    throw wrongCall(
+    throw usageError(
       `${flag?.[0]} applies only to a Helm chart, but no values files for the Airflow chart were found`,
       'specify the values files with --file',
     )
@@ -59,7 +59,7 @@ export function locateAirflow(folder: string, options: LocateOptions): readonly 
 
 function environmentsByName(paths: readonly string[], environment: string): Map<string, 'ours' | 'other'> {
   const nameOf = (path: string): string => path.replaceAll('/', '.')
-  const besides = (chosen: string): string[] => ofOtherEnvironments(paths.map(nameOf), chosen).map(({ name }) => name)
+  const besides = (chosen: string): string[] => otherEnvironmentFiles(paths.map(nameOf), chosen).map(({ name }) => name)
   const [others, named] = [besides(environment), besides('/')]
   return new Map(
     paths.flatMap((path): [string, 'ours' | 'other'][] => {
@@ -93,7 +93,7 @@ function namedDeployment(folder: string, named: readonly string[], tree: FolderF
     wrong === undefined
       ? `no Airflow deployment found in ${named.join(', ')}`
       : `${wrong} is not a file in ${resolve(folder)}`
-  throw wrongCall(message, "use --file with the project's compose file or the values file of the Airflow chart")
+  throw usageError(message, "use --file with the project's compose file or the values file of the Airflow chart")
 }
 
 function astroProjects({ paths }: FolderFiles): Deployment[] {
@@ -110,7 +110,7 @@ function composeProjects(folder: string, tree: FolderFiles, env: EnvSource): Dep
   )
   const found = [...new Set(all.map((path) => posix.dirname(path)))].flatMap((home) => {
     const at = resolve(folder, home)
-    const usual = chosenComposeFiles(at, readdirSync(at), { env, files: filesNamed(new Map()) }).map((file) =>
+    const usual = chosenComposeFiles(at, readdirSync(at), { env, files: diskFilesWith(new Map()) }).map((file) =>
       relative(folder, resolve(at, file)),
     )
     const rest = all.filter((path) => dirname(path) === home && !usual.includes(path))
@@ -137,7 +137,7 @@ function includedBy({ files }: Deployment, tree: FolderFiles): string[] {
  * Checks whether the compose files define an Airflow service with an image or build. Override-only files have neither.
  */
 function startsAirflow(folder: string, paths: readonly string[], env: EnvSource): boolean {
-  const files = filesNamed(new Map())
+  const files = diskFilesWith(new Map())
   const opened = paths.flatMap((path) => files.read(join(folder, path)) ?? [])
   return readContainers(opened, { env, files }).some(
     ({ isAirflow, image, build }) => isAirflow && (image ?? build) !== undefined,

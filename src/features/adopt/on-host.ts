@@ -11,7 +11,7 @@ import { isShellSafe } from './model/shell-env.ts'
 import { PROVIDER } from './model/provider.ts'
 import { formatOf, settingsInText } from './model/settings.ts'
 import { NotWirable } from './model/step.ts'
-import { type HubPlace, KWARGS, leadsToHub } from './model/wiring.ts'
+import { type HubVaultLocation, KWARGS, leadsToHub } from './model/wiring.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { BACKEND } from '../../airflow/settings.ts'
 import { readingCode } from '../../sources/clean-up/index.ts'
@@ -21,7 +21,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Facts } from '../doctor/index.ts'
 import { NotEditable } from '../../hub/index.ts'
 import { decodeText } from '../../sources/read/index.ts'
-import { defaultAirflowHome, filesNamed } from '../import/index.ts'
+import { defaultAirflowHome, diskFilesWith } from '../import/index.ts'
 import { folderOf } from './load-dags.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
@@ -34,7 +34,7 @@ interface Surveyed {
   readonly early: OpenHub
 }
 
-const AGAIN = 'plenum adopt --allow-dirty'
+const RERUN_ADOPT = 'plenum adopt --allow-dirty'
 const DAGS_FOLDER = 'AIRFLOW__CORE__DAGS_FOLDER'
 
 /** Returns a variable from the shell, falling back to the project's env files. */
@@ -72,7 +72,7 @@ export function airflowHomeOf(project: Project): string | undefined {
 const STARTS_AIRFLOW = /^(?!.*\bplenum run\b).*\bairflow["']? +(?:standalone|scheduler|dag-processor|celery worker)\b/m
 
 /** @throws {NotEditable} */
-export function requireRunnable(project: Project, { installed, facts, code }: Surveyed, place: HubPlace): void {
+export function requireRunnable(project: Project, { installed, facts, code }: Surveyed, place: HubVaultLocation): void {
   if (facts.hasAirflowImage)
     throw new NotEditable(
       'Airflow runs in a container that is not started by any compose file, Astro project or chart values in this project',
@@ -85,7 +85,7 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
   if (provider === undefined)
     throw new NotWirable(
       `Airflow ${airflow} does not have the HashiCorp provider, which \`plenum run\` requires. Install the provider`,
-      [[python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '), AGAIN],
+      [[python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '), RERUN_ADOPT],
     )
   const script = readingCode(code).find(({ path, text }) => !/\.(?:py|txt)$/.test(path) && STARTS_AIRFLOW.test(text))
   if (script !== undefined)
@@ -93,14 +93,14 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
       `${script.path} starts Airflow without Vault. Prefix each airflow command in that file with \`plenum run --\`, then run adopt again`,
     )
   const path = variableOf(project, 'AIRFLOW_CONFIG') ?? join(airflowHomeOf(project) ?? '', 'airflow.cfg')
-  const cfg = filesNamed(new Map()).read(project.at(path))
+  const cfg = diskFilesWith(new Map()).read(project.at(path))
   const options = new Map(cfg === undefined ? [] : settingsInText('airflow.cfg', decodeText(cfg).text))
   const setting = (name: string): string => variableOf(project, name) ?? options.get(name) ?? ''
   const backend = setting('AIRFLOW__SECRETS__BACKEND')
   if (backend !== '' && !(backend === BACKEND && leadsToHub(setting(KWARGS) || setting(`${KWARGS}_CMD`), place)))
     throw new NotWirable(
       `Airflow's environment or ${path} configures another secrets backend, which \`plenum run\` would replace. Import its secrets, then remove that setting`,
-      [AGAIN],
+      [RERUN_ADOPT],
     )
 }
 

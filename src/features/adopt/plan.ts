@@ -5,7 +5,7 @@
  * retried without the affected values and, if that is not enough, without connecting Airflow to Vault.
  */
 import { acceptedEntries } from './model/accepted.ts'
-import { type Held, movableOf } from './model/movable.ts'
+import { type UnmovedEntry, movableOf } from './model/movable.ts'
 import { NotWirable } from './model/step.ts'
 import { ignoreInBuilds, importVaultCommand } from './model/wiring.ts'
 import { shellQuote } from '../../airflow/index.ts'
@@ -16,7 +16,7 @@ import { projectFiles } from '../doctor/index.ts'
 import { type Declared, type OpenedImport } from '../import/index.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { HUB_FILE, type OpenHub, openHubText } from '../../core/runtime/open-hub.ts'
-import { type Unready, unreadyMethod } from './chart-release.ts'
+import { type AuthMethodProblem, findAuthMethodProblem } from './chart-release.ts'
 import { NOTHING_RECOVERED, recoverInClone } from './clone.ts'
 import { compareLookups } from './compare.ts'
 import { connect, type Connection, type ConnectOptions } from './connect.ts'
@@ -28,7 +28,7 @@ import type { Project } from './project.ts'
 import { draftSafeEdits, WHEN_UNSET } from './safe-edits.ts'
 import { type Survey, type SurveyOptions, UNKNOWN } from './survey.ts'
 import { unappliedIds } from './unapplied.ts'
-import { type Undefined, undefinedIds } from './undefined-ids.ts'
+import { type UndefinedEntry, undefinedIds } from './undefined-ids.ts'
 
 export interface PlanOptions extends ConnectOptions, SurveyOptions {
   readonly overwrite?: boolean | undefined
@@ -45,17 +45,17 @@ export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
   readonly connection: Connection | undefined
   /** Why Airflow could not be connected to Vault, if that was attempted. */
   readonly refusal: NotEditable | undefined
-  readonly unready: Unready | undefined
+  readonly unready: AuthMethodProblem | undefined
   /** The IDs that still need `plenum apply`. Set only for charts, because other projects run `plenum up` next. */
   readonly unapplied: readonly string[]
   readonly before: readonly Process[]
   readonly after: readonly Process[]
   /** The number of lookups that were compared. Each was checked in every service. */
   readonly compared: number
-  readonly held: readonly Held[]
+  readonly held: readonly UnmovedEntry[]
   /** The IDs of entries that are in Vault but also remain in a file. */
   readonly copies: readonly string[]
-  readonly undefinedIds: readonly Undefined[]
+  readonly undefinedIds: readonly UndefinedEntry[]
 }
 
 /** The changes that earlier planning attempts found to be unsafe. */
@@ -179,7 +179,7 @@ async function attempt(
     project,
     connection,
     refusal,
-    unready: release === undefined ? undefined : await unreadyMethod(declared.hub, options),
+    unready: release === undefined ? undefined : await findAuthMethodProblem(declared.hub, options),
     unapplied:
       release !== undefined && connection !== undefined
         ? await unappliedIds(declared.hub, survey, entries, options)
@@ -241,7 +241,7 @@ function outcomeOf(result: Connection | NotEditable): Wired {
 interface Declaring extends PlanOptions {
   readonly connection: Connection | undefined
   readonly entries: readonly ImportedEntry[]
-  readonly missing: readonly Undefined[]
+  readonly missing: readonly UndefinedEntry[]
   readonly wires: boolean
 }
 
@@ -268,7 +268,7 @@ function choose(
   processes: readonly Process[],
   containers: readonly Container[],
   { kept }: Limits,
-): { movable: Set<FoundEntry>; held: Held[] } {
+): { movable: Set<FoundEntry>; held: UnmovedEntry[] } {
   const found = readings.flatMap((one) => one.found)
   const scripts = [...readingCode(code), ...containers.map(({ name, command }) => ({ path: name, text: command }))]
   const isUnchecked = (one: FoundEntry): boolean =>

@@ -2,7 +2,7 @@
 import { type BackendSetting, backendSettings } from './model/chart-backend.ts'
 import { chartValues } from './model/chart-files.ts'
 import { formatOf, settingsIn } from './model/settings.ts'
-import { type HubPlace, KWARGS, leadsToHub } from './model/wiring.ts'
+import { type HubVaultLocation, KWARGS, leadsToHub } from './model/wiring.ts'
 import { BACKEND } from '../../airflow/settings.ts'
 import { type AirflowProcess, type Store, storeOf } from '../../sources/clean-up/index.ts'
 import { NotEditable, parseDotenv } from '../../hub/index.ts'
@@ -13,7 +13,7 @@ import type { Project } from './project.ts'
 export interface Stores {
   /** The entries in the hub's Vault. */
   readonly vault: Store
-  readonly place: HubPlace | undefined
+  readonly place: HubVaultLocation | undefined
   /** The entries known to be in a secrets backend other than the hub's Vault. */
   readonly otherBackend: Store
   readonly database: Store

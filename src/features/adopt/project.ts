@@ -16,7 +16,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeText, encodeLike } from '../../base/text/index.ts'
 import { projectFiles } from '../doctor/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { filesNamed, filesOfFolder } from '../import/index.ts'
+import { diskFilesWith, filesOfFolder } from '../import/index.ts'
 import { shown, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { isInside } from '../../base/system/programs.ts'
@@ -93,7 +93,7 @@ export class Project {
     if (!this.hasContainers) return []
     const { kind, home } = this.deployment
     const drafted = this.draft.changed().map((path) => [this.at(path), this.draftedFile(path)] as const)
-    const files = filesNamed(new Map([...drafted, ...instead]))
+    const files = diskFilesWith(new Map([...drafted, ...instead]))
     const own = this.deployment.files.flatMap((path) => files.read(this.at(path)) ?? [])
     const env = { get: (name: string) => (name === 'PWD' ? this.at(home) : this.env.get(name)) }
     if (kind === 'compose') return readContainers(own, { env, files, calledIn: this.at(home) })
@@ -219,7 +219,7 @@ export class Project {
   }
 
   #bytesOf(path: string): Buffer | undefined {
-    if (!this.#bytes.has(path)) this.#bytes.set(path, filesNamed(new Map()).read(this.at(path))?.bytes)
+    if (!this.#bytes.has(path)) this.#bytes.set(path, diskFilesWith(new Map()).read(this.at(path))?.bytes)
     return this.#bytes.get(path)
   }
 
@@ -242,7 +242,7 @@ export class Project {
  */
 export function prepareFiles(edits: readonly FileEdit[]): void {
   for (const { path, before } of edits) {
-    if (!before.reveal().equals(filesNamed(new Map()).read(path)?.bytes ?? Buffer.alloc(0)))
+    if (!before.reveal().equals(diskFilesWith(new Map()).read(path)?.bytes ?? Buffer.alloc(0)))
       throw new CommandError(
         'finish-file-changed',
         `${shown(path)} was modified while the command was running, so no files were changed`,

@@ -6,7 +6,7 @@ import type { Deployment } from './model/deployment.ts'
 import { requireReachableVault } from './model/managed.ts'
 import { type Teams, teamsOf } from './model/teams.ts'
 import type { JsonObject } from '../../airflow/index.ts'
-import { lookupOf, readingCode, spellingsAsked, type Store, storeOf } from '../../sources/clean-up/index.ts'
+import { lookupOf, readingCode, requestedSpellings, type Store, storeOf } from '../../sources/clean-up/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import { type Examination, examineWithFacts, type Facts } from '../doctor/index.ts'
@@ -14,7 +14,7 @@ import type { DeclaredEntry } from '../../hub/index.ts'
 import { type FoundEntry, type Reading, type SpellingRules, versionsAt } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import {
   type ImportHub,
   type ImportOptions,
@@ -26,7 +26,7 @@ import type { Observer } from '../../core/runtime/observer.ts'
 import { findAirflow, type FoundAirflow } from '../../core/runtime/find-python.ts'
 import { HUB_FILE, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { amendHub, type ChartOptions, readRelease, type ReleaseFacts, requireFitting } from './chart-release.ts'
+import { amendHub, type ChartOptions, readRelease, type ReleaseFacts, validateChartOptions } from './chart-release.ts'
 import {
   type Database,
   type DatabaseOptions,
@@ -93,7 +93,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const { examination, facts } = await examineWithFacts({ folder: path, processEnv: options.processEnv })
   const first = new Project(path, deployment, options)
   if (options.wired === true && !existsSync(first.at(HUB_FILE)))
-    throw wrongCall(
+    throw usageError(
       `cannot use --wired: ${HUB_FILE} does not exist yet, so Airflow cannot already be using the hub's Vault`,
       'run `plenum adopt --skip wiring`, apply the settings that `plenum airflow config` prints, then use --wired',
     )
@@ -133,7 +133,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const rows = database.state === 'read' ? [database.reading] : []
   const hub = openImportHub(asGiven, observer, [...sources.versions, ...rows.flatMap((one) => one.versions ?? [])])
   const early = hub.declaring([], 'trial').hub
-  if (isChart) requireFitting(first, early, hub, options)
+  if (isChart) validateChartOptions(first, early, hub, options)
   requireOwnVault(early)
   if (options.wired === true) requireReachableVault(deployment, { facts, early })
   const open = (): Project =>
@@ -144,7 +144,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const found = readings.flatMap((one) => one.found)
   const { uses } = facts.dags
   const processes = processesOf(project, NO_STORES)
-  const asked = spellingsAsked(found.flatMap(lookupOf), { code: readingCode(code), uses, processes })
+  const asked = requestedSpellings(found.flatMap(lookupOf), { code: readingCode(code), uses, processes })
   const { vault, deleted } = await readStored(hub.current, options)
   const { target } = early
   const release = isChart ? await readRelease(project, early, vault, options) : undefined
@@ -161,7 +161,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     ],
   })
   if (options.teams !== undefined && teams.rules.projects.length < 2)
-    throw wrongCall('--teams requires at least two teams', "put each team's DAGs in dags/TEAM, or omit --teams")
+    throw usageError('--teams requires at least two teams', "put each team's DAGs in dags/TEAM, or omit --teams")
   return {
     open,
     examination,
@@ -272,7 +272,7 @@ export async function readEntryOrNothing(
  */
 export function requireOwnVault({ target, env }: OpenHub): void {
   if (target.kind === 'remote' || (env.get('VAULT_ADDR') ?? '') === '') return
-  throw wrongCall(
+  throw usageError(
     'VAULT_ADDR is set, but this environment in plenum.yaml does not use that Vault',
     'unset VAULT_ADDR, or add that Vault as an environment in plenum.yaml and select it with -e',
   )

@@ -8,7 +8,7 @@ import { projectAssigner } from '../../sources/read/index.ts'
 import { joinUses } from '../uses/index.ts'
 import type { Survey } from './survey.ts'
 
-export interface Undefined {
+export interface UndefinedEntry {
   readonly kind: 'connection' | 'variable'
   readonly id: string
   readonly project: string
@@ -24,7 +24,7 @@ export interface Undefined {
 export function undefinedIds(
   { facts, readings, valueless, teams }: Survey,
   processes: readonly AirflowProcess[],
-): Undefined[] {
+): UndefinedEntry[] {
   const unset = readings
     .flatMap(({ findings }) => findings)
     .flatMap(({ code, id = '' }) => (code === 'import-compose-variable' ? (objectOfName(id) ?? []) : []))

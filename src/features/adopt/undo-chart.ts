@@ -4,14 +4,14 @@
  */
 import { POD_FILES } from '../../airflow/index.ts'
 import { BUILT_IN_OPTIONS, variableOfOption } from '../../core/kubernetes/chart.ts'
-import type { Unsettled } from '../../sources/clean-up/index.ts'
+import type { SkippedChange } from '../../sources/clean-up/index.ts'
 import { restored } from '../../sources/clean-up/restore.ts'
 import type { UndoRecord } from '../../sources/clean-up/undo-record.ts'
 import { HUB_FILE } from '../../core/runtime/open-hub.ts'
 import { someOf } from './model/step.ts'
 
 /** Returns the values files that cannot be fully restored. `records` must be in the order in which they are undone. */
-export function conflictsInValues(records: readonly UndoRecord[], read: (path: string) => string): Unsettled[] {
+export function conflictsInValues(records: readonly UndoRecord[], read: (path: string) => string): SkippedChange[] {
   const all = records.flatMap(({ files, digests }) => files.map((file) => ({ file, digests })))
   const wired = all.flatMap(({ file }) =>
     file.shown !== HUB_FILE && file.hunks.some(({ after }) => after.includes(POD_FILES.folder)) ? file.path : [],

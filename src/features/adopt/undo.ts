@@ -10,13 +10,13 @@ import {
   listUndo,
   readUndo,
   undoFinish,
-  type Unsettled,
+  type SkippedChange,
 } from '../../sources/clean-up/index.ts'
 import type { Hunk } from '../../sources/clean-up/text-edit.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { forgetStarter } from '../../core/runtime/on-demand.ts'
 import { portsOf, removeRecord } from '../import/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { HUB_FILE, openHub, shown as shownPath, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
@@ -36,7 +36,7 @@ export interface UndoneAdoption {
   readonly isApproved: boolean
   readonly files: readonly string[]
   /** Locations that were edited after the adoption. Their undo record is kept so that the undo can be retried. */
-  readonly left: readonly Unsettled[]
+  readonly left: readonly SkippedChange[]
 }
 
 /**
@@ -62,7 +62,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
   const hub = openHub({ ...options, hub: path }, observer, 'unchecked')
   requireOwnVault(hub)
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) !== undefined)
-    throw wrongCall(
+    throw usageError(
       `the embedded server is running, and the undo may delete its ${HUB_FILE}`,
       'stop it first with `plenum down`',
     )
@@ -119,7 +119,7 @@ async function undoRecord(
   runFolder: string,
   ports: FinishPorts,
   observer: Observer,
-): Promise<readonly Unsettled[]> {
+): Promise<readonly SkippedChange[]> {
   const { record } = await readUndo(ports.store, id, ports.signal)
   const made = record.files.filter(({ hunks }) => hunks.some(({ names }) => names.includes(NEW_FILE)))
   const hub = made.find(({ shown }) => shown === HUB_FILE)
@@ -127,7 +127,7 @@ async function undoRecord(
     warn(observer, `${HUB_FILE} was not removed because it was edited after the adoption`)
     return []
   }
-  keepNewKey(
+  saveGeneratedKey(
     record.files.flatMap(({ hunks }) => hunks),
     join(runFolder, `fernet-${id}.key`),
     observer,
@@ -138,7 +138,7 @@ async function undoRecord(
 }
 
 /** Saves a Fernet key that adopt generated. It has no other copy, and Airflow may have encrypted rows with it. */
-function keepNewKey(hunks: readonly Pick<Hunk, 'before' | 'after'>[], file: string, observer: Observer): void {
+function saveGeneratedKey(hunks: readonly Pick<Hunk, 'before' | 'after'>[], file: string, observer: Observer): void {
   const key = /AIRFLOW__CORE__FERNET_KEY *= *["']?([\w-]{43}=)/.exec(hunks.map(({ after }) => after).join(''))?.[1]
   if (key === undefined || hunks.some(({ before }) => before.includes(key))) return
   writePrivateFile(file, `${key}\n`)

@@ -5,17 +5,17 @@
  */
 import { resolve } from 'node:path'
 import { withManagedSteps } from './model/managed.ts'
-import type { Held } from './model/movable.ts'
+import type { UnmovedEntry } from './model/movable.ts'
 import { chartFlags } from './chart-release.ts'
-import { AGAIN, inEnvironment, type Item, NotWirable, someOf, type Step } from './model/step.ts'
+import { RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf, type Step } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { caselessKey, isTest, readingCode } from '../../sources/clean-up/index.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
 import type { Finding } from '../../sources/read/index.ts'
-import { isAsked } from '../../sources/read/candidate.ts'
+import { isSelected } from '../../sources/read/candidate.ts'
 import type { Planned, PlanOptions } from './plan.ts'
-import type { AdoptionProof } from './verify.ts'
-import type { Undefined } from './undefined-ids.ts'
+import type { AdoptionVerification } from './verify.ts'
+import type { UndefinedEntry } from './undefined-ids.ts'
 import { append } from '../../base/collections/groups.ts'
 
 export interface Verdict {
@@ -25,10 +25,10 @@ export interface Verdict {
   readonly notes: readonly Step[]
 }
 
-export function verdictOf(planned: Planned, proof: AdoptionProof | undefined, options: PlanOptions): Verdict {
+export function verdictOf(planned: Planned, proof: AdoptionVerification | undefined, options: PlanOptions): Verdict {
   const own = [wiring, database, values, sources, defects, undefinedValues, sideEffects]
     .flatMap((part) => [...part(planned, options)])
-    .concat([...proofItems(proof, planned)])
+    .concat([...verificationItems(proof, planned)])
   const items = withManagedSteps(own, planned, options)
   const again = repeated(items, options)
   const steps = (wanted: Item[0]): Step[] =>
@@ -45,7 +45,7 @@ export function verdictOf(planned: Planned, proof: AdoptionProof | undefined, op
 function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
   const { skip = [], except = [], file = [], wired } = options
   const flagsOf = (command: string): string[] =>
-    command.startsWith(AGAIN) ? command.slice(AGAIN.length).split(/(?= --| -e )/) : []
+    command.startsWith(RERUN_ADOPT) ? command.slice(RERUN_ADOPT.length).split(/(?= --| -e )/) : []
   const excepts = items
     .flatMap(([, , , ...commands]) => commands.flatMap(flagsOf))
     .filter((one) => one.startsWith(' --except'))
@@ -57,10 +57,11 @@ function repeated(items: readonly Item[], options: PlanOptions): (command: strin
     ...chartFlags(options).map(([flag, value]) => ` ${flag} ${shellQuote(value)}`),
   ]
   return (command) => {
-    if (!command.startsWith(AGAIN)) return command
+    if (!command.startsWith(RERUN_ADOPT)) return command
     const own = flagsOf(command)
     return (
-      AGAIN + [...new Set([...given, ...own, ...(own.some((one) => excepts.includes(one)) ? excepts : [])])].join('')
+      RERUN_ADOPT +
+      [...new Set([...given, ...own, ...(own.some((one) => excepts.includes(one)) ? excepts : [])])].join('')
     )
   }
 }
@@ -74,10 +75,10 @@ function* wiring(
       unready.script === undefined
         ? 'Specify a different auth mount in plenum.yaml'
         : "Ask Vault's administrator to run the script that adopt prints to stdout"
-    yield ['left', 'wiring', `${unready.text}. ${how}, then run adopt again`, AGAIN]
+    yield ['left', 'wiring', `${unready.text}. ${how}, then run adopt again`, RERUN_ADOPT]
   }
   const format = project.hasContainers ? ' compose' : project.deployment.kind === 'helm' ? ' helm' : ''
-  const byHand = [`plenum airflow config${format}`, `${AGAIN} --wired`]
+  const byHand = [`plenum airflow config${format}`, `${RERUN_ADOPT} --wired`]
   if (refusal !== undefined && (project.deployment.kind === 'helm' || after.some(({ readsHub }) => !readsHub))) {
     const commands = refusal instanceof NotWirable ? refusal.commands : byHand
     const how = refusal instanceof NotWirable ? '' : '. To configure Airflow manually, run'
@@ -150,7 +151,7 @@ function* database(
     ...held.filter(({ reason }) => reason === 'unchecked'),
   ].map(({ id }) => id)
   const text = `Airflow's database was not read (${source.why})`
-  const commands = [...source.exports, AGAIN]
+  const commands = [...source.exports, RERUN_ADOPT]
   if (ids.length === 0 || skip.includes('secrets'))
     yield [
       'notes',
@@ -164,7 +165,7 @@ function* database(
       'database',
       `${text}, and may contain ${someOf(ids)}. Export the database while Airflow is running. If it has no connections or variables, as in a fresh clone, run only the last command`,
       ...source.exports,
-      `${AGAIN} --skip database`,
+      `${RERUN_ADOPT} --skip database`,
     ]
 }
 
@@ -176,7 +177,7 @@ function* values(
   if (skip.includes('secrets')) return
   if (except.length > 0) yield ['notes', 'skipped', `Excluded by --except: ${someOf(except)}`]
   const wanted = held.filter(
-    ({ kind, id }) => kind === 'environment' || isAsked([id, id.toUpperCase()], kind, { only: [], except }),
+    ({ kind, id }) => kind === 'environment' || isSelected([id, id.toUpperCase()], kind, { only: [], except }),
   )
   const differing = wanted.filter(({ reason }) => reason === 'differs')
   const [first] = differing
@@ -185,7 +186,7 @@ function* values(
       'left',
       'value',
       `Not imported, because a lookup's result would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
-      [AGAIN, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
+      [RERUN_ADOPT, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
   // There is no way to know whether Airflow has been started with `plenum run` so far, and therefore which value it has
   // been using.
@@ -197,9 +198,9 @@ function* values(
       'left',
       'value',
       `Vault has a different value for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}, and with \`plenum run\` Airflow gets Vault's value. Delete the line from the file, or overwrite the value in Vault`,
-      `${AGAIN} --overwrite`,
+      `${RERUN_ADOPT} --overwrite`,
     ]
-  const byText = new Map<string, Held[]>()
+  const byText = new Map<string, UnmovedEntry[]>()
   for (const one of wanted)
     if (!['differs', 'unchecked'].includes(one.reason) && !hidden.includes(one)) append(byText, one.text, one)
   for (const [text, all] of byText)
@@ -216,7 +217,7 @@ function* values(
       'left',
       'source',
       `All values remain in their files, because code that Plenum cannot read may need them: ${someOf(survey.unseen)}. Move that code into the project, or skip importing secrets`,
-      `${AGAIN} --skip secrets`,
+      `${RERUN_ADOPT} --skip secrets`,
     ]
   const filled = new Set(opened.selection.entries.map(caselessKey))
   const lacking = survey.valueless.filter((one) => one.kind !== 'secret' && !filled.has(caselessKey(one)))
@@ -260,7 +261,7 @@ function* sources({ opened, survey }: Planned, { skip = [] }: PlanOptions): Gene
     const ids = all.flatMap(({ id }) => (id === undefined ? [] : (objectOfName(id)?.id ?? id)))
     const message = `${someOf(all.map(({ where }) => where.replace(/(:\d+):1$/, '$1')))}: ${text}${hint === undefined ? '' : `; ${hint}`}`
     if (DEFECTS.has(code)) yield ['notes', 'defect', message]
-    else yield ['left', 'source', message, [AGAIN, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')]
+    else yield ['left', 'source', message, [RERUN_ADOPT, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')]
   }
 }
 
@@ -283,7 +284,7 @@ function* defects({ survey, project }: Planned): Generator<Item> {
 
 function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Planned): Generator<Item> {
   const { environment } = connection ?? hub
-  const add = ({ kind, id, project: owner, connType }: Undefined): string =>
+  const add = ({ kind, id, project: owner, connType }: UndefinedEntry): string =>
     [
       `plenum add ${kind} ${shellQuote(id)}`,
       ...(connType === undefined ? [] : [`--type ${connType}`]),
@@ -307,7 +308,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
       'These files contain connections or variables but were not read. If one of them has the values that this Airflow uses, import it',
       ...files.map((file) => inEnvironment(`plenum import airflow-export ${shellQuote(file)}`, { environment })),
     ]
-  const groups: readonly (readonly [string, (one: Undefined) => boolean])[] = [
+  const groups: readonly (readonly [string, (one: UndefinedEntry) => boolean])[] = [
     [
       `The code needs these entries, but no file defines them. ${isRead ? 'Add them' : "Add any that are not in Airflow's database"} once Vault is running`,
       ({ isUnset, script }) => !isUnset && script === undefined,
@@ -372,7 +373,10 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
     ]
 }
 
-function* proofItems(proof: AdoptionProof | undefined, { hub: { environment }, survey }: Planned): Generator<Item> {
+function* verificationItems(
+  proof: AdoptionVerification | undefined,
+  { hub: { environment }, survey }: Planned,
+): Generator<Item> {
   if (proof === undefined) return
   // For a chart, the next steps already end with `plenum verify --kubectl`, so it is not suggested again.
   const isChart = survey.release !== undefined
@@ -399,7 +403,7 @@ function* proofItems(proof: AdoptionProof | undefined, { hub: { environment }, s
       'left',
       'proof',
       `Airflow did not load any DAGs${dags.broken.length > 0 ? `; ${someOf(dags.broken)} cannot be imported` : ''}. Specify a Python that has the project's packages installed`,
-      `${AGAIN} --airflow PYTHON`,
+      `${RERUN_ADOPT} --airflow PYTHON`,
     ]
   else if (dags !== undefined && dags.broken.length > 0)
     yield [

@@ -18,7 +18,7 @@ import type { Planned, PlanOptions } from './plan.ts'
 import type { Process } from './processes.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 
-export interface AdoptionProof {
+export interface AdoptionVerification {
   readonly findings: readonly DoctorFinding[]
   readonly lookups: number
   readonly isVerified: boolean
@@ -38,12 +38,12 @@ export interface AdoptionProof {
   readonly lostDags: readonly string[]
 }
 
-type ProofOptions = Pick<PlanOptions, 'observer' | 'signal'> & {
+type AdoptionVerifyOptions = Pick<PlanOptions, 'observer' | 'signal'> & {
   readonly airflow: string | undefined
 }
 
 /** Loads the DAGs before any file is changed, as a baseline. */
-export async function loadBefore(planned: Planned, options: ProofOptions): Promise<LoadedDags | undefined> {
+export async function loadBefore(planned: Planned, options: AdoptionVerifyOptions): Promise<LoadedDags | undefined> {
   const { before, hub } = planned
   if (options.airflow === undefined) return undefined
   // After only `plenum init` and `plenum add`, Airflow has no credentials yet and would fail to start with the Vault
@@ -59,11 +59,11 @@ export async function loadBefore(planned: Planned, options: ProofOptions): Promi
   })
 }
 
-export async function prove(
+export async function verifyAdoption(
   planned: Planned,
   before: LoadedDags | undefined,
-  options: ProofOptions,
-): Promise<AdoptionProof> {
+  options: AdoptionVerifyOptions,
+): Promise<AdoptionVerification> {
   const { project, hub, after } = planned
   const { observer, signal, airflow } = options
   const { findings } = await examine({ folder: project.folder, processEnv: project.env.all() })
@@ -116,7 +116,7 @@ async function load(
   { project, hub, survey }: Planned,
   processes: readonly Process[],
   endpoint: Endpoint | undefined,
-  { airflow: python, signal }: ProofOptions,
+  { airflow: python, signal }: AdoptionVerifyOptions,
 ): Promise<LoadedDags | undefined> {
   if (python === undefined) return undefined
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))

@@ -5,7 +5,7 @@ import { type AddressInfo, connect, type Server } from 'node:net'
 import { resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 
-export interface AgentPlace {
+export interface AgentListenOptions {
   /** Default: the role's port in plenum.yaml. */
   readonly port?: number | undefined
   /** A Unix socket to listen on instead of the port. */
@@ -18,7 +18,10 @@ export interface AgentPlace {
 const MAX_SOCKET_LENGTH = 103
 
 /** Starts listening, and returns the address in VAULT_ADDR format. */
-export async function listen(server: Server, { port, socket, socketMode = 0o600 }: AgentPlace): Promise<string> {
+export async function listen(
+  server: Server,
+  { port, socket, socketMode = 0o600 }: AgentListenOptions,
+): Promise<string> {
   try {
     if (socket !== undefined) return await listenOnSocket(server, socket, socketMode)
     await once(server.listen(port, '127.0.0.1'), 'listening')

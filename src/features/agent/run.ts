@@ -9,20 +9,20 @@ import { createServer, type RequestListener } from 'node:http'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { readIn } from '../../vault/service-folder.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { findHub } from '../../core/runtime/find-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
 import { runFolder } from '../../core/runtime/run-folder.ts'
-import { type AgentPlace, listen } from './listen.ts'
+import { type AgentListenOptions, listen } from './listen.ts'
 import { sinceBootMs as now, StoreFile } from './store-file.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { AGENT_FILE, type AgentFile, parseAgentFile } from '../../core/credentials/agent-file.ts'
-import { Keeper, type KeeperEvent } from './model/cache.ts'
-import { answer } from './model/requests.ts'
+import { ResponseCache, type ResponseCacheEvent } from './model/cache.ts'
+import { handleAgentRequest } from './model/requests.ts'
 import { openUpstream } from './model/upstream.ts'
 
-export interface AgentChoice extends HubOptions, AgentPlace {
+export interface AgentStartOptions extends HubOptions, AgentListenOptions {
   /** The name of one of the hub's credential folders. Default: `airflow`. */
   readonly role?: string | undefined
   /** A credential folder to use instead of the hub, environment and role options. */
@@ -48,26 +48,26 @@ const TICK_MS = 250
  * Resolves the agent's folder, configuration and port.
  * @throws {CommandError} if there is no valid agent.json, or no port or socket.
  */
-export function findAgent(choice: AgentChoice): { folder: string; file: AgentFile; port: number | undefined } {
+export function findAgent(choice: AgentStartOptions): { folder: string; file: AgentFile; port: number | undefined } {
   const folder = choice.credentials || folderInHub(choice)
   const file = choice.config === undefined ? readAgentFile(folder) : parseAgentFile(choice.config)
   if (file === undefined)
-    throw wrongCall(
+    throw usageError(
       '--config is not a valid agent.json, or has a format that this version of Plenum does not support',
       'regenerate it with the version of Plenum that runs the agent',
     )
   const { port = file.port, socket } = choice
   if (socket === undefined && choice.socketMode !== undefined)
-    throw wrongCall('--socket-mode requires --socket', 'add --socket')
+    throw usageError('--socket-mode requires --socket', 'add --socket')
   if (socket === undefined && port === undefined)
-    throw wrongCall(
+    throw usageError(
       `${file.role} has no port under agent.ports in plenum.yaml`,
       'add a port to agent.ports, or pass --socket or --port',
     )
   return { folder, file, port }
 }
 
-export async function runAgent(choice: AgentChoice, run: AgentRun): Promise<void> {
+export async function runAgent(choice: AgentStartOptions, run: AgentRun): Promise<void> {
   const { observer, signal } = run
   const { folder, file, port } = findAgent(choice)
   const { socket } = choice
@@ -77,7 +77,7 @@ export async function runAgent(choice: AgentChoice, run: AgentRun): Promise<void
   try {
     const address = await listen(server, { ...choice, port })
     const store = new StoreFile(choice.store ?? folder, address, file, observer, env)
-    const keeper = new Keeper({
+    const keeper = new ResponseCache({
       ...file,
       upstream,
       now,
@@ -108,9 +108,9 @@ export async function runAgent(choice: AgentChoice, run: AgentRun): Promise<void
   }
 }
 
-function listener(serving: Parameters<typeof answer>[1], observer: Observer): RequestListener {
+function listener(serving: Parameters<typeof handleAgentRequest>[1], observer: Observer): RequestListener {
   return (request, response) => {
-    answer(request, serving).then(
+    handleAgentRequest(request, serving).then(
       ({ status, text, ageSeconds }) =>
         response
           .writeHead(status, {
@@ -129,7 +129,7 @@ function listener(serving: Parameters<typeof answer>[1], observer: Observer): Re
   }
 }
 
-function folderInHub({ hub, environment, role = 'airflow' }: AgentChoice): string {
+function folderInHub({ hub, environment, role = 'airflow' }: AgentStartOptions): string {
   return runFolder(findHub(hub).folder, environment, environment).credentials(environment, role).folder
 }
 
@@ -150,7 +150,7 @@ function readAgentFile(folder: string): AgentFile {
   )
 }
 
-function report(event: KeeperEvent, { observer, onBack }: AgentRun): void {
+function report(event: ResponseCacheEvent, { observer, onBack }: AgentRun): void {
   switch (event.kind) {
     case 'back':
       return onBack()

@@ -14,7 +14,7 @@ import { configFolder } from '../../core/runtime/config-folder.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { writeDurably } from '../../base/system/private-files.ts'
 import type { AgentFile } from '../../core/credentials/agent-file.ts'
-import type { Kept } from './model/cache.ts'
+import type { CachedResponse } from './model/cache.ts'
 import { type Moment, openStore, sealStore, storeKey } from './model/store.ts'
 
 export function sinceBootMs(): number {
@@ -50,9 +50,9 @@ export class StoreFile {
     this.#observer = observer
   }
 
-  load(): Kept[] {
+  load(): CachedResponse[] {
     if (!existsSync(this.#path)) return []
-    let opened: Kept[] | string
+    let opened: CachedResponse[] | string
     try {
       // Reject a cache in a read-only folder, because the previous run could not have removed revoked values from it.
       accessSync(dirname(this.#path), constants.W_OK)
@@ -65,7 +65,7 @@ export class StoreFile {
     return []
   }
 
-  save(kept: readonly Kept[]): void {
+  save(kept: readonly CachedResponse[]): void {
     try {
       writeDurably(this.#path, sealStore(kept, this.#key(), moment()))
       this.#isFailing = false

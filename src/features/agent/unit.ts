@@ -3,13 +3,13 @@ import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import type { ServiceJob } from '../../core/schedule/write.ts'
-import { type AgentChoice, findAgent } from './run.ts'
+import { type AgentStartOptions, findAgent } from './run.ts'
 import { keyFolder } from './store-file.ts'
 
-export function prepareAgentService(choice: AgentChoice): ServiceJob {
+export function prepareAgentService(choice: AgentStartOptions): ServiceJob {
   const { folder, file, port } = findAgent(choice)
   const socket = choice.socket === undefined ? undefined : resolve(choice.socket)
   const socketFolder = socket === undefined ? undefined : dirname(socket)
@@ -17,7 +17,7 @@ export function prepareAgentService(choice: AgentChoice): ServiceJob {
   const needed = socketFolder === undefined || runtimeFolder !== undefined ? [] : [socketFolder]
   for (const path of needed)
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
-      throw wrongCall(`the socket's folder ${path} does not exist`, 'create it, or choose a folder under /run')
+      throw usageError(`the socket's folder ${path} does not exist`, 'create it, or choose a folder under /run')
   const own = [resolve(choice.store ?? folder), keyFolder(processEnvOf(choice))]
   for (const path of own) if (statSync(path, { throwIfNoEntry: false }) === undefined) makePrivateFolder(path)
   // Including the address makes the unit name unique, because only one agent can listen on an address.

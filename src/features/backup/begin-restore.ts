@@ -20,7 +20,7 @@ import { sealStatus } from '../../vault/index.ts'
 import { revokedNames } from '../revoke/index.ts'
 import { type BackupPlaceOptions, placeOf } from './find.ts'
 
-export interface Begun {
+export interface StartedRestore {
   readonly restore: UnfinishedRestore
   /**
    * Digests of revoked values, read from the store that is replaced. They must not be stored outside Vault, so they are
@@ -41,7 +41,7 @@ export async function beginRestore(
   { name, origin }: Backup,
   options: OperationOptions,
   withReplaced?: WithReplaced,
-): Promise<Begun> {
+): Promise<StartedRestore> {
   const earlier = readUnfinishedRestore(hub)
   const replaced = await unlessUnreadable('the store being replaced', options, async () =>
     withReplaced?.(async (session) => ({

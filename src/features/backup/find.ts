@@ -6,10 +6,10 @@ import type { Credentials } from '../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { BackupKeys } from './keys.ts'
-import { choicesOf, doubtAbout, originNoun } from './model/choice.ts'
+import { choicesOf, ambiguityReason, originNoun } from './model/choice.ts'
 import { readOrigin } from './running-vault.ts'
 import { decodeLogin } from './snapshot.ts'
-import { isWhole } from '../../core/backups/archive.ts'
+import { isCompleteSnapshot } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import type { Destination } from '../../core/backups/destination.ts'
 import { openDestination } from '../../core/backups/open-destination.ts'
@@ -135,7 +135,7 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
     )
   const wrong = misdated(all, Date.now())
   const regular = all.filter(({ replaced }) => replaced === undefined)
-  const candidates = await ofOneCluster(hub, regular, options, purpose)
+  const candidates = await narrowToOneCluster(hub, regular, options, purpose)
   const index = candidates.findIndex((one) => at === undefined || (!wrong.has(one) && one.takenAt <= at))
   const considered = at === undefined || index === -1 ? candidates : candidates.slice(0, index)
   for (const { name } of considered.filter((one) => wrong.has(one)))
@@ -152,7 +152,7 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
  * Narrows the backups to a single cluster. Nodes that were initialised by mistake form a new cluster, whose backup must
  * not be picked as the newest.
  */
-async function ofOneCluster(
+async function narrowToOneCluster(
   hub: OpenHub,
   all: readonly Backup[],
   options: StoredBackupOptions,
@@ -168,7 +168,7 @@ async function ofOneCluster(
   const ambiguity =
     'unknown' in running
       ? `the running ${noun} could not be identified: ${running.unknown}`
-      : doubtAbout(running.value, all)
+      : ambiguityReason(running.value, all)
   if (ambiguity !== undefined && (purpose === 'restore' || own.length === 0))
     throw new CommandError('backup-ambiguous', `${several}, and ${ambiguity}`, {
       hint: [
@@ -195,7 +195,8 @@ export async function openBackup(hub: OpenHub, backup: Backup, options: StoredBa
     )
   }
   const snapshot = await decrypt(await readEncrypted(placeOf(hub, options), backup))
-  if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is truncated`)
+  if (!(await isCompleteSnapshot(snapshot)))
+    throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is truncated`)
   const login = backup.login === undefined ? undefined : decodeLogin(await decrypt(Buffer.from(backup.login, 'base64')))
   return { backup, snapshot, login }
 }

@@ -27,11 +27,11 @@ import type { AccessStep } from '../../core/runtime/steps.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { revokedNames } from '../revoke/index.ts'
 import { checkRotatedEntries, markUntested } from '../rotate/index.ts'
-import type { Begun } from './begin-restore.ts'
+import type { StartedRestore } from './begin-restore.ts'
 import { placeOf } from './find.ts'
 import { coverageOf } from './model/coverage.ts'
 import type { AfterRestore, RestoreBackupOptions, ShutOut } from './restore-options.ts'
-import { shutOutSteps } from './shut-out.ts'
+import { revocationReplaySteps } from './replay-revocation.ts'
 
 type Outcome = Pick<AfterRestore, 'shutOut' | 'rotated' | 'unfinished'>
 
@@ -45,7 +45,7 @@ const HEADING = 'the backup is restored; these steps repeat the revocations and 
 export async function finishRestore(
   hub: OpenHub,
   backup: Backup,
-  { restore, digests }: Begun,
+  { restore, digests }: StartedRestore,
   options: RestoreBackupOptions,
 ): Promise<AfterRestore> {
   const { observer, signal } = options
@@ -60,8 +60,8 @@ export async function finishRestore(
   let isCompared = false
   const work = async (session: Session): Promise<void> => {
     // Carry over the digests first, because repeating a revocation adds new digests.
-    if (digests !== undefined && options.leaveOpen !== true) await carryOver(session, digests)
-    outcome.shutOut = await shutOutAgain(session, all, options)
+    if (digests !== undefined && options.leaveOpen !== true) await mergeReplacedDigests(session, digests)
+    outcome.shutOut = await replayRevocations(session, all, options)
     isCompared = true
     if (
       digests === undefined &&
@@ -108,7 +108,7 @@ export async function finishRestore(
  * Merges the replaced store's digests of revoked values into the restored Vault. The digests also cover values written
  * after the backup, which a stale `.env` could reintroduce.
  */
-async function carryOver(session: Session, digests: RevokedRecords): Promise<void> {
+async function mergeReplacedDigests(session: Session, digests: RevokedRecords): Promise<void> {
   for (const path of await mergeRevokedRecords(session, digests))
     warn(
       session.observer,
@@ -122,7 +122,7 @@ function rotatedNames({ hub }: OpenHub, { entries }: UnfinishedRestore): string[
   return names.filter((name) => entries?.includes(name) ?? true)
 }
 
-async function shutOutAgain(
+async function replayRevocations(
   session: Session,
   { events, revoked, entries }: UnfinishedRestore,
   { approve, leaveOpen = false }: RestoreBackupOptions,
@@ -134,7 +134,7 @@ async function shutOutAgain(
   for (const target of targetsOf([...since, ...lost])) {
     const what = describeRevocation(target)
     try {
-      const steps = await shutOutSteps(session, target)
+      const steps = await revocationReplaySteps(session, target)
       if (steps.length > 0) planned.push({ what, steps })
     } catch (error) {
       session.signal.throwIfAborted()

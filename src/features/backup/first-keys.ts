@@ -10,12 +10,12 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { InitialKeys } from '../../vault/index.ts'
-import { readIfThere } from '../../core/cluster/folder.ts'
+import { readIfExists } from '../../core/cluster/folder.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, recordsFolder, shown } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 
-export function keepFirstKeys(hub: OpenHub, snapshot: Buffer, { rootToken, keys }: InitialKeys): void {
+export function saveFirstKeys(hub: OpenHub, snapshot: Buffer, { rootToken, keys }: InitialKeys): void {
   const nonce = randomBytes(12)
   const cipher = createCipheriv('aes-256-gcm', keyOf(snapshot), nonce)
   const sealed = Buffer.concat([
@@ -30,7 +30,7 @@ export function keepFirstKeys(hub: OpenHub, snapshot: Buffer, { rootToken, keys 
 
 /** Returns the keys saved by an unfinished restore, or undefined if there are none. */
 export function readFirstKeys(hub: OpenHub, snapshot: Buffer): InitialKeys | undefined {
-  const text = readIfThere(fileOf(hub))
+  const text = readIfExists(fileOf(hub))
   if (text === undefined) return undefined
   const [, nonce = '', tag = '', sealed = ''] = /^1:(.+):(.+):(.+)/.exec(text) ?? []
   try {

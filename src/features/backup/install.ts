@@ -71,7 +71,7 @@ export async function install(
         error,
       )
     }
-    if (!(await waitUntil(cluster, () => hasLetGo(cluster, client, markedAt))))
+    if (!(await waitUntil(cluster, () => hasAppliedSnapshot(cluster, client, markedAt))))
       throw new BackupError('backup-not-opened', `${client.address} accepted ${backup.name} but has not restored it`)
   })
 }
@@ -90,7 +90,7 @@ async function checkSeal(client: VaultClient, { name }: Backup, sealCheck: Buffe
 /**
  * Checks whether the node has dropped its old data. Vault responds to a restore request before it applies the snapshot.
  */
-async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: number): Promise<boolean> {
+async function hasAppliedSnapshot({ hub }: FoundCluster, client: VaultClient, markedAt: number): Promise<boolean> {
   try {
     const writtenAt = await stateWrittenAt(client, hub.hub)
     return markedAt !== 0 && writtenAt !== markedAt

@@ -9,12 +9,12 @@ import {
   awaitVoters,
   findCluster,
   type FoundCluster,
-  give,
+  submitShares,
   readNodeStates,
   openNode,
   problemsOfNodes,
   putIntoService,
-  refuseAny,
+  throwIfProblems,
 } from '../cluster/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -23,7 +23,7 @@ import { writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts
 import { warnOfActiveEngines } from './active-engines.ts'
 import { beginRestore } from './begin-restore.ts'
 import { type Fetched, listDescribed, placeOf } from './find.ts'
-import { dropFirstKeys, keepFirstKeys, readFirstKeys } from './first-keys.ts'
+import { dropFirstKeys, saveFirstKeys, readFirstKeys } from './first-keys.ts'
 import { initialiseFor, install, isWrongShares, serveInstalled } from './install.ts'
 import { sharesOf } from './keys.ts'
 import type { Replaced, RestoreBackupOptions } from './restore-options.ts'
@@ -38,7 +38,7 @@ import { sealKeyIdOf } from '../../core/backups/archive.ts'
 import { sealKeyFile } from '../../core/cluster/description.ts'
 
 const OLD_CREDENTIALS = 'key shares, passwords and credentials are now as they were when the backup was taken'
-const AFTER_A_BREAK =
+const RESUMED_RESTORE_NOTE =
   'the restore was interrupted earlier: if `plenum cluster status` shows a node that does not catch up, restart all nodes'
 
 export async function isInitialised(hub: OpenHub, options: RestoreBackupOptions): Promise<boolean> {
@@ -49,7 +49,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   const { backup, snapshot } = fetched
   const { name } = backup
   const cluster = await findCluster(hub, given)
-  const isEmpty = await requireFit(cluster, fetched)
+  const isEmpty = await requireCompatibleNodes(cluster, fetched)
   if (isEmpty) await requireSealKeyId(cluster, fetched)
   const begun = isEmpty || given.replace === true ? undefined : readFirstKeys(hub, snapshot)
   const isInUse = !isEmpty && begun === undefined
@@ -68,10 +68,10 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
     return { outcome: 'declined', name, notes: [] }
   const { restore } = await beginRestore(hub, backup, options)
   const first = begun ?? (await initialiseFor(cluster, backup))
-  keepFirstKeys(hub, snapshot, first)
+  saveFirstKeys(hub, snapshot, first)
   try {
     const tokens = staticToken(first.rootToken)
-    const restored = await whoHasIt(cluster, fetched, first)
+    const restored = await nodesWithSnapshot(cluster, fetched, first)
     if (restored === 'nobody' && cluster.addresses.length > 1) await awaitVoters(cluster, tokens)
     if (restored !== 'most') await install(cluster, fetched, tokens)
     await serveInstalled(cluster, backup, options.shares ?? [])
@@ -85,16 +85,16 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   }
   writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
   dropFirstKeys(hub)
-  return { outcome: 'restored', name, notes: begun === undefined ? notes : [...notes, AFTER_A_BREAK] }
+  return { outcome: 'restored', name, notes: begun === undefined ? notes : [...notes, RESUMED_RESTORE_NOTE] }
 }
 
 /**
  * Checks that the nodes are compatible with the backup, and returns true if none is initialised. Every node must
  * respond, because an unreachable node may hold an existing cluster.
  */
-async function requireFit(cluster: FoundCluster, { backup }: Fetched): Promise<boolean> {
+async function requireCompatibleNodes(cluster: FoundCluster, { backup }: Fetched): Promise<boolean> {
   const nodes = await readNodeStates(cluster)
-  refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
+  throwIfProblems(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
   for (const { address, seal } of nodes) {
     if ((seal?.storageType === 'raft') !== (backup.server === 'raft'))
       throw new CommandError(
@@ -138,7 +138,7 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
  * run. A leader that crashed during a restore may be the only node with the snapshot, and cannot talk to the others
  * until they receive it too.
  */
-async function whoHasIt(
+async function nodesWithSnapshot(
   cluster: FoundCluster,
   { backup }: Fetched,
   { keys }: InitialKeys,
@@ -147,7 +147,7 @@ async function whoHasIt(
   for (const { address, state, seal } of await readNodeStates(cluster)) {
     try {
       if (state === 'sealed' && seal?.type === 'shamir')
-        await withClient(openNode(cluster, address), (client) => give(client, keys, cluster.signal))
+        await withClient(openNode(cluster, address), (client) => submitShares(client, keys, cluster.signal))
       if (seal?.clusterId !== backup.origin) empty.push(address)
     } catch (error) {
       if (!isWrongShares(error)) throw error

@@ -8,11 +8,11 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
 import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { callFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { prepareHome, requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { addressAt, readPort, rememberPort } from '../../core/runtime/ports.ts'
 import { findRunning } from '../../core/runtime/running.ts'
-import { keepStores } from '../../core/runtime/stores.ts'
+import { ensureStoresFile } from '../../core/runtime/stores.ts'
 import { waitForOthersTurn } from '../../core/runtime/turn.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { readUnfinishedRestore, writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
@@ -71,7 +71,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   writeKeyFile(keyFile, key, backup.origin)
   key.fill(0)
   prepareHome(hub)
-  keepStores(run.data, hub.stores)
+  ensureStoresFile(run.data, hub.stores)
   const draft = `${run.vault}.new`
   await build(draft, snapshot)
   const { observer, signal } = options
@@ -97,9 +97,9 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     digests,
     notes: [
       port === undefined
-        ? `run \`${callFor('up', hub)}\` to serve the restored store; the backup records no port, so add --port to reuse the previous one`
-        : `run \`${callFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
-      `credentials that are not in the backup no longer work; run \`${callFor('up', hub)}\` or \`${callFor('credentials renew', hub)}\` to replace them`,
+        ? `run \`${commandLineFor('up', hub)}\` to serve the restored store; the backup records no port, so add --port to reuse the previous one`
+        : `run \`${commandLineFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
+      `credentials that are not in the backup no longer work; run \`${commandLineFor('up', hub)}\` or \`${commandLineFor('credentials renew', hub)}\` to replace them`,
       'if `plenum adopt` had configured a git-ignored airflow.cfg, run `plenum adopt --yes`, because a newly created airflow.cfg does not use Vault',
     ],
   }
@@ -108,7 +108,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
 async function requireStopped(hub: OpenHub): Promise<void> {
   if ((await findRunning(hub.run)) === undefined) return
   throw new CommandError('backup-target-in-use', `the embedded server of ${hub.environment} is running`, {
-    hint: `stop it with \`${callFor('down', hub)}\`, or pass --entry ID to restore one entry while it runs`,
+    hint: `stop it with \`${commandLineFor('down', hub)}\`, or pass --entry ID to restore one entry while it runs`,
   })
 }
 

@@ -5,7 +5,7 @@ import { BackupError, reasonOf } from '../../core/backups/errors.ts'
 import { type BackupState, readBackupState } from '../../core/backups/state.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
-import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { sealStatus } from '../../vault/index.ts'
@@ -13,7 +13,7 @@ import { withClient } from '../../vault/with-client.ts'
 import { openNode } from '../cluster/index.ts'
 
 /** A value from Vault or, in `unknown`, the reason why it is unavailable. */
-export type Answer<T> = { readonly value: T } | { readonly value?: undefined; readonly unknown: string }
+export type VaultQueryResult<T> = { readonly value: T } | { readonly value?: undefined; readonly unknown: string }
 
 const TIMEOUT_MS = 5000
 
@@ -30,13 +30,13 @@ export function requireExistingStore(hub: OpenHub): void {
   if (!isEmbedded(hub) || existsSync(hub.run.vault)) return
   requireStoreConsent(hub)
   throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
-    hint: `restore the whole backup first: \`${callFor('backup restore', hub)}\`, without --entry`,
+    hint: `restore the whole backup first: \`${commandLineFor('backup restore', hub)}\`, without --entry`,
   })
 }
 
 /** Returns the ID that backups of this Vault record as their `origin`. Needs no login. */
-export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions): Promise<Answer<string>> {
-  return answerOf(signal, async () => {
+export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions): Promise<VaultQueryResult<string>> {
+  return queryVault(signal, async () => {
     if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'the store does not exist' }
     const id = isEmbedded(hub)
       ? await withVault({ hub, observer, isLook: true, work: async ({ storeId }) => storeId })
@@ -48,8 +48,8 @@ export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions)
 export function readRecordOfBackups(
   hub: OpenHub,
   { observer, signal }: OperationOptions,
-): Promise<Answer<BackupState>> {
-  return answerOf(signal, async () => ({
+): Promise<VaultQueryResult<BackupState>> {
+  return queryVault(signal, async () => ({
     value: await withVault({
       hub,
       observer,
@@ -75,7 +75,10 @@ async function clusterIdOf(hub: OpenHub, signal: AbortSignal): Promise<string | 
   return [...ids][0]
 }
 
-async function answerOf<T>(signal: AbortSignal, query: () => Promise<Answer<T>>): Promise<Answer<T>> {
+async function queryVault<T>(
+  signal: AbortSignal,
+  query: () => Promise<VaultQueryResult<T>>,
+): Promise<VaultQueryResult<T>> {
   try {
     return await query()
   } catch (error) {

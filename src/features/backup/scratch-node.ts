@@ -21,7 +21,7 @@ import { readText } from '../../core/cluster/folder.ts'
 import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
-import { lastingPorts } from '../../core/runtime/ports.ts'
+import { findStablePorts } from '../../core/runtime/ports.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import type { Fetched } from './find.ts'
 import { initialiseFor, install, serveInstalled } from './install.ts'
@@ -31,7 +31,7 @@ import { copyForSealCheck, copyWithout, type RaftSnapshot, readRaftSnapshot } fr
 import { openSandbox } from './sandbox.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import { chooseProgram, requirePassive } from './scratch-program.ts'
-import { lendSeal } from './scratch-seal.ts'
+import { configureScratchSeal } from './scratch-seal.ts'
 import { tokensFor } from '../../core/runtime/connect.ts'
 import { isLoginExpired } from '../../core/runtime/session-tokens.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -54,8 +54,8 @@ export async function withScratchNode<T>(
     // Error messages refer to the server by its folder name.
     const folder = join(outer, 'scratch')
     makePrivateFolder(folder)
-    const { seal, env, access } = lendSeal(session, backup, keys, folder)
-    const port = await lastingPorts(2)
+    const { seal, env, access } = configureScratchSeal(session, backup, keys, folder)
+    const port = await findStablePorts(2)
     const processEnv = session.env.all()
     const isolation =
       access === undefined
@@ -74,7 +74,7 @@ export async function withScratchNode<T>(
       const scratch = await scratchAt(session, port, sandbox?.socketPath)
       await restoreCopy(scratch, fetched, snapshot)
       await serveInstalled(scratch, backup, shares ?? [])
-      const tokens = await enter(session, scratch, fetched, { ...keys, shares })
+      const tokens = await logInToScratch(session, scratch, fetched, { ...keys, shares })
       isServing = true
       return await withClient(openClient(scratch.endpoint, tokens), work)
     } catch (error) {
@@ -123,7 +123,7 @@ async function scratchAt(session: Session, port: number, socketPath: string | un
  * Logs in to the scratch server. Tries the login stored in the backup, then this run's credentials, and finally
  * generates a root token from the key shares.
  */
-async function enter(
+async function logInToScratch(
   session: Session,
   scratch: FoundCluster,
   { backup, login }: Fetched,

@@ -14,7 +14,7 @@ import { HclSyntaxError, parseSyntax, type SyntaxEntry, type SyntaxNode } from '
 import type { BackupKeys } from './keys.ts'
 import type { SealAccess } from './sandbox.ts'
 
-const OF_A_REAL_NODE = ['storage', 'ha_storage', 'listener', 'audit', 'service_registration']
+const REAL_NODE_BLOCKS = ['storage', 'ha_storage', 'listener', 'audit', 'service_registration']
 
 export interface ScratchSeal {
   /** The seal's description, or the text of a `seal` block. */
@@ -25,7 +25,12 @@ export interface ScratchSeal {
 }
 
 /** @throws {BackupError} 'backup-locked' */
-export function lendSeal({ hub, environment }: Session, backup: Backup, keys: BackupKeys, folder: string): ScratchSeal {
+export function configureScratchSeal(
+  { hub, environment }: Session,
+  backup: Backup,
+  keys: BackupKeys,
+  folder: string,
+): ScratchSeal {
   const { type } = backup.seal
   if (type === 'shamir') return { seal: { kind: type }, env: {}, access: { files: [] } }
   if (keys.seal !== undefined) return sealInFile(keys.seal)
@@ -59,7 +64,7 @@ function sealInFile(file: string): ScratchSeal {
   const text = readText(file)
   const blocks = blocksIn(text)
   const keys = new Set(blocks.map(({ key }) => key))
-  if (!keys.has('seal') || OF_A_REAL_NODE.some((key) => keys.has(key)))
+  if (!keys.has('seal') || REAL_NODE_BLOCKS.some((key) => keys.has(key)))
     throw new BackupError('backup-locked', `${shown(file)} must contain only the server's seal block`)
   const [only, ...others] = blocks
   return { seal: text, env: {}, access: only && others.length === 0 ? accessOf(only.value) : undefined }

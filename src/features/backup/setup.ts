@@ -1,5 +1,5 @@
 /** Creates a login for unattended backups on a Vault that `plenum cluster harden` did not set up. */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type AccountOptions, setUpTimerAccount, setUpTimerLogin } from '../../core/credentials/timer-login.ts'
 import { backupTimerRole } from '../../core/credentials/timer-roles.ts'
@@ -13,7 +13,10 @@ import { isConfined, type PlatformLogin } from '../../hub/index.ts'
  */
 export async function setUpBackup(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
   if (open.target.kind === 'embedded')
-    throw wrongCall('backups of the embedded server need no login', 'use -e to select an environment on another server')
+    throw usageError(
+      'backups of the embedded server need no login',
+      'use -e to select an environment on another server',
+    )
   const role = backupTimerRole(open.hub)
   return inSession(open, options, 'change', async (session) => {
     const setUp = () => setUpTimerLogin(open, role, session)

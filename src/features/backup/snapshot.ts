@@ -10,7 +10,7 @@ import type { Credentials } from '../../core/runtime/credential-files.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { isWhole } from '../../core/backups/archive.ts'
+import { isCompleteSnapshot } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
 
@@ -49,7 +49,7 @@ export async function takeSnapshot(session: Session): Promise<{ snapshot: Buffer
   const login = await makeLogin(session)
   try {
     const snapshot = await saveSnapshot(client, signal)
-    if (await isWhole(snapshot)) return { snapshot, login }
+    if (await isCompleteSnapshot(snapshot)) return { snapshot, login }
     throw new BackupError('backup-damaged', `${endpoint.address} sent a truncated snapshot; nothing was stored`)
   } finally {
     if (login !== undefined) await destroyLogin(session, backupRole(hub), login.accessor)

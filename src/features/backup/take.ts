@@ -11,10 +11,10 @@ import { existsSync } from 'node:fs'
 import { encryptFor, kindOf, readRecipients, type Recipient } from '../../base/encryption/index.ts'
 import { againAfterLostAnswer, sealStatus } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { checkStore } from '../../core/runtime/missing-store.ts'
-import { callFor, embeddedOf, type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, embeddedOf, type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
 import { readPort } from '../../core/runtime/ports.ts'
 import { hasStore } from '../../core/runtime/store-location.ts'
 import { type BackupPlaceOptions, type Fetched, listChecked, type Listing, placeOf } from './find.ts'
@@ -34,7 +34,7 @@ import { addToStoredLog, readLocalLog } from '../../core/backups/revocation-log.
 import { readVaultLog } from '../../core/backups/vault-log.ts'
 import type { BackupState } from '../../core/backups/state.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
-import { isProofDue, surplus } from './model/retention.ts'
+import { isRestoreTestDue, backupsToRemove } from './model/retention.ts'
 import { type Backup, backupName, removeStored, store } from '../../core/backups/stored.ts'
 
 export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
@@ -69,7 +69,7 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
   if (isEmbedded(hub)) checkStore(hub, options.observer)
   if (isEmbedded(hub) && !existsSync(hub.run.vault))
     throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
-      hint: `select another environment with -e, or run \`${callFor('up', hub)}\` to create the store`,
+      hint: `select another environment with -e, or run \`${commandLineFor('up', hub)}\` to create the store`,
     })
   // Check this before logging in, because a restored Vault may reject the login.
   const isRestoringHere = hasUnfinishedRestore(hub)
@@ -91,9 +91,10 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
       one.file !== 'ok' ? [] : wrong.has(one) ? { ...one, proof: undefined } : one,
     )
     await record(session, place, backup, { kind: 'taken', proven: usable.find(({ proof }) => proof !== undefined) })
-    if (options.prove === true) backup = await proveAsked(session, place, saved, options)
-    else if (isProofDue([backup, ...usable], proveEvery)) backup = await proveUnasked(session, place, saved, options)
-    const old = isRestoring ? [] : surplus([{ ...backup, file: 'ok' as const }, ...older], keep)
+    if (options.prove === true) backup = await runRequestedRestoreTest(session, place, saved, options)
+    else if (isRestoreTestDue([backup, ...usable], proveEvery))
+      backup = await runDueRestoreTest(session, place, saved, options)
+    const old = isRestoring ? [] : backupsToRemove([{ ...backup, file: 'ok' as const }, ...older], keep)
     return { backup, place: place.address, ...(await prune(place, backup, old)), ...leftOutOf(hub, backup) }
   })
 }
@@ -136,7 +137,7 @@ async function prune(
 
 export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'recipient'>): Promise<Recipient[]> {
   if (recipient.length === 0)
-    throw wrongCall(
+    throw usageError(
       'missing --recipient: backups are always encrypted, so a public key is required',
       'run `age-keygen -o backup.key` to create a key and print its recipient; store the key file separately from the backups',
     )
@@ -217,7 +218,12 @@ async function copyRevocationLog(session: Session, place: Destination, earlier: 
     )
 }
 
-async function proveAsked(session: Session, place: Destination, saved: Fetched, keys: BackupKeys): Promise<Backup> {
+async function runRequestedRestoreTest(
+  session: Session,
+  place: Destination,
+  saved: Fetched,
+  keys: BackupKeys,
+): Promise<Backup> {
   try {
     return await prove(session, place, saved, keys)
   } catch (error) {
@@ -236,7 +242,12 @@ async function proveAsked(session: Session, place: Destination, saved: Fetched, 
  * Runs a restore test that is due but was not requested. It never prompts for key shares, and only warns if the test
  * cannot be run.
  */
-async function proveUnasked(session: Session, place: Destination, saved: Fetched, keys: BackupKeys): Promise<Backup> {
+async function runDueRestoreTest(
+  session: Session,
+  place: Destination,
+  saved: Fetched,
+  keys: BackupKeys,
+): Promise<Backup> {
   try {
     return await prove(session, place, saved, { ...keys, observer: { tell: (event) => keys.observer.tell(event) } })
   } catch (error) {

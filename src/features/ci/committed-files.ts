@@ -9,7 +9,7 @@ import { FileEdits } from '../../core/entries/file-edits.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { type Hub, type HubFiles, pipelineFile, pipelineName } from '../../hub/index.ts'
-import { placeInRepository, trackedFiles } from './repository.ts'
+import { locateInRepository, trackedFiles } from './repository.ts'
 
 const CODE = 'pipeline-file'
 const HINT =
@@ -58,7 +58,7 @@ function uncommittedFiles(open: OpenHub, project: string | undefined): string[] 
   const { hub, environment } = open
   const paths = filesOf(hub, project)
   if (paths.length === 0) return []
-  const { root, below } = placeInRepository(open)
+  const { root, below } = locateInRepository(open)
   const tracked = trackedFiles(open)
   const fromRoot = (path: string): string => slashed(join(below, relative(hub.folder, path)))
   // A symlink counts as committed only if git tracks both the link and its target.

@@ -18,14 +18,14 @@ import { refusalsOf, reviewOf } from './model/review.ts'
 import { blockedBy, warnOfUnlisted } from '../../core/reconcile/left-out.ts'
 import type { Address, DesiredEntry } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
-import { textWithGaps } from '../../base/text/index.ts'
+import { decodeLossy } from '../../base/text/index.ts'
 import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, problemOf, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireCommittedFiles } from './committed-files.ts'
-import { filesAt, placeInRepository } from './repository.ts'
+import { filesAt, locateInRepository } from './repository.ts'
 import { putComment } from './runner.ts'
 import { type JobOptions, signedIn } from './sign-in.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -101,7 +101,7 @@ function baseOf(open: OpenHub, options: BranchOptions): Revision | 'absent' | 'b
   const files = filesAt(open, options.base)
   const bytes = files.read(file)
   if (bytes === undefined) return 'absent'
-  const text = textWithGaps({ bytes: Buffer.from(bytes) })
+  const text = decodeLossy({ bytes: Buffer.from(bytes) })
   const loaded = loadHub({ file, text, env, files, references: 'unchecked', environment })
   if (loaded.kind === 'hub') return { hub: loaded.hub, env, files }
   // Only warn, because failing would block the pull request that fixes the errors.
@@ -139,7 +139,7 @@ async function readStored(
 function requireVariablesPassed(open: OpenHub, project: string | undefined): void {
   const { hub, environment } = open
   const file = pipelineFile('github', pipelineName(hub, { environment, project }))
-  const text = new FileEdits(open).text(join(placeInRepository(open).root, file))
+  const text = new FileEdits(open).text(join(locateInRepository(open).root, file))
   const words = new Set(text.match(/\w+/g))
   const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
   if (text === '' || lacking.length === 0) return

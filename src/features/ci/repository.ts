@@ -15,7 +15,7 @@ function run({ hub, env }: OpenHub, command: GitCommand, args: readonly string[]
   return stdout
 }
 
-function ask(open: OpenHub, command: GitCommand, ...args: string[]): string | undefined {
+function gitOutput(open: OpenHub, command: GitCommand, ...args: string[]): string | undefined {
   return run(open, command, args)?.toString().trim()
 }
 
@@ -24,34 +24,34 @@ function unusable(text: string, hint: string): CommandError {
 }
 
 /** Returns the repository root, and the hub's folder relative to it. @throws {CommandError} */
-export function placeInRepository(open: OpenHub): { readonly root: string; readonly below: string } {
-  const below = ask(open, 'rev-parse', '--show-prefix')
+export function locateInRepository(open: OpenHub): { readonly root: string; readonly below: string } {
+  const below = gitOutput(open, 'rev-parse', '--show-prefix')
   if (below === undefined) throw unusable('the hub is not in a git repository', 'run `git init` to create one')
   return {
-    root: resolve(open.hub.folder, ask(open, 'rev-parse', '--show-toplevel') ?? ''),
+    root: resolve(open.hub.folder, gitOutput(open, 'rev-parse', '--show-toplevel') ?? ''),
     below: below.replace(/\/$/, ''),
   }
 }
 
 /** Returns the repository path and default branch of `origin`, if the clone has recorded them. */
 export function originOf(open: OpenHub): Record<'repository' | 'branch', string | undefined> {
-  const url = ask(open, 'remote', 'get-url', 'origin') ?? ''
+  const url = gitOutput(open, 'remote', 'get-url', 'origin') ?? ''
   return {
     repository: /^(?:\w+:\/\/[^/]+\/|[^/:]+:(?!\/))(.+?)(?:\.git)?\/?$/.exec(url)?.[1],
-    branch: ask(open, 'symbolic-ref', '--short', 'refs/remotes/origin/HEAD')?.replace(/^origin\//, ''),
+    branch: gitOutput(open, 'symbolic-ref', '--short', 'refs/remotes/origin/HEAD')?.replace(/^origin\//, ''),
   }
 }
 
 /** Returns a reader for the hub's files at `revision`. @throws {CommandError} if the clone does not have the commit. */
 export function filesAt(open: OpenHub, revision: string): HubFiles {
-  const commit = ask(open, 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`)
+  const commit = gitOutput(open, 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`)
   if (commit === undefined)
     throw unusable(
       `commit ${JSON.stringify(revision)} not found in the git repository`,
       'fetch the commit, or correct --base',
     )
   const folder = realPath(open.hub.folder, open.files)
-  const { root } = placeInRepository(open)
+  const { root } = locateInRepository(open)
   const blob = (real: string): Buffer | undefined =>
     run(open, 'cat-file', ['--filters', `${commit}:./${relative(folder, real).replaceAll(sep, '/')}`])
   const files: HubFiles = {
@@ -86,13 +86,13 @@ export function trackedFiles(open: OpenHub): Set<string> {
  */
 export function requireNewest(open: OpenHub, branch: string): void {
   const ref = `refs/heads/${branch}`
-  const listed = ask(open, 'ls-remote', '--exit-code', 'origin', ref)
+  const listed = gitOutput(open, 'ls-remote', '--exit-code', 'origin', ref)
   if (listed === undefined)
     throw unusable(
       `cannot read the newest commit of ${branch} from origin`,
       'make sure that the job can run `git ls-remote origin`',
     )
-  if (listed.split('\n').includes(`${ask(open, 'rev-parse', 'HEAD')}\t${ref}`)) return
+  if (listed.split('\n').includes(`${gitOutput(open, 'rev-parse', 'HEAD')}\t${ref}`)) return
   throw new CommandError('pipeline-outdated', `${branch} has a newer commit, so nothing was applied`, {
     hint: 'the pipeline run for the newest commit also applies this change',
   })

@@ -47,7 +47,7 @@ export async function identityToken(env: EnvSource, audience: string, signal: Ab
   if (!isGithub(env)) return sensitive(jobVariable(env, 'PLENUM_ID_TOKEN', hint))
   const url = new URL(jobVariable(env, 'ACTIONS_ID_TOKEN_REQUEST_URL', hint))
   url.searchParams.set('audience', audience)
-  const call = caller("get the job's token", jobVariable(env, 'ACTIONS_ID_TOKEN_REQUEST_TOKEN', hint), signal)
+  const call = createApiCaller("get the job's token", jobVariable(env, 'ACTIONS_ID_TOKEN_REQUEST_TOKEN', hint), signal)
   return sensitive((await call(z.object({ value: z.string() }), 'GET', url.href)).value)
 }
 
@@ -60,7 +60,7 @@ const PAGE = 100
 /** Updates the pipeline's own comment that has the same first line, or adds a new comment. @throws {CommandError} */
 export async function putComment(env: EnvSource, text: string, signal: AbortSignal): Promise<void> {
   const body = printable(text)
-  const call = caller('write the comment', jobVariable(env, 'PLENUM_COMMENT_TOKEN'), signal)
+  const call = createApiCaller('write the comment', jobVariable(env, 'PLENUM_COMMENT_TOKEN'), signal)
   const { all, each, replace } = commentUrls(env)
   const self = isGithub(env) ? undefined : await call(WITH_ID, 'GET', `${jobVariable(env, 'CI_API_V4_URL')}/user`)
   const heading = body.slice(0, body.indexOf('\n'))
@@ -92,7 +92,7 @@ function commentUrls(env: EnvSource): Record<'all' | 'each' | 'replace', string>
  * Returns a function that calls the CI system's API. Its errors omit the response body and the cause, because either
  * may contain a token.
  */
-function caller(purpose: string, token: string, signal: AbortSignal) {
+function createApiCaller(purpose: string, token: string, signal: AbortSignal) {
   return async <T>(form: z.ZodType<T>, method: string, url: string, body?: string): Promise<T> => {
     const fail = (why: string): never => {
       signal.throwIfAborted()

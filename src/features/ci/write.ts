@@ -21,7 +21,7 @@ import { type Observer, silent, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { warnOfUncommittedFiles } from './committed-files.ts'
-import { originOf, placeInRepository } from './repository.ts'
+import { originOf, locateInRepository } from './repository.ts'
 import { declaredPipeline } from './sign-in.ts'
 
 export interface WritePipelineOptions {
@@ -54,14 +54,17 @@ export interface WrittenPipeline {
 export async function writePipeline(open: OpenHub, options: WritePipelineOptions): Promise<WrittenPipeline> {
   const { hub, environment } = open
   const { system, project, approle = false, observer = silent } = options
-  requireFit(open, options)
-  const { root, below: folder } = placeInRepository(open)
+  requirePipelineSupported(open, options)
+  const { root, below: folder } = locateInRepository(open)
   const declared = declaredPipeline(open, project)
   const known = declared ?? originOf(open)
   const { repository = known.repository, branch = known.branch ?? 'main' } = options
   for (const text of folder === '' ? [branch] : [branch, folder])
     if (!isPlainName(text))
-      throw unfit(`${JSON.stringify(text)} cannot be used in a pipeline file`, 'use only letters, digits and _ . / -')
+      throw pipelineSetupError(
+        `${JSON.stringify(text)} cannot be used in a pipeline file`,
+        'use only letters, digits and _ . / -',
+      )
   const edits = new FileEdits(open)
   requireTarball(edits.text(join(root, 'package-lock.json')))
   if (!approle) declare(open, edits, project, { system, repository, branch })
@@ -88,22 +91,22 @@ export async function writePipeline(open: OpenHub, options: WritePipelineOptions
   }
 }
 
-function requireFit(open: OpenHub, { project, approle }: WritePipelineOptions): void {
+function requirePipelineSupported(open: OpenHub, { project, approle }: WritePipelineOptions): void {
   const { hub, target, environment } = open
   if (target.kind === 'embedded')
-    throw unfit(
+    throw pipelineSetupError(
       `CI runners cannot reach the embedded server of ${environment}`,
       'select an environment that has an address, for example -e prod',
     )
   if (approle === true && declaredPipeline(open, project) !== undefined)
-    throw unfit(
+    throw pipelineSetupError(
       'cannot use --approle: plenum.yaml declares that this pipeline logs in with its OIDC token',
       `remove ${pipelineKeys(environment, project).join('.')} from plenum.yaml`,
     )
   if (project === undefined) return
   requireProject(hub, project)
   if (hub.teams !== 'apart')
-    throw unfit(
+    throw pipelineSetupError(
       'Vault cannot restrict a pipeline to one project unless teams are isolated',
       'set `teams: apart` in plenum.yaml',
     )
@@ -112,7 +115,7 @@ function requireFit(open: OpenHub, { project, approle }: WritePipelineOptions): 
 function requireDistinctSecrets(system: Pipeline['system'], variables: readonly string[]): void {
   const [colliding] = collidingNames(system, variables)
   if (colliding !== undefined)
-    throw unfit(
+    throw pipelineSetupError(
       `${colliding.join(' and ')} would map to the same secret on GitHub`,
       'rename one of them: GitHub secret names are case-insensitive, and GITHUB_X is stored as PLENUM_GITHUB_X',
     )
@@ -137,7 +140,7 @@ function warnOfLimits(
 
 function requireTarball(lock: string): void {
   if (/"node_modules\/plenum":\s*\{[^{}]*"resolved":\s*"file:(?!\.\.|\/)[^"]+\.tgz"/.test(lock)) return
-  throw unfit(
+  throw pipelineSetupError(
     'package-lock.json does not install Plenum from a tarball in this repository',
     'the npm package named plenum is unrelated: run `npm pack` in a clone of Plenum, put the file in vendor/,\nand run `npm install --prefix . ./vendor/plenum-*.tgz` in the root of this repository',
   )
@@ -150,7 +153,7 @@ function declare(
   wanted: Record<string, string | undefined>,
 ): void {
   if (wanted['repository'] === undefined)
-    throw unfit('cannot determine the name of this repository from git', 'pass --repository OWNER/NAME')
+    throw pipelineSetupError('cannot determine the name of this repository from git', 'pass --repository OWNER/NAME')
   for (const [key, value] of Object.entries(wanted))
     edits.edit(open.hub.file, (text) => setValue(text, [...pipelineKeys(open.environment, project), key], value))
   edits.result()
@@ -167,12 +170,12 @@ async function replacing(
   if (old.replaceAll('\r\n', '\n') === text) return files
   if (old === '') return files.set(path, text)
   if (await mayReplace(shown(path))) return files.set(`${path}.before`, old).set(path, text)
-  throw unfit(
+  throw pipelineSetupError(
     `${shown(path)} already exists with different content, so nothing was written`,
     'pass --yes to replace it and save a copy',
   )
 }
 
-function unfit(text: string, hint: string): CommandError {
+function pipelineSetupError(text: string, hint: string): CommandError {
   return new CommandError('pipeline-setup', text, { hint, status: 2 })
 }

@@ -16,10 +16,10 @@ import {
   type ClusterOptions,
   clusterPath,
   readDescription,
-  readIfThere,
+  readIfExists,
   readText,
   requireClusterFolder,
-  workable,
+  validateDescription,
 } from '../../core/cluster/folder.ts'
 import { type GivenFiles, keyFiles } from './key-files.ts'
 
@@ -66,12 +66,12 @@ logs/
 export async function planClusterFiles(options: ConfigOptions): Promise<ClusterFiles> {
   const path = clusterPath(options)
   const before = readDescription(path)
-  const ignored = readIfThere(join(path, '.gitignore'))
+  const ignored = readIfExists(join(path, '.gitignore'))
   // The folder may already contain seal keys, copied from a lost cluster so that the new one can open its backups.
   const present = existsSync(path) ? readdirSync(path) : []
   const isUsed = present.some((name) => !SEAL_KEY_FILE.test(name))
   if (before === undefined && ignored !== IGNORED && isUsed)
-    throw unworkable(`${shown(path)} contains other files, but a cluster needs its own folder`)
+    throw invalidConfigError(`${shown(path)} contains other files, but a cluster needs its own folder`)
   const cluster = describe(options, before, present)
   const texts: (readonly [string, string])[] = [
     ['.gitignore', ignored?.includes(IGNORED) === true ? ignored : IGNORED],
@@ -80,7 +80,7 @@ export async function planClusterFiles(options: ConfigOptions): Promise<ClusterF
     ['cluster.json', `${JSON.stringify(cluster, undefined, 2)}\n`],
   ]
   const files = texts.map(([name, text]): ClusterFile => {
-    const there = readIfThere(resolve(path, name))
+    const there = readIfExists(resolve(path, name))
     return { name, text: sensitive(text), change: there === undefined ? 'new' : there === text ? 'none' : 'replaced' }
   })
   return { path, cluster, files }
@@ -144,7 +144,8 @@ function describe(
     address: addressOf(host),
   })
   const nodes = options.node?.map(nodeAt) ?? before?.nodes ?? (platform === 'compose' ? [nodeAt('127.0.0.1', 0)] : [])
-  if (nodes.length === 0) throw unworkable('no nodes specified: pass --node once or three times, or pass --compose')
+  if (nodes.length === 0)
+    throw invalidConfigError('no nodes specified: pass --node once or three times, or pass --compose')
   const asked = {
     version: 1,
     server,
@@ -156,10 +157,10 @@ function describe(
     caFile: before?.caFile ?? 'ca.pem',
     audit: before?.audit ?? auditDevices(platform),
   }
-  const cluster = workable(asked, unworkable)
+  const cluster = validateDescription(asked, invalidConfigError)
   if (before !== undefined) requireSameCluster(before, cluster)
   if (options.newCa === true && (before === undefined || cluster.tls !== 'own'))
-    throw unworkable(
+    throw invalidConfigError(
       '--new-ca needs an existing cluster whose CA Plenum generated; to replace your own certificates, use --tls-from',
     )
   return options.newSealKey === true ? { ...cluster, seal: nextSeal(before?.seal) } : cluster
@@ -170,7 +171,7 @@ function describe(
  * would drop the key that decrypts the data.
  */
 function nextSeal(seal: ClusterDescription['seal'] | undefined): ClusterDescription['seal'] {
-  if (seal?.kind !== 'static') throw unworkable('--new-seal-key needs an existing cluster with the static seal')
+  if (seal?.kind !== 'static') throw invalidConfigError('--new-seal-key needs an existing cluster with the static seal')
   const { kind, keyId, keyFile, previous } = seal
   if (previous !== undefined)
     throw new CommandError(
@@ -190,12 +191,12 @@ function requireSameCluster(before: ClusterDescription, after: ClusterDescriptio
   const kindOf = ({ server, platform, seal }: ClusterDescription) =>
     `${server} on ${platform} with the ${seal.kind} seal${seal.kind === 'transit' ? ` (key ${seal.key})` : ''}`
   if (kindOf(before) !== kindOf(after))
-    throw unworkable(`the existing cluster is ${kindOf(before)}, and cannot be changed to ${kindOf(after)}`)
+    throw invalidConfigError(`the existing cluster is ${kindOf(before)}, and cannot be changed to ${kindOf(after)}`)
   const isMoved = before.nodes.some((old) =>
     after.nodes.some(({ name, address }) => address === old.address && name !== old.name),
   )
   if (isMoved || after.nodes.length < before.nodes.length)
-    throw unworkable('list all nodes in the same order as in cluster.json, so that each node keeps its name')
+    throw invalidConfigError('list all nodes in the same order as in cluster.json, so that each node keeps its name')
 }
 
 function sealOf(
@@ -207,7 +208,7 @@ function sealOf(
   const kind = seal ?? before?.kind ?? (server === 'vault' ? 'shamir' : 'static')
   if (kind !== 'transit') {
     if ((transitKey ?? transitCa ?? transitTokenFile) !== undefined)
-      throw unworkable('the --transit-* options need --seal transit')
+      throw invalidConfigError('the --transit-* options need --seal transit')
     if (kind === before?.kind) return before
     return kind === 'static' ? { kind, ...firstSealKeys(present) } : { kind }
   }
@@ -216,7 +217,9 @@ function sealOf(
   if (known !== undefined && transitKey === undefined) return { ...known, hasCa }
   const [, host, mount, key] = /^(https:\/\/[^/]+)\/([^/]+)\/([^/]+)$/.exec(transitKey ?? '') ?? []
   if (host === undefined || (known ?? transitTokenFile) === undefined)
-    throw unworkable('the transit seal needs --transit-key https://HOST:PORT/MOUNT/KEY and --transit-token-file')
+    throw invalidConfigError(
+      'the transit seal needs --transit-key https://HOST:PORT/MOUNT/KEY and --transit-token-file',
+    )
   return { kind, address: addressOf(host), mount, key, hasCa }
 }
 
@@ -236,7 +239,7 @@ function addressOf(given: string): string {
   return /:\d+$/.test(url) ? url : `${url}:${port}`
 }
 
-function unworkable(why: string): CommandError {
+function invalidConfigError(why: string): CommandError {
   return new CommandError('cluster-unworkable', why, {
     hint: 'nothing was written; see `plenum cluster config --help`, and use a different --dir for a separate cluster',
     status: 2,

@@ -11,7 +11,7 @@ export {
   type NodeState,
   openNode,
   problemsOfNodes,
-  refuseAny,
+  throwIfProblems,
 } from './keys/nodes.ts'
-export { explainWrongShares, give, putIntoService } from './keys/unseal.ts'
+export { explainWrongShares, submitShares, putIntoService } from './keys/unseal.ts'
 export { startNode } from './node-process.ts'

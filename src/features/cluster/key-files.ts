@@ -10,9 +10,9 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type ClusterDescription, type ClusterNode, hostOf, namesOf } from '../../core/cluster/description.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import type { Authority } from '../../base/system/issue-certificate.ts'
+import type { CertificateAuthority } from '../../base/system/issue-certificate.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
-import { readIfThere, readText } from '../../core/cluster/folder.ts'
+import { readIfExists, readText } from '../../core/cluster/folder.ts'
 import { certificateFault, issueForNode, type NodeTls } from './node-certificates.ts'
 
 export interface GivenFiles {
@@ -40,10 +40,13 @@ export async function keyFiles(
   }
   const keep = (name: string, fresh: string, mayCreate = isNew): string => {
     const file = resolve(path, name)
-    return put(name, mayCreate ? (readIfThere(file) ?? fresh) : readKept(file, hintIfMissing(cluster, name, given)))
+    return put(
+      name,
+      mayCreate ? (readIfExists(file) ?? fresh) : readExistingKeyFile(file, hintIfMissing(cluster, name, given)),
+    )
   }
   const { newCa = false, newSealKey = false } = given
-  let authority: Authority | undefined
+  let authority: CertificateAuthority | undefined
   if (cluster.tls === 'own') {
     const { issueCa, newKey } = await import('../../base/system/issue-certificate.ts')
     const take = newCa ? put : keep
@@ -107,7 +110,7 @@ export function requireUsable(cluster: ClusterDescription, node: ClusterNode, tl
 }
 
 /** Reads a file that cannot be regenerated. @throws {CommandError} */
-export function readKept(
+export function readExistingKeyFile(
   file: string,
   hint = 'keys are not stored in git: restore the file from your copy, or run this on the machine where the cluster was configured',
 ): string {
@@ -119,18 +122,19 @@ async function ownTls(
   home: string,
   cluster: ClusterDescription,
   node: ClusterNode,
-  by: Authority,
+  by: CertificateAuthority,
   replacesKey: boolean,
 ): Promise<NodeTls> {
   const { newKey } = await import('../../base/system/issue-certificate.ts')
-  const key = (replacesKey ? undefined : readIfThere(join(home, 'node.key'))) ?? newKey()
-  const there = { key, certificate: readIfThere(join(home, 'node.pem')) ?? '', ca: by.certificate }
+  const key = (replacesKey ? undefined : readIfExists(join(home, 'node.key'))) ?? newKey()
+  const there = { key, certificate: readIfExists(join(home, 'node.pem')) ?? '', ca: by.certificate }
   if (certificateFault(there, namesOf(cluster, node)) === undefined) return there
   return { ...there, certificate: await issueForNode(cluster, node, by, key) }
 }
 
 function givenTls(home: string, node: ClusterNode, { tlsFrom }: GivenFiles): NodeTls {
-  const read = (name: string) => (tlsFrom === undefined ? readKept(join(home, name)) : readText(join(tlsFrom, name)))
+  const read = (name: string) =>
+    tlsFrom === undefined ? readExistingKeyFile(join(home, name)) : readText(join(tlsFrom, name))
   const stem = tlsFrom === undefined ? 'node' : hostOf(node.address)
   const tls = { ca: read('ca.pem'), certificate: read(`${stem}.pem`), key: read(`${stem}.key`) }
   if (`${tls.ca}${tls.certificate}`.includes('PRIVATE KEY'))
@@ -143,7 +147,7 @@ function givenTls(home: string, node: ClusterNode, { tlsFrom }: GivenFiles): Nod
 /** Returns the transit seal's token and CA files, from the options or else from the first node's folder. */
 function transitFiles(path: string, { nodes }: ClusterDescription, given: GivenFiles, hasCa: boolean) {
   const { transitCa, transitTokenFile } = given
-  const kept = (name: string) => readKept(join(path, nodes[0]?.name ?? '', name))
+  const kept = (name: string) => readExistingKeyFile(join(path, nodes[0]?.name ?? '', name))
   const token = transitTokenFile === undefined ? undefined : readText(transitTokenFile).trim()
   if (token !== undefined && !/^[\w.-]+$/.test(token))
     throw new CommandError('cluster-unworkable', `${transitTokenFile} does not contain exactly one token`, {

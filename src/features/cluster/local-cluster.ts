@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClusterNode, isOnLoopback } from '../../core/cluster/description.ts'
-import { CommandError, describeFailure, ProblemsError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, describeFailure, ProblemsError, usageError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { freePorts } from '../../core/runtime/ports.ts'
@@ -17,7 +17,7 @@ import {
   type ClusterFolder,
   type ClusterOptions,
   readClusterFolder,
-  readIfThere,
+  readIfExists,
   requireClusterFolder,
   sealVariables,
 } from '../../core/cluster/folder.ts'
@@ -96,7 +96,7 @@ export async function loopbackNodes(count: number, from: number): Promise<string
 /** Returns the node's PID if Plenum started the node on this machine and it is still running. */
 export function runningPid(folder: ClusterFolder, node: ClusterNode): number | undefined {
   const home = homeOf(folder, node)
-  const pid = Number(readIfThere(join(home, 'server.pid')))
+  const pid = Number(readIfExists(join(home, 'server.pid')))
   return pid > 0 && commandLineOf(pid).includes(configFlag(home)) ? pid : undefined
 }
 
@@ -125,7 +125,7 @@ function choose({ path, nodes, platform }: ClusterFolder, { node: names }: Local
     )
   const unknown = names?.find((name) => !nodes.some((node) => node.name === name))
   if (unknown !== undefined)
-    throw wrongCall(
+    throw usageError(
       `the cluster has no node ${JSON.stringify(unknown)}`,
       `available nodes: ${nodes.map(({ name }) => name).join(', ')}`,
     )

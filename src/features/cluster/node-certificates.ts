@@ -2,12 +2,12 @@
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { type ClusterDescription, type ClusterNode, namesOf } from '../../core/cluster/description.ts'
-import type { Authority } from '../../base/system/issue-certificate.ts'
+import type { CertificateAuthority } from '../../base/system/issue-certificate.ts'
 
 export async function issueForNode(
   cluster: ClusterDescription,
   node: ClusterNode,
-  authority: Authority,
+  authority: CertificateAuthority,
   key: string,
 ): Promise<string> {
   const { issueCertificate } = await import('../../base/system/issue-certificate.ts')

@@ -10,7 +10,7 @@ import { CommandError, describeFailure, type Problem } from '../../base/findings
 import { shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import type { ClusterFolder } from '../../core/cluster/folder.ts'
-import { readKept, requireUsable } from './key-files.ts'
+import { readExistingKeyFile, requireUsable } from './key-files.ts'
 import { certificateFault, issueForNode } from './node-certificates.ts'
 import { runningPid } from './local-cluster.ts'
 import { servedCertificate } from '../../core/cluster/served-certificate.ts'
@@ -20,7 +20,7 @@ import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process
 
 const DAY_MS = 86_400_000
 const RENEW_WITHIN_MS = 60 * DAY_MS
-const COMPLAIN_WITHIN_MS = 14 * DAY_MS
+const REPORT_EXPIRY_WITHIN_MS = 14 * DAY_MS
 /** OpenBao checks for new certificate files every 30 s. */
 const TIMEOUT_MS = 60_000
 const DEPLOY_MS = 600_000
@@ -95,7 +95,7 @@ async function renewNode(
   }
   const ends = new Date(validTo).toISOString()
   nodes.push({ name, renewed: served !== wanted, ends })
-  if (Date.parse(ends) < Date.now() + COMPLAIN_WITHIN_MS)
+  if (Date.parse(ends) < Date.now() + REPORT_EXPIRY_WITHIN_MS)
     problems.push({
       code: 'cluster-certificate-unusable',
       message: `the certificate of ${name} expires at ${ends}, and Plenum cannot renew it because it is from your own CA`,
@@ -106,15 +106,20 @@ async function renewNode(
 /** Returns the certificate in the node's folder, after reissuing it if it is due for renewal. */
 async function currentCertificate(folder: ClusterFolder, node: ClusterNode, force: boolean): Promise<X509Certificate> {
   const file = join(folder.path, node.name, 'node.pem')
-  const key = readKept(join(folder.path, node.name, 'node.key'))
-  const tls = { certificate: readKept(file), key, ca: readKept(folder.caFile) }
+  const key = readExistingKeyFile(join(folder.path, node.name, 'node.key'))
+  const tls = { certificate: readExistingKeyFile(file), key, ca: readExistingKeyFile(folder.caFile) }
   const isDue =
     force ||
     certificateFault(tls, namesOf(folder, node)) !== undefined ||
     Date.parse(new X509Certificate(tls.certificate).validTo) < Date.now() + RENEW_WITHIN_MS
   const certificate =
     isDue && folder.tls === 'own'
-      ? await issueForNode(folder, node, { certificate: tls.ca, key: readKept(join(folder.path, 'ca.key')) }, key)
+      ? await issueForNode(
+          folder,
+          node,
+          { certificate: tls.ca, key: readExistingKeyFile(join(folder.path, 'ca.key')) },
+          key,
+        )
       : tls.certificate
   requireUsable(folder, node, { ...tls, certificate })
   if (certificate !== tls.certificate) {
@@ -126,7 +131,7 @@ async function currentCertificate(folder: ClusterFolder, node: ClusterNode, forc
 
 /** Returns the fingerprint of the certificate that the node serves, or the reason why it could not be read. */
 async function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Promise<string> {
-  const served = await servedCertificate(address, { ca: readKept(caFile) })
+  const served = await servedCertificate(address, { ca: readExistingKeyFile(caFile) })
   return typeof served === 'string' ? served : served.fingerprint256
 }
 

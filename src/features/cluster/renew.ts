@@ -2,7 +2,7 @@
  * `plenum cluster renew`. Certificates are renewed first, because logging in fails on a node whose certificate has
  * expired.
  */
-import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
+import { describeFailure, usageError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type CredentialOptions, renewCredentials, type RenewedCredentials } from '../credentials/index.ts'
 import { readClusterFolder, requireClusterFolder } from '../../core/cluster/folder.ts'
@@ -24,7 +24,7 @@ export interface Renewal extends RenewedCertificates {
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options
   if (only === 'credentials' && (deploy ?? force) !== undefined)
-    throw wrongCall('--force and --deploy apply only to certificates', 'omit them when you pass --only credentials')
+    throw usageError('--force and --deploy apply only to certificates', 'omit them when you pass --only credentials')
   const read = (only ?? dir ?? deploy ?? force) === undefined ? readClusterFolder : requireClusterFolder
   const folder = only === 'credentials' ? undefined : read({ hub: hub.hub.folder, environment: hub.environment, dir })
   const done =

@@ -4,10 +4,10 @@
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type HubRole, placeOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, locationOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
 import { listSecretIds, readRole, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
-import { servedTo } from '../../core/cluster/served-certificate.ts'
-import { SERIAL, SOON_MS, stillServes } from '../../core/credentials/credentials.ts'
+import { acceptedCertificate } from '../../core/cluster/served-certificate.ts'
+import { SERIAL, SOON_MS, canKeepSecretId } from '../../core/credentials/credentials.ts'
 import { warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -69,7 +69,7 @@ interface Role extends Pick<HubRole, 'name' | 'login'> {
   readonly isTimer?: boolean
 }
 
-interface Look {
+interface InventoryContext {
   readonly client: VaultClient
   readonly uses: Uses | undefined
   readonly now: number
@@ -134,10 +134,10 @@ const ROLES_AT_ONCE = 8
 async function ofRole(
   role: Role,
   held: Holding | undefined,
-  context: Look,
+  context: InventoryContext,
 ): Promise<Pick<CredentialList, 'credentials' | 'hidden'>> {
   const { client, uses, signal } = context
-  const { mount, name } = placeOfRole(role)
+  const { mount, name } = locationOfRole(role)
   const own = { name: role.short, owner: role.owner }
   const settings = await unlessDenied(() => readRole(client, mount, name, signal).catch(unlessRoleGone))
   if (role.isTimer === true && held === undefined && typeof settings !== 'object')
@@ -175,7 +175,7 @@ function secretIds(
   role: Role,
   all: SecretIdInfo[],
   held: Holding | undefined,
-  { uses, now }: Look,
+  { uses, now }: InventoryContext,
 ): ListedCredential[] {
   const replaced = new Set(held && readRecord(held.files).replaced.map(({ accessor }) => accessor))
   const unmarked = all.filter(({ metadata }) => metadata[SERIAL] === undefined).length
@@ -189,7 +189,7 @@ function secretIds(
         kind: 'secret-id',
         name: role.short,
         owner: role.owner,
-        state: !isHeld && replaced.has(accessor) ? 'replaced' : stillServes(info, now) ? 'valid' : 'ending',
+        state: !isHeld && replaced.has(accessor) ? 'replaced' : canKeepSecretId(info, now) ? 'valid' : 'ending',
         place: isHeld ? held.files.folder : undefined,
         accessor,
         ...issuerIn(metadata),
@@ -205,7 +205,7 @@ async function certificates(hub: OpenHub, { address, connection }: Endpoint, now
     const state = expiresAt <= now ? 'ended' : expiresAt <= now + SOON_MS ? 'ending' : 'valid'
     return { kind: 'certificate', name, owner: hub.hub.name, state, place, createdAt, expiresAt }
   }
-  const served = await servedTo(connection, address)
+  const served = await acceptedCertificate(connection, address)
   return [
     ...certificateFiles(hub).map(({ owner, file, createdAt, expiresAt }) => one(owner, file, createdAt, expiresAt)),
     ...(served === undefined

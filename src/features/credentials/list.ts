@@ -7,7 +7,7 @@ import { accessOf, AUTH_MOUNT, type HubRole, isReader, shortRoleName } from '../
 import { lookupSecretId, type SecretIdInfo, type VaultClient, VaultError } from '../../vault/index.ts'
 import { type CredentialFiles, readCredentials } from '../../core/runtime/credential-files.ts'
 import { MOUNTED } from '../../core/runtime/container-folder.ts'
-import { stillServes } from '../../core/credentials/credentials.ts'
+import { canKeepSecretId } from '../../core/credentials/credentials.ts'
 import { managedFiles, servicesOf } from '../../core/credentials/managed-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -52,7 +52,7 @@ export interface Holding {
 }
 
 /** Returns the holdings of the specified roles, or all holdings if `roles` is empty. @throws {CommandError} */
-export function chosen(holdings: readonly Holding[], roles: readonly string[]): Holding[] {
+export function selectHoldings(holdings: readonly Holding[], roles: readonly string[]): Holding[] {
   const names = holdings.map(({ credential }) => credential.role)
   const unknown = roles.find((role) => !names.includes(role))
   if (unknown !== undefined)
@@ -122,7 +122,7 @@ export async function readHoldings(
       lookupSecretId(client, AUTH_MOUNT, name, held.secretId, signal).catch(unlessRoleGone),
     )
     if (info === 'hidden') return is('hidden')
-    return info === undefined ? is('ended') : is(stillServes(info, now) ? 'valid' : 'ending', info)
+    return info === undefined ? is('ended') : is(canKeepSecretId(info, now) ? 'valid' : 'ending', info)
   })
   return found.flat()
 }

@@ -10,13 +10,13 @@ import { deliverPageLogin } from '../../core/credentials/page-login.ts'
 import { writeAirflowFiles } from '../../core/credentials/airflow-files.ts'
 import { warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
-import { issueOne, stillServes, issuerId } from '../../core/credentials/credentials.ts'
+import { issueOne, canKeepSecretId, issuerId } from '../../core/credentials/credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { isRoleRevoked } from '../../core/credentials/revocation-guards.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { chosen, type Holding, isUndelivered, readHoldings } from './list.ts'
+import { selectHoldings, type Holding, isUndelivered, readHoldings } from './list.ts'
 import { changeRecord } from '../../core/runtime/issue-record.ts'
 import { type EvidenceOptions, hasOtherReaders, type Retirement, retireOnEvidence } from './retire.ts'
 import { type Endpoint, endpointOf, isDeclared } from '../../core/runtime/endpoint.ts'
@@ -44,7 +44,7 @@ export interface RenewedCredentials extends Retirement {
 
 const AS_OPERATOR = "run this with an operator's token, or after `plenum login --admin`"
 
-function byHand({ target, run, environment }: OpenHub): string {
+function manualRenewalHint({ target, run, environment }: OpenHub): string {
   if (target.kind === 'embedded') return 'run `plenum down`, then `plenum up` to issue new credentials'
   return readCredentials(run.credentials(environment, TIMER.renew)) === undefined
     ? AS_OPERATOR
@@ -64,7 +64,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       const result: Record<'issued' | 'kept' | 'denied', string[]> = { issued: [], kept: [], denied: [] }
       const settled: Holding[] = []
       const justReplaced: Retirement['waiting'] = []
-      const holdings = chosen(await readHoldings(hub, endpoint, client, options), roles)
+      const holdings = selectHoldings(await readHoldings(hub, endpoint, client, options), roles)
       const clusterId = await issuerId(endpoint)
       const pending = await readPending({ hub: hub.hub, target: hub.target, client, signal })
       for (const holding of holdings) {
@@ -97,7 +97,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
             issueOne({ name }, files, { client, hub, endpoint, clusterId, now, signal }, info?.accessor),
           ))
         if (fresh === 'hidden') {
-          const hint = credential.state === 'valid' ? AS_OPERATOR : byHand(hub)
+          const hint = credential.state === 'valid' ? AS_OPERATOR : manualRenewalHint(hub)
           deny(`this token is not allowed to renew the credentials in ${shown(folder)}`, hint)
           continue
         }
@@ -127,14 +127,14 @@ async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoi
 }
 
 function isDue({ info }: Holding, { roles = [], due, olderThan }: RenewCredentialsOptions, now: number): boolean {
-  if (info === undefined || !stillServes(info, now, due)) return true
+  if (info === undefined || !canKeepSecretId(info, now, due)) return true
   return olderThan === undefined ? roles.length > 0 && due === undefined : now - info.createdAt > olderThan
 }
 
 function explainRefusal(hub: OpenHub, cause: unknown): never {
   if (!(cause instanceof VaultError) || (cause.status !== 400 && cause.status !== 403)) throw cause
   throw new CommandError('cluster-sign-in', `cannot renew credentials: ${cause.message}`, {
-    hint: byHand(hub),
+    hint: manualRenewalHint(hub),
     cause,
   })
 }

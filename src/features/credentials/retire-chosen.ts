@@ -2,16 +2,16 @@
  * Destroys selected secret IDs, wherever they were issued, and revokes their tokens. The role's other secret IDs keep
  * working.
  */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { isoMinute } from '../../base/text/time.ts'
 import { revokeTokens, script } from '../../core/admin/shell.ts'
 import { SERIAL } from '../../core/credentials/credentials.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { describeIssuer } from '../../core/credentials/issuer.ts'
-import { endTokensOf, type HubSecretId, listHubSecretIds } from '../../core/credentials/secret-ids.ts'
+import { revokeTokensOf, type HubSecretId, listHubSecretIds } from '../../core/credentials/secret-ids.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type AccessChanged, type AccessOptions, takeSteps } from '../../core/runtime/steps.ts'
+import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../core/runtime/steps.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { AUTH_MOUNT, isConfined } from '../../hub/index.ts'
 import { destroySecretId } from '../../vault/index.ts'
@@ -40,7 +40,7 @@ export async function retireSecretIds(
 ): Promise<AccessChanged> {
   const { observer, signal } = options
   if ((choice.accessors?.[0] ?? choice.issuer ?? choice.machine) === undefined)
-    throw wrongCall('no secret ID was specified', 'specify an accessor, an issuer or a machine')
+    throw usageError('no secret ID was specified', 'specify an accessor, an issuer or a machine')
   return withVault({
     hub,
     observer,
@@ -87,7 +87,7 @@ export async function retireSecretIds(
               ]),
         ]
       })
-      const endTokens = () => unlessDenied(() => endTokensOf(at, chosen))
+      const endTokens = () => unlessDenied(() => revokeTokensOf(at, chosen))
       const take = async (): Promise<void> => {
         // Revoke the tokens twice. Before destroying the secret IDs, because a second run could not find a destroyed
         // one. Again afterwards, to catch logins in between.
@@ -112,7 +112,7 @@ export async function retireSecretIds(
         { endpoint, client, signal },
         chosen.map(({ name }) => name),
       )
-      return takeSteps(at, [{ says: [...says, ...risk], take }], options)
+      return executeAccessSteps(at, [{ says: [...says, ...risk], take }], options)
     },
   })
 }

@@ -15,10 +15,17 @@ import { describeIssuer, issuerIn } from '../../core/credentials/issuer.ts'
 import { servicesOf, warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type AccessChanged, type AccessOptions, takeSteps } from '../../core/runtime/steps.ts'
+import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../core/runtime/steps.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { auditLogGap, processGap } from './evidence.ts'
-import { chosen, type CredentialOptions, type Holding, isUndelivered, readHoldings, unlessRoleGone } from './list.ts'
+import {
+  selectHoldings,
+  type CredentialOptions,
+  type Holding,
+  isUndelivered,
+  readHoldings,
+  unlessRoleGone,
+} from './list.ts'
 import { lockoutRisk } from './lockout.ts'
 import { airflowProcesses } from './processes.ts'
 import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
@@ -106,7 +113,7 @@ export function retireCredentials(
       const says: string[] = []
       const retiring: Replaced[] = []
       let uses: Uses | undefined
-      const holdings = chosen(await readHoldings(hub, endpoint, client, options), roles)
+      const holdings = selectHoldings(await readHoldings(hub, endpoint, client, options), roles)
       for (const holding of holdings) {
         const { role } = holding.credential
         for (const old of await replacedOf(client, holding, signal)) {
@@ -140,7 +147,7 @@ export function retireCredentials(
       )
       warnOfManagedChanges(hub, observer)
       const take = () => destroy(hub, client, retiring, options)
-      const done = await takeSteps({ hub: hub.hub, client, observer, signal }, [{ says, take }], options)
+      const done = await executeAccessSteps({ hub: hub.hub, client, observer, signal }, [{ says, take }], options)
       if (done.outcome !== 'declined') for (const holding of holdings) await warnOfOthers(client, holding, options)
       return done
     },

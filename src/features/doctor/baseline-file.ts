@@ -2,8 +2,8 @@
 import { existsSync, lstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { baselineText, type DoctorFinding, withoutKnown } from './model/index.ts'
-import { FileLimitError, readStoredFile, textWithGaps } from '../../base/text/index.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { FileLimitError, readStoredFile, decodeLossy } from '../../base/text/index.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 
 export interface BaselineOptions {
@@ -26,7 +26,7 @@ export function applyBaseline(
 ): { readonly findings: readonly DoctorFinding[]; readonly file?: string } {
   if (baseline === false) {
     if (writeBaseline)
-      throw wrongCall('--write-baseline cannot be used with --no-baseline', 'pass only one of these options')
+      throw usageError('--write-baseline cannot be used with --no-baseline', 'pass only one of these options')
     return { findings }
   }
   const file = baseline ?? join(folder, 'plenum-baseline.json')
@@ -53,7 +53,7 @@ export function applyBaseline(
 
 function readBaseline(file: string): string {
   try {
-    return textWithGaps({ bytes: readStoredFile(file) })
+    return decodeLossy({ bytes: readStoredFile(file) })
   } catch (cause) {
     throw cause instanceof FileLimitError
       ? new CommandError('doctor-baseline', cause.message, { status: 2, cause })

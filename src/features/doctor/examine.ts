@@ -8,7 +8,7 @@ import {
   findingOf,
   gatherFacts,
   hasAirflow,
-  inOrder,
+  sortDoctorFindings,
   type Level,
   managedServicesOf,
   noteInSample,
@@ -99,7 +99,7 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
   const examination = {
     airflow: facts.airflow ?? facts.hubVersions[0],
     ...(facts.managed.environments.length === 0 ? {} : { managed: managedServicesOf(facts) }),
-    findings: inOrder(findings),
+    findings: sortDoctorFindings(findings),
     silenced,
     missingTools: names.filter((_, index) => answers[index] === undefined),
   }

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, posix, resolve } from 'node:path'
 import type { ProjectFiles } from './model/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
-import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { git } from '../../base/system/git.ts'
 import { isInside } from '../../base/system/programs.ts'
@@ -84,7 +84,7 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
     const maxBytes = MAX_MIB * 2 ** 20
     const bytes = listed.has(path) ? attempt(path, (whole) => readBytes(whole, maxBytes)) : undefined
     if (bytes === undefined) return undefined
-    const text = textWithGaps({ bytes })
+    const text = decodeLossy({ bytes })
     if (bytes.length <= maxBytes && !text.includes('\0')) return text
     unread.set(path, bytes.length > maxBytes ? `the file is larger than ${MAX_MIB} MiB` : 'not a text file')
     return undefined

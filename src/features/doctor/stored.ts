@@ -12,7 +12,7 @@ import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { ambientTokens } from '../../core/runtime/connect.ts'
 
-const AT_ONCE = 8
+const MAX_CONCURRENT_READS = 8
 
 export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.ProcessEnv): Promise<Facts> {
   const named = facts.backends.length > 0 ? facts.backends.flatMap(foldersOf) : facts.hubFolders
@@ -43,7 +43,7 @@ async function secretsIn(
   for (const folder of folders)
     for (const name of await (isVersioned ? listSecrets : listPlainSecrets)(client, mount, folder))
       (name.endsWith('/') ? folders : paths).push(`${folder}${name}`)
-  const read = await mapBounded(paths, AT_ONCE, async (one) => {
+  const read = await mapBounded(paths, MAX_CONCURRENT_READS, async (one) => {
     const data = isVersioned
       ? await readSecret(client, mount, one).then((secret) => (secret.kind === 'found' ? secret.data : undefined))
       : await readPlainSecret(client, mount, one)

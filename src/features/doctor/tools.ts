@@ -9,10 +9,10 @@ import { join, relative, resolve, sep } from 'node:path'
 import { z } from 'zod'
 import { parseJsonText } from '../../airflow/index.ts'
 import { type DoctorFinding, type Facts, findingOf, kindOfFile, noteInSample } from './model/index.ts'
-import type { FilePlace } from '../../base/findings/index.ts'
+import type { FilePosition } from '../../base/findings/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { FolderFiles } from './project-files.ts'
-import { installed } from '../../base/system/programs.ts'
+import { findProgramOutside } from '../../base/system/programs.ts'
 import { run as runProgram } from '../../base/system/run.ts'
 
 export const TOOL_NAMES = ['ruff', 'gitleaks', 'hadolint'] as const
@@ -23,7 +23,7 @@ interface ToolContext {
   readonly run: <T>(words: readonly string[], item: z.ZodType<T>) => Promise<T[]>
   /** Writes a configuration file outside the project and returns its path. */
   readonly settings: (name: string, text: string) => string
-  readonly place: (file: string, line: number, column: number) => FilePlace
+  readonly place: (file: string, line: number, column: number) => FilePosition
 }
 
 /**
@@ -37,7 +37,7 @@ export async function runTool(
   env: NodeJS.ProcessEnv,
 ): Promise<DoctorFinding[] | undefined> {
   const { folder } = files
-  const program = installed(name, folder, env)
+  const program = findProgramOutside(name, folder, env)
   if (program === undefined) return undefined
   const scratch = mkdtempSync(join(tmpdir(), 'plenum-doctor-'))
   try {
@@ -67,7 +67,7 @@ export async function runTool(
 }
 
 /** Files are passed in batches of this size to stay within the command line length limit. */
-const FILES_AT_ONCE = 300
+const MAX_FILES_PER_RUN = 300
 
 /**
  * Runs ruff's Airflow rules. An API that Airflow 3 removed is a warning if the project uses Airflow 3, and a note
@@ -93,7 +93,7 @@ async function ruff({ facts, run, place }: ToolContext): Promise<DoctorFinding[]
   const found: DoctorFinding[] = []
   while (paths.length > 0) {
     for (const { code, message, filename, location } of await run(
-      [...words, ...paths.splice(0, FILES_AT_ONCE)],
+      [...words, ...paths.splice(0, MAX_FILES_PER_RUN)],
       item,
     )) {
       if (code?.startsWith('AIR') !== true) continue

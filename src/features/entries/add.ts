@@ -17,14 +17,14 @@ import { readConnectionText } from '../../hub/connection-text.ts'
 import { misspeltType } from '../../hub/value-problems.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { badValue, inStoredForm } from '../../core/entries/change-fields.ts'
 import { type Values, withChanges } from '../../core/entries/content.ts'
-import { declareExternal, requireNotLeftOut } from '../../core/entries/declarations.ts'
+import { declareExternal, requireNotExcluded } from '../../core/entries/declarations.ts'
 import { type Entry, isLive, type Kind } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { inSession, nameOf, requireFree, type Session, taken } from '../../core/entries/find.ts'
+import { inSession, nameOf, requireFree, type Session, entryExistsError } from '../../core/entries/find.ts'
 import {
   type ChangeOptions,
   type EntryChanged,
@@ -62,8 +62,8 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     const project = given ?? declared?.project ?? projectFor(hub.hub, id)
     if (hub.hub.projects.length > 0) requireProject(hub.hub, project)
     if (known !== undefined && declared !== undefined && (!declared.external || declared.project !== project))
-      throw taken(session, known)
-    const entry = await freePlace(session, {
+      throw entryExistsError(session, known)
+    const entry = await requireFreePath(session, {
       kind,
       id,
       project,
@@ -117,9 +117,9 @@ export function pathsOfNew(
  * path.
  * @throws {CommandError | VaultError}
  */
-export async function freePlace(session: Session, entry: Entry): Promise<Entry> {
+export async function requireFreePath(session: Session, entry: Entry): Promise<Entry> {
   const { hub, client, mount, signal } = session
-  requireNotLeftOut(session, entry)
+  requireNotExcluded(session, entry)
   try {
     await requireChangeable(session, entry)
   } catch (cause) {
@@ -133,7 +133,7 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
     })
   }
   const found = { ...entry, stored: await readSecretVersions(client, mount, entry.path, signal) }
-  if (isLive(found.stored)) throw taken(session, found)
+  if (isLive(found.stored)) throw entryExistsError(session, found)
   return found
 }
 
@@ -144,7 +144,7 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
 function withProject(hub: Hub, secret: NewEntry): NewEntry {
   const [, named, name = ''] = /^(?:([^/]*)\/)?(.*)$/s.exec(secret.id) ?? []
   if (named !== undefined && secret.project !== undefined && named !== secret.project)
-    throw wrongCall(
+    throw usageError(
       'the project in the id does not match --project',
       'specify the project either in the id or with --project',
     )
@@ -183,5 +183,5 @@ function projectFor(hub: Hub, id: string): string {
   const [only, ...more] =
     names.length === 1 ? names : names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
   if (only !== undefined && more.length === 0) return only
-  throw wrongCall(`no project specified for ${id}`, `pass --project with one of: ${names.join(', ')}`)
+  throw usageError(`no project specified for ${id}`, `pass --project with one of: ${names.join(', ')}`)
 }

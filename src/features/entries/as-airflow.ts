@@ -18,16 +18,16 @@ import { connect } from '../../core/runtime/connect.ts'
  * The result of a read. `refused`: Airflow gets a 403. `hidden`: the user's token cannot determine the result.
  * Undefined: Airflow gets a 404.
  */
-export type Answer = Content | 'refused' | 'hidden' | undefined
+export type RoleReadResult = Content | 'refused' | 'hidden' | undefined
 
-export interface Asker {
+export interface RoleReader {
   /** Explains why the read cannot be done exactly as Airflow does it. Undefined if it can. */
   readonly limit: string | undefined
-  ask(place: Pick<Entry, 'kind' | 'path'>): Promise<Answer>
+  ask(place: Pick<Entry, 'kind' | 'path'>): Promise<RoleReadResult>
   close(): Promise<void>
 }
 
-export async function askerFor(session: Session, access: HubAccess, role: HubRole): Promise<Asker> {
+export async function roleReaderFor(session: Session, access: HubAccess, role: HubRole): Promise<RoleReader> {
   const { mount, signal } = session
   const client = await clientOf(session, access, role)
   if (client === undefined) return byPolicy(session, role)
@@ -38,7 +38,7 @@ export async function askerFor(session: Session, access: HubAccess, role: HubRol
         const read = await readSecret(client, mount, path, { signal })
         return read.kind === 'found' ? { data: read.data, fields: new Map() } : undefined
       } catch (error) {
-        if (error instanceof VaultError && error.code === 'vault-denied' && !isOfLogin(error)) return 'refused'
+        if (error instanceof VaultError && error.code === 'vault-denied' && !isLoginError(error)) return 'refused'
         throw error
       }
     },
@@ -46,7 +46,7 @@ export async function askerFor(session: Session, access: HubAccess, role: HubRol
   }
 }
 
-export function isOfLogin({ path }: VaultError): boolean {
+export function isLoginError({ path }: VaultError): boolean {
   return path.startsWith('auth/')
 }
 
@@ -67,7 +67,7 @@ async function clientOf(session: Session, access: HubAccess, role: HubRole): Pro
   return typeof borrowed === 'object' ? connect(session, { as: role, endpoint, issued: borrowed }) : undefined
 }
 
-async function byPolicy(session: Session, { name }: HubRole): Promise<Asker> {
+async function byPolicy(session: Session, { name }: HubRole): Promise<RoleReader> {
   const text = await unlessDenied(() => readPolicy(session.client, name, session.signal))
   const acl = text === 'hidden' ? undefined : compileAcl([parsePolicy(name, text ?? '')], undefined, Date.now())
   return {

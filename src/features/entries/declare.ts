@@ -4,13 +4,13 @@
  *
  * Invariant: a declaration always refers to the entry's current path, so it never moves an entry to another team.
  */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
-import { declareExternal, requireNotLeftOut } from '../../core/entries/declarations.ts'
+import { declareExternal, requireNotExcluded } from '../../core/entries/declarations.ts'
 import { type Entry, isLive, type Kind, titleOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { type EntryOptions, findEntry, inSession, missing, type Session } from '../../core/entries/find.ts'
+import { type EntryOptions, findEntry, inSession, entryMissingError, type Session } from '../../core/entries/find.ts'
 import { policyNotes, requireChangeable } from '../../core/entries/review.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
 import { awaitingDeclaration } from '../../core/entries/undeclared.ts'
@@ -55,8 +55,8 @@ export function declareEntries(
         : (await awaitingDeclaration(session)).filter((one) => (project ?? one.project) === one.project)
     for (const name of new Set(names)) {
       const entry = await findEntry(session, name)
-      if (!isLive(entry.stored)) throw missing(session, entry)
-      await requireNoNamesake(session, entry)
+      if (!isLive(entry.stored)) throw entryMissingError(session, entry)
+      await requireNoDuplicateId(session, entry)
       entries.push({ ...entry, project: project ?? entry.project })
     }
     const notes = others.map(
@@ -71,7 +71,7 @@ export function declareEntries(
  * Fails if another team has its own entry with the same id as this declared one. An id can be declared only once per
  * hub.
  */
-async function requireNoNamesake({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
+async function requireNoDuplicateId({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const { kind, id, declared } = entry
   if (hub.teams !== 'apart' || kind === 'secret' || declared === undefined) return
   for (const { name } of hub.projects.filter((one) => one.name !== declared.project)) {
@@ -98,7 +98,7 @@ export async function declareIn(
   const entries = all.filter(({ declared }) => declared === undefined).map((entry) => withProject(session, entry))
   const edits = new FileEdits(session)
   for (const entry of entries) {
-    requireNotLeftOut(session, entry)
+    requireNotExcluded(session, entry)
     await requireChangeable(session, entry)
     declareExternal(session, edits, entry)
   }
@@ -128,6 +128,6 @@ function withProject({ hub }: Session, entry: Entry): Entry & { readonly project
   const names = hub.projects.map(({ name }) => name)
   const project = entry.project ?? (names.length === 1 ? names[0] : undefined)
   if (project === undefined)
-    throw wrongCall(`no project specified for ${titleOf(entry)}`, `pass --project with one of: ${names.join(', ')}`)
+    throw usageError(`no project specified for ${titleOf(entry)}`, `pass --project with one of: ${names.join(', ')}`)
   return { ...entry, project }
 }

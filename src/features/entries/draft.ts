@@ -10,11 +10,11 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { badValue, changeFields } from '../../core/entries/change-fields.ts'
 import { differences, readContent, type Value, type Values } from '../../core/entries/content.ts'
 import { type Kind, titleOf, versionOf } from '../../core/entries/entry.ts'
-import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
+import { type EntryOptions, findEntry, inSession, entryMissingError } from '../../core/entries/find.ts'
 import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
 import { mayShow, typeOf } from '../../core/entries/secrecy.ts'
-import { inOrder } from './show.ts'
+import { inFormOrder } from './show.ts'
 import { raceLost } from '../../core/entries/write.ts'
 
 const KEPT = '<kept>'
@@ -35,9 +35,9 @@ export function draftEntry(hub: OpenHub, name: string, options: EntryOptions): P
     await requireChangeable(session, entry)
     await requireOneOwner(session, entry)
     const content = await readContent(session, entry)
-    if (content === undefined) throw missing(session, entry)
+    if (content === undefined) throw entryMissingError(session, entry)
     const type = typeOf(entry, content.fields)
-    const masked = [...inOrder(content.fields)].map(([field, value]): [string, Value] => [
+    const masked = [...inFormOrder(content.fields)].map(([field, value]): [string, Value] => [
       field,
       mayShow(entry, type, field, value) ? value : sensitive(KEPT),
     ])
@@ -69,7 +69,7 @@ export function saveDraft(
           'leave the placeholder unchanged in its original field, or replace it with the full value',
         )
     const content = await readContent(session, entry)
-    if (content === undefined) throw missing(session, entry)
+    if (content === undefined) throw entryMissingError(session, entry)
     if (changes.size > 0 && draft.version !== undefined && draft.version !== versionOf(entry))
       throw raceLost(session, entry)
     return changeFields(session, { entry, content, changes }, options)

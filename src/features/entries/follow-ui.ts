@@ -6,12 +6,12 @@
  * write in projects that it can see. No values are read, written or deleted.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
-import { rightsOn } from '../../core/apply/index.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
+import { capabilitiesOn } from '../../core/apply/index.ts'
 import { writtenPlaces } from '../../core/entries/declarations.ts'
 import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { inSession, missing, type Session } from '../../core/entries/find.ts'
+import { inSession, entryMissingError, type Session } from '../../core/entries/find.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub, requireProject } from '../../core/runtime/open-hub.ts'
@@ -20,7 +20,7 @@ import type { DeclarationRequest, DeclarationResponse } from '../../hub/ui-forma
 import { readSecretVersions } from '../../vault/index.ts'
 import { pathsOfNew } from './add.ts'
 import { declareIn } from './declare.ts'
-import { hasKeptDeclaration, removeIn } from './remove.ts'
+import { hasSavedDeclaration, removeIn } from './remove.ts'
 
 type Owned = Entry & { readonly project: string }
 
@@ -35,8 +35,8 @@ export function followUi(
     for (const one of named) entries.push(await writableEntry(session, one, change === 'remove' ? 'delete' : 'data'))
     if (change === 'remove') return undeclare(session, entries, isDryRun)
     const absent = isDryRun ? undefined : entries.find(({ stored }) => !isLive(stored))
-    if (absent !== undefined) throw missing(session, absent)
-    const wanted = entries.filter((entry) => change === 'add' || hasKeptDeclaration(session, entry))
+    if (absent !== undefined) throw entryMissingError(session, absent)
+    const wanted = entries.filter((entry) => change === 'add' || hasSavedDeclaration(session, entry))
     const { files, notes } = await declareIn(session, wanted, async () => !isDryRun)
     return { files, notes }
   })
@@ -51,11 +51,11 @@ async function writableEntry(
   requireProject(hub, project)
   const finding = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
   if (finding?.severity === 'error' || (kind === 'secret' && !id.startsWith(`${project}/`)))
-    throw wrongCall('invalid id', 'use letters, digits, "_", "." and "-"')
+    throw usageError('invalid id', 'use letters, digits, "_", "." and "-"')
   const paths = pathsOfNew(hub, { kind, id, project })
   const own = `${mount}/${api}/${paths.path}`
   const catalog = `${mount}/data/${catalogPath(hub.name, vaultNameOf(hub, project))}`
-  const may = await rightsOn(client, [own, catalog], signal)
+  const may = await capabilitiesOn(client, [own, catalog], signal)
   if (may(own, 'create', 'update') !== true || may(catalog, 'read') !== true)
     throw await denied(session, { kind, id, project }, 'write')
   const stored = await readSecretVersions(client, mount, paths.path, signal)

@@ -1,7 +1,7 @@
 /** Lists who changed what: the versions of one entry, or the recent changes in a hub. No values are read. */
-import { placesOf } from '../../core/apply/index.ts'
+import { entryFoldersOf } from '../../core/apply/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
-import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
+import { type EntryOptions, findEntry, inSession, entryMissingError } from '../../core/entries/find.ts'
 import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
 import type { EntrySummary } from '../../core/entries/summary.ts'
 import {
@@ -73,7 +73,7 @@ export function entryHistory(hub: OpenHub, name: string, options: EntryOptions):
   return inSession(hub, options, 'look', async (session) => {
     const entry = await findEntry(session, name)
     const { stored } = entry
-    if (stored === undefined) throw missing(session, entry)
+    if (stored === undefined) throw entryMissingError(session, entry)
     const traces = changesOf(entry).map(({ trace }) => trace)
     const writerOf = await readWriters(session, traces)
     return stored.versions.toReversed().map((one, index) => {
@@ -82,7 +82,7 @@ export function entryHistory(hub: OpenHub, name: string, options: EntryOptions):
         version: one.version,
         ...authorshipOf(stored, one, writerOf),
         state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
-        ...(deletion && { deletion: described(deletion, writerOf) }),
+        ...(deletion && { deletion: toVersionChange(deletion, writerOf) }),
       }
     })
   })
@@ -105,7 +105,7 @@ export async function hubHistory(hub: OpenHub, options: EntryOptions & HistoryFi
     const writerOf = await readWriters(session, traces)
     const changes = recent.map((change) => {
       const { kind, id, project: owner = null, path } = change.entry
-      return { kind, id, project: owner, path, version: change.version, ...described(change, writerOf) }
+      return { kind, id, project: owner, path, version: change.version, ...toVersionChange(change, writerOf) }
     })
     return { changes, total: all.length, unreadable: unreadableOf(hub.hub, survey, project) }
   })
@@ -148,12 +148,12 @@ function deletionOf(stored: SecretVersions, one: SecretVersion): StoredChange | 
   return { action: isExpired && trace.record === undefined ? 'expired' : 'deleted', version, at, trace }
 }
 
-function described({ action, at, trace }: StoredChange, writerOf: (trace: Trace) => Writer): VersionChange {
+function toVersionChange({ action, at, trace }: StoredChange, writerOf: (trace: Trace) => Writer): VersionChange {
   return { action, at: new Date(at).toISOString(), ...writerOf(trace) }
 }
 
 function unreadableOf(hub: Hub, survey: Survey, project: string | undefined): string[] {
-  const common = project === undefined ? placesOf(hub).map(({ folder }) => folder) : []
+  const common = project === undefined ? entryFoldersOf(hub).map(({ folder }) => folder) : []
   const projects = project === undefined ? hub.projects.map(({ name }) => name) : [project]
   const folders = new Set([...common, ...projects.flatMap((name) => foldersOfProject(hub, name))])
   const others = new Set(hub.entries.flatMap((one) => (projects.includes(one.project) ? [] : one.path)))

@@ -16,12 +16,12 @@ import {
   type DeclarationFile,
   declareExternal,
   possiblePlaces,
-  requireNotLeftOut,
+  requireNotExcluded,
   writtenPlaces,
 } from '../../core/entries/declarations.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { findEntry, inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { findEntry, inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import {
   type ChangeOptions,
   type EntryChanged,
@@ -45,7 +45,7 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
 
 export async function removeIn(session: Session, entry: Entry, options: ChangeOptions): Promise<EntryChanged> {
   const { declared, stored } = entry
-  if (declared === undefined && !isLive(stored)) throw missing(session, entry)
+  if (declared === undefined && !isLive(stored)) throw entryMissingError(session, entry)
   await requireChangeable(session, entry)
   if (declared?.rotate !== undefined) await (await import('../rotate/index.ts')).Journal.requireFinished(session, entry)
   const users = [...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
@@ -71,7 +71,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       notes: [
         ...(stored === undefined
           ? [
-              `Vault has no version of this entry to restore later; the declaration is saved in ${shown(keptFile(session, entry, places[0]))}`,
+              `Vault has no version of this entry to restore later; the declaration is saved in ${shown(savedDeclarationPath(session, entry, places[0]))}`,
             ]
           : []),
         ...(await oldRowNotes(session, entry)),
@@ -80,11 +80,11 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       ],
       undo: stored === undefined ? null : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
       save() {
-        forget(session, declared)
+        deleteSavedDeclaration(session, declared)
         for (const place of places) {
           prepareRecordsFolder(session)
-          makePrivateFolder(dirname(keptFile(session, entry)))
-          writePrivateFile(keptFile(session, entry, place), place.before)
+          makePrivateFolder(dirname(savedDeclarationPath(session, entry)))
+          writePrivateFile(savedDeclarationPath(session, entry, place), place.before)
         }
         return writeSteps(session, entry, { kind: isLive(stored) ? 'delete' : 'none' }).save()
       },
@@ -113,7 +113,10 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
       notes,
       undo: `plenum remove ${nameOf(session, entry)}`,
       save: writeSteps(session, entry, { kind: 'undelete' }).save,
-      finish: () => [...copySteps(session, entry, { kind: 'undelete' }), async () => forget(session, declared)],
+      finish: () => [
+        ...copySteps(session, entry, { kind: 'undelete' }),
+        async () => deleteSavedDeclaration(session, declared),
+      ],
     },
     options,
   )
@@ -122,14 +125,15 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
 /** Restores the entry's declaration from the saved copy, or declares it as external. Returns notes for the review. */
 function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
   const { hub } = session
-  requireNotLeftOut(session, entry)
+  requireNotExcluded(session, entry)
   const project =
-    entry.project ?? hub.projects.find(({ name }) => keptOf(session, { ...entry, project: name }).length > 0)?.name
+    entry.project ??
+    hub.projects.find(({ name }) => savedDeclarationsOf(session, { ...entry, project: name }).length > 0)?.name
   if (project === undefined)
     return needsDeclaration(hub, entry)
       ? ["the entry's project no longer exists: declare the entry, or the next `plenum apply` will delete it again"]
       : []
-  const kept = keptOf(session, { ...entry, project })
+  const kept = savedDeclarationsOf(session, { ...entry, project })
   for (const [file, before] of new Map(kept.map((one) => [one.file, one.before]))) {
     const here = kept.filter((one) => one.file === file)
     edits.edit(file, (text) =>
@@ -144,33 +148,33 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
 }
 
 /** Checks whether this machine has a saved copy of the declaration that `removeIn` removed. */
-export function hasKeptDeclaration(open: OpenHub, entry: Entry & { readonly project: string }): boolean {
-  return keptOf(open, entry).length > 0
+export function hasSavedDeclaration(open: OpenHub, entry: Entry & { readonly project: string }): boolean {
+  return savedDeclarationsOf(open, entry).length > 0
 }
 
 /** Returns the locations that the entry's declaration was removed from, each with the file's previous contents. */
-function keptOf(
+function savedDeclarationsOf(
   open: OpenHub,
   entry: Entry & { readonly project: string },
 ): (DeclarationFile & { readonly before: string })[] {
-  return possiblePlaces(open, entry, !existsSync(keptFile(open, entry))).flatMap((place) => {
-    const kept = keptFile(open, entry, place)
+  return possiblePlaces(open, entry, !existsSync(savedDeclarationPath(open, entry))).flatMap((place) => {
+    const kept = savedDeclarationPath(open, entry, place)
     const before = existsSync(kept) ? readStoredFile(kept).toString() : ''
     return writtenAt(before, place.keys) === undefined ? [] : { ...place, before }
   })
 }
 
-function forget(open: OpenHub, declared: DeclaredEntry | undefined): void {
+function deleteSavedDeclaration(open: OpenHub, declared: DeclaredEntry | undefined): void {
   if (declared === undefined) return
   for (const place of [undefined, ...possiblePlaces(open, declared, declared.override?.isOnlyHere === true)])
-    rmSync(keptFile(open, declared, place), { force: true })
+    rmSync(savedDeclarationPath(open, declared, place), { force: true })
 }
 
 /**
  * Returns the path of the saved copy of `place`, which defaults to the project's declaration. The name is a hash,
  * because an id may contain slashes or be too long for a file name.
  */
-function keptFile(
+function savedDeclarationPath(
   hub: OpenHub,
   { project, kind, id }: Pick<Entry, 'project' | 'kind' | 'id'>,
   place?: DeclarationFile,

@@ -26,13 +26,13 @@ import {
 } from '../../hub/index.ts'
 import { isLostAnswer, readSecretVersions, readVersions } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { rightsOn, unlessDenied } from '../../core/apply/index.ts'
+import { capabilitiesOn, unlessDenied } from '../../core/apply/index.ts'
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { freePlace } from './add.ts'
+import { requireFreePath } from './add.ts'
 import { oldRowNotes } from './old-row.ts'
 import { readContent } from '../../core/entries/content.ts'
 import { allCopiers, writtenPlaces } from '../../core/entries/declarations.ts'
@@ -42,12 +42,12 @@ import {
   entryNamed,
   findEntry,
   inSession,
-  missing,
+  entryMissingError,
   nameOf,
   parseName,
   requireFree,
   type Session,
-  taken,
+  entryExistsError,
 } from '../../core/entries/find.ts'
 import {
   type ChangeOptions,
@@ -83,7 +83,7 @@ export function renameEntry(
       })
     await requireNotRevoked(session, found)
     const content = await readContent(session, found)
-    if (content === undefined) throw missing(session, found)
+    if (content === undefined) throw entryMissingError(session, found)
     const { data } = content
     if (data === undefined) throw await denied(session, found, 'read')
     const history = await withStore(session, found, (kv) =>
@@ -153,7 +153,7 @@ async function requireCopiesWritable(
   copies: Entry['copies'] = [],
 ): Promise<void> {
   const paths = copies.map((path) => `${mount}/data/${path}`)
-  const may = await rightsOn(client, paths, signal)
+  const may = await capabilitiesOn(client, paths, signal)
   if (paths.every((path) => may(path, 'create', 'update') !== false)) return
   throw new CommandError(
     'entry-denied',
@@ -193,7 +193,7 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const folder = projectPart(entry)
   const id = given.includes('/') ? given : folder + given
   if (kind !== entry.kind || !id.startsWith(folder))
-    throw wrongCall(
+    throw usageError(
       "renaming cannot change an entry's kind or project",
       'pass only the new name, without a kind or project',
     )
@@ -207,8 +207,8 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
     }
   }
   const known = await requireFree(session, kind, id)
-  if (known?.declared !== undefined && entry.declared !== undefined) throw taken(session, known)
-  const target = await freePlace(session, known?.declared === undefined ? renamed(entry, id) : known)
+  if (known?.declared !== undefined && entry.declared !== undefined) throw entryExistsError(session, known)
+  const target = await requireFreePath(session, known?.declared === undefined ? renamed(entry, id) : known)
   // The target's newest version is deleted, so the current value must be written even if the target had it before.
   return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
 }

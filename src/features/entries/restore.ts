@@ -10,7 +10,7 @@ import { fieldsOf } from '../../hub/index.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { findEntry, inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { findEntry, inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import type { LoginCheck } from '../rotate/index.ts'
 import { undelete } from './remove.ts'
 import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
@@ -64,7 +64,7 @@ async function restoreVersion(
   if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options)
   const content = await readContent(session, entry)
   if (content === undefined && entry.declared === undefined && needsDeclaration(hub, entry))
-    throw missing(session, entry)
+    throw entryMissingError(session, entry)
   if (content !== undefined && content.data === undefined) throw await denied(session, entry, 'read')
   if (isDeleted) {
     const first = await makeReadable(session, entry, version, options)

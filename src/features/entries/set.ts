@@ -7,7 +7,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { badValue, changeFields } from '../../core/entries/change-fields.ts'
 import { type Changes, readContent, replacing, UNREAD, type Value, type Values } from '../../core/entries/content.ts'
 import { type Entry, titleOf } from '../../core/entries/entry.ts'
-import { findEntry, inSession, missing } from '../../core/entries/find.ts'
+import { findEntry, inSession, entryMissingError } from '../../core/entries/find.ts'
 import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
@@ -40,11 +40,11 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     await requireOneOwner(session, entry)
     const content = await readContent(session, entry)
     const canBegin = entry.stored === undefined && (entry.kind !== 'connection' || entry.declared?.external === false)
-    if (content === undefined && !canBegin) throw missing(session, entry)
+    if (content === undefined && !canBegin) throw entryMissingError(session, entry)
     const fields: Values = content?.fields ?? new Map()
     const known = [...fields.keys(), ...(entry.declared?.fields.keys() ?? [])]
     const type = typeOf(entry, fields)
-    const field = fieldMeant(entry, type, options.field, known)
+    const field = resolveFieldPath(entry, type, options.field, known)
     const replaced = known.filter((one) => `${one}.`.startsWith(`${field}.`))
     if (value === null) {
       if (replaced.length === 0) throw noField(entry, field, known)
@@ -87,7 +87,7 @@ function fieldsOfUri(id: string, uri: Sensitive<string>): Values {
  * Resolves the user's input to a field path. Dots in a key, as in `extra.bootstrap.servers`, need no escaping if the
  * entry or its type already has that key.
  */
-function fieldMeant(entry: Entry, type: string, given: string | undefined, known: readonly string[]): string {
+function resolveFieldPath(entry: Entry, type: string, given: string | undefined, known: readonly string[]): string {
   const field = given ?? (entry.kind === 'variable' ? 'value' : '')
   const standard = {
     connection: [

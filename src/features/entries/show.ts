@@ -6,7 +6,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
-import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
+import { type EntryOptions, findEntry, inSession, entryMissingError } from '../../core/entries/find.ts'
 import { mayShow, typeOf } from '../../core/entries/secrecy.ts'
 import { type EntrySummary, sourceOf, summaryOf } from '../../core/entries/summary.ts'
 import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
@@ -22,9 +22,9 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
   return inSession(hub, options, 'look', async (session) => {
     const entry = await findEntry(session, name, 'or-copy')
     const content = await readContent(session, entry)
-    if (content === undefined) throw missing(session, entry)
+    if (content === undefined) throw entryMissingError(session, entry)
     const type = typeOf(entry, content.fields)
-    const fields = [...inOrder(content.fields)].map(([field, stored]) => {
+    const fields = [...inFormOrder(content.fields)].map(([field, stored]) => {
       const written = entry.declared?.fields.get(field)
       const value =
         stored === UNREAD && written?.kind === 'literal' && isInSync(entry.stored) ? sensitive(written.value) : stored
@@ -54,7 +54,7 @@ export function revealField(
   return inSession(hub, options, 'change', async (session) => {
     const entry = await findEntry(session, name, 'or-copy')
     const content = await readContent(session, entry)
-    if (content === undefined) throw missing(session, entry)
+    if (content === undefined) throw entryMissingError(session, entry)
     if (content.data === undefined) throw await denied(session, entry, 'read')
     const stored = new Map(Object.entries(content.data.reveal()))
     const known = [...content.fields.keys()]
@@ -68,7 +68,7 @@ export function revealField(
 }
 
 /** Sorts the fields in the order of Airflow's connection form. */
-export function inOrder(fields: Values): Values {
+export function inFormOrder(fields: Values): Values {
   const rank = (name: string): number => CONNECTION_FIELDS.findIndex((one) => one === splitFieldPath(name)[0])
   return new Map([...fields].sort(([a], [b]) => rank(a) - rank(b)))
 }

@@ -9,7 +9,7 @@ import {
 import {
   accessOf,
   centralReader,
-  foldersAsked,
+  lookupFoldersOf,
   type HubRole,
   isMeantFor,
   type ObjectKind,
@@ -24,16 +24,16 @@ import { deniedHint, explainRefusedLogin, type RefusedLogin, refusedTokenHint } 
 import { readLoginFacts } from '../../core/reconcile/login-facts.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
 import { roleFiles } from '../../core/runtime/role-files.ts'
-import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
+import { describeFailure, usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { type Asker, askerFor, isOfLogin } from './as-airflow.ts'
+import { type RoleReader, roleReaderFor, isLoginError } from './as-airflow.ts'
 import { lossOf } from '../../core/entries/content.ts'
 import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import {
   entryNamed,
   type EntryOptions,
   inSession,
-  missing,
+  entryMissingError,
   nameOf,
   parseName,
   type Session,
@@ -68,7 +68,7 @@ export interface LookupOptions extends EntryOptions {
   readonly project?: string | undefined
 }
 
-interface Asked {
+interface LookupRequest {
   readonly kind: ObjectKind
   readonly id: string
   readonly entry: Entry | undefined
@@ -92,7 +92,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   const { kind: given, id } = parseName(name)
   const declared = given ?? hub.hub.entries.find((one) => one.id === id)?.kind
   if (declared === 'secret')
-    throw wrongCall(
+    throw usageError(
       'Airflow does not look up service secrets',
       'run `plenum verify` to check that the project can read its service secrets',
     )
@@ -108,7 +108,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
       const project = options.project ?? (entry === undefined ? near?.project : projectReading(hub.hub, entry))
       const access = accessOf(hub.hub, hub.target)
       const role = roleOf(access, project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project))
-      const reader = await askerFor(session, access, role)
+      const reader = await roleReaderFor(session, access, role)
       try {
         return await replay(session, reader, { kind, id, entry, near, role }, steps)
       } finally {
@@ -137,7 +137,12 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   }
 }
 
-async function replay(session: Session, reader: Asker, asked: Asked, steps: LookupStep[]): Promise<Verdict> {
+async function replay(
+  session: Session,
+  reader: RoleReader,
+  asked: LookupRequest,
+  steps: LookupStep[],
+): Promise<Verdict> {
   const { kind, id, role } = asked
   const wrong = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
   if (wrong?.severity === 'error' && asked.entry === undefined)
@@ -148,9 +153,9 @@ async function replay(session: Session, reader: Asker, asked: Asked, steps: Look
     text: reader.limit ?? `as ${role.name}`,
   })
   try {
-    return await askFolders(session, reader, asked, steps)
+    return await readFolders(session, reader, asked, steps)
   } catch (error) {
-    if (!(error instanceof VaultError) || !isOfLogin(error) || error.code === 'vault-rate-limited') throw error
+    if (!(error instanceof VaultError) || !isLoginError(error) || error.code === 'vault-rate-limited') throw error
     const why = await explainLogin(session, role, error)
     steps.shift()
     if (why === undefined) throw error
@@ -173,12 +178,17 @@ async function explainLogin(session: Session, role: HubRole, error: VaultError):
   )
 }
 
-async function askFolders(session: Session, reader: Asker, asked: Asked, steps: LookupStep[]): Promise<Verdict> {
+async function readFolders(
+  session: Session,
+  reader: RoleReader,
+  asked: LookupRequest,
+  steps: LookupStep[],
+): Promise<Verdict> {
   const { kind, id, role } = asked
   let isHidden = false
-  for (const path of foldersAsked(session.hub, role.purpose, kind).map((folder) => `${folder}/${id}`)) {
+  for (const path of lookupFoldersOf(session.hub, role.purpose, kind).map((folder) => `${folder}/${id}`)) {
     const answer = await reader.ask({ kind, path })
-    const [status, text] = ANSWERS[typeof answer === 'object' ? 'found' : (answer ?? 'absent')]
+    const [status, text] = READ_STATUSES[typeof answer === 'object' ? 'found' : (answer ?? 'absent')]
     steps.push({ step: 'ask Vault', status, text: `GET ${session.mount}/data/${path}: ${text}` })
     isHidden ||= answer === 'hidden'
     if (answer === 'refused')
@@ -209,14 +219,14 @@ async function askFolders(session: Session, reader: Asker, asked: Asked, steps: 
   }
 }
 
-const ANSWERS = {
+const READ_STATUSES = {
   found: ['ok', '200'],
   absent: ['failed', '404'],
   refused: ['failed', '403'],
   hidden: ['unchecked', 'not visible to your token'],
 } as const
 
-function whyAbsent(session: Session, { kind, id, entry, near, role }: Asked): Verdict {
+function whyAbsent(session: Session, { kind, id, entry, near, role }: LookupRequest): Verdict {
   if (near?.id === id) return fails(`this id belongs to a ${near.kind}`, `read it as a ${near.kind} in the DAG`)
   if (near !== undefined)
     return fails(
@@ -225,7 +235,7 @@ function whyAbsent(session: Session, { kind, id, entry, near, role }: Asked): Ve
     )
   if (entry === undefined) return fails(`the hub has no such ${kind}`, `run \`plenum add ${kind} ${id}\` to add it`)
   if (!isLive(entry.stored)) {
-    const { message, hint } = missing(session, entry)
+    const { message, hint } = entryMissingError(session, entry)
     return fails(message, hint)
   }
   if (entry.declared === undefined)

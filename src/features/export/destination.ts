@@ -3,8 +3,8 @@ import { existsSync, fchmodSync, fstatSync, lstatSync, realpathSync, renameSync,
 import { basename, dirname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { writeWhole } from '../../base/system/whole-files.ts'
-import { isOpenToGit, mayBeTracked } from '../../core/entries/env-files.ts'
+import { writeAtomically } from '../../base/system/atomic-write.ts'
+import { isUnignoredByGit, mayBeTracked } from '../../core/entries/env-files.ts'
 
 export interface Permissions {
   readonly overwrite?: boolean | undefined
@@ -28,7 +28,7 @@ export function checkFile(path: string, permissions: Permissions): void {
 /** Writes the file atomically with mode 0600. Never follows a symlink, even one created after `checkFile` ran. */
 export function writeExport(path: string, text: Sensitive<string>, { overwrite = false }: Permissions): void {
   const exclusive = { mode: 0o600, flag: 'wx' }
-  writeWhole(path, (temporary) => {
+  writeAtomically(path, (temporary) => {
     writeFileSync(temporary, `${text.reveal()}\n`, { ...exclusive, flush: true })
     if (!overwrite) writeFileSync(path, '', exclusive)
     renameSync(temporary, path)
@@ -57,7 +57,7 @@ function checkGit(path: string, { allowTracked = false, processEnv }: Permission
   const hint = 'choose a file outside the repository or one that git ignores, or pass --allow-tracked'
   if (mayBeTracked(path, processEnv))
     throw refused(`${path} is tracked by git, or its git status could not be determined`, hint)
-  if (isOpenToGit(path, processEnv)) throw refused(`git would track ${path}`, hint)
+  if (isUnignoredByGit(path, processEnv)) throw refused(`git would track ${path}`, hint)
 }
 
 export function refused(reason: string, hint: string): CommandError {

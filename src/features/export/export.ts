@@ -8,7 +8,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
-import { inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import type { ObjectKind } from '../../hub/index.ts'
@@ -61,7 +61,8 @@ async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut>
       reason: 'your login is not allowed to read it',
       hint: (await denied(session, entry, 'read')).hint,
     }
-  if (read.kind !== 'found') return { ...named, reason: 'it has no value in Vault', hint: missing(session, entry).hint }
+  if (read.kind !== 'found')
+    return { ...named, reason: 'it has no value in Vault', hint: entryMissingError(session, entry).hint }
   const value = valueOf(session, entry, read.data)
   if (typeof value !== 'string') return { ...named, value }
   return { ...named, reason: visible(value), hint: `fix it with \`plenum edit ${nameOf(session, entry)}\`` }

@@ -12,17 +12,17 @@ import { ENV_LINES, type EnvFormat, fitsFormat } from '../services/index.ts'
 
 export type ExportFormat = 'connections' | 'variables' | 'dotenv'
 
-export type Named = Pick<Entry, 'kind' | 'id' | 'project'>
+export type EntryIdentity = Pick<Entry, 'kind' | 'id' | 'project'>
 
 /** A connection or a variable, with its value. */
-export type Item = Named & { readonly value: Sensitive<ExportedConnection | string> }
+export type Item = EntryIdentity & { readonly value: Sensitive<ExportedConnection | string> }
 
-export type LeftOut = Named & { readonly reason: string; readonly hint: string | undefined }
+export type LeftOut = EntryIdentity & { readonly reason: string; readonly hint: string | undefined }
 
 export interface Formatted {
   /** The export's contents, without a trailing newline. */
   readonly text: Sensitive<string>
-  readonly exported: readonly Named[]
+  readonly exported: readonly EntryIdentity[]
   readonly leftOut: readonly LeftOut[]
 }
 
@@ -39,7 +39,7 @@ export function formatItems(items: readonly Item[], format: ExportFormat, quotin
   for (const item of items) byName.set(nameOf(item), [...(byName.get(nameOf(item)) ?? []), item])
   // A set, because ids that differ only in case produce the same dotenv line.
   const lines = new Set<string>()
-  const exported: Named[] = []
+  const exported: EntryIdentity[] = []
   const leftOut: LeftOut[] = []
   for (const item of items) {
     const { value: _, ...named } = item
@@ -96,7 +96,7 @@ function unicodeEscape(unit: string): string {
   return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
 }
 
-function envName({ kind, id }: Named): string {
+function envName({ kind, id }: EntryIdentity): string {
   return kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)
 }
 

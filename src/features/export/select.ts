@@ -2,9 +2,9 @@
  * Selects the entries to export from plenum.yaml and Vault's metadata, and detects folders that the user's login cannot
  * fully see. Reads no values.
  */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { locate, placesOf } from '../../core/apply/index.ts'
+import { locate, entryFoldersOf } from '../../core/apply/index.ts'
 import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { findEntry, parseName, type Session } from '../../core/entries/find.ts'
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
@@ -69,7 +69,7 @@ export async function selectEntries(session: Session, scope: Scope): Promise<Sel
 function hiddenEntry(hub: Hub, path: string): Entry[] {
   const declared = hub.entries.find((one) => one.path === path)
   if (declared !== undefined) return [declaredEntry(declared, undefined)]
-  const located = locate(placesOf(hub, teamFolders(hub)), path)
+  const located = locate(entryFoldersOf(hub, teamFolders(hub)), path)
   if (located === undefined || hub.entries.some(({ copies }) => copies?.includes(path))) return []
   const { kind, id, team } = located
   return [{ kind, id, path, project: projectNamed(hub, team), declared: undefined, stored: undefined }]
@@ -82,9 +82,9 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
   // Look up the entry directly, because a login may be able to read an entry without being able to list its folder.
   const entry = await findEntry(session, name, 'or-copy')
   if (entry.kind === 'secret')
-    throw wrongCall(`${visible(id)} is a service secret`, "use `plenum env` to export a project's service secrets")
+    throw usageError(`${visible(id)} is a service secret`, "use `plenum env` to export a project's service secrets")
   if (!scope.kinds.includes(entry.kind))
-    throw wrongCall(`${visible(id)} is a ${entry.kind}`, `use \`plenum export ${entry.kind}s\``)
+    throw usageError(`${visible(id)} is a ${entry.kind}`, `use \`plenum export ${entry.kind}s\``)
   if (scope.project !== undefined && entry.project !== scope.project)
     throw new CommandError('entry-unknown', `${titleOf(entry)} is not in project ${scope.project}`, {
       hint: 'omit --project',
@@ -97,7 +97,7 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
  */
 function inAirflowFolders({ hub, observer }: Session, entries: readonly Entry[]): Entry[] {
   if (hub.teams !== 'apart') return [...entries]
-  const places = placesOf(hub, teamFolders(hub))
+  const places = entryFoldersOf(hub, teamFolders(hub))
   const outside = new Set(entries.filter(({ path }) => locate(places, path)?.team === undefined))
   for (const { path } of outside)
     warn(observer, `skipped ${visible(path)}: it is not in a team's folder, so Airflow does not read it`)

@@ -27,7 +27,7 @@ import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { portsOf, storeOf } from './clean-up-places.ts'
+import { portsOf, storeOf } from './clean-up-ports.ts'
 import { declaredEntries } from './declared-entries.ts'
 import { openText } from './files.ts'
 import { changesByFinish } from './finish-lookups.ts'
@@ -36,7 +36,7 @@ import { findPodFiles, findReaders, type FoundReaders } from './readers.ts'
 import { openImport } from './selection.ts'
 import type { OpenedImport } from './opened-import.ts'
 import { databaseOfSource, openForWriting } from './sources.ts'
-import { proveImport } from './plan-and-verify.ts'
+import { verifyImport } from './plan-and-verify.ts'
 
 export type CleanUpEvent =
   /** An earlier clean-up was interrupted. `isOwn` means that it had the same sources, so this run can resume it. */
@@ -85,7 +85,7 @@ export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpO
     observer,
     isLook: options.dryRun,
     async work(endpoint, client) {
-      const continued = await goOn(asked, hub, client)
+      const continued = await resumeInterruptedCleanUps(asked, hub, client)
       if (continued === 'not-now') return { plan: undefined, continued: [], outcome: undefined, isApproved: false }
       // Resuming an interrupted clean-up changes the sources, so read them again.
       const opened = continued.length === 0 ? first : await openImport(source, paths, options, observer, signal)
@@ -100,7 +100,7 @@ function labelOf({ source, paths }: CleanUpOptions): string {
 }
 
 /** Resumes interrupted clean-ups of the same sources. */
-async function goOn(
+async function resumeInterruptedCleanUps(
   asked: CleanUpOptions,
   hub: OpenHub,
   client: VaultClient,
@@ -145,7 +145,7 @@ async function cleanUpNow(
   const kubectl = await requestedKubectl(hub, options, signal)
   // Airflow will depend on Vault for whatever is removed here, so verify it with Airflow's own role and not the user's
   // login.
-  const proof = await proveImport(hub, entries, { endpoint, kubectl, requiresReaders: true, observer, signal })
+  const proof = await verifyImport(hub, entries, { endpoint, kubectl, requiresReaders: true, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)
   try {

@@ -6,7 +6,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { type DagFile, ImportError } from '../../sources/read/index.ts'
-import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { containersAround } from './readers.ts'
 import { reading } from './reading.ts'
 import type { ImportOptions } from './options.ts'
@@ -33,7 +33,7 @@ export function dagFiles(root: string, observer?: Observer): DagFile[] {
         tooLarge.push(path)
         return []
       }
-      return [{ path: resolve(path), text: textWithGaps({ bytes: readBytes(path) }) }]
+      return [{ path: resolve(path), text: decodeLossy({ bytes: readBytes(path) }) }]
     }),
   )
   if (tooLarge.length > 0 && observer !== undefined)
@@ -42,7 +42,7 @@ export function dagFiles(root: string, observer?: Observer): DagFile[] {
 }
 
 /** Returns a function that reads the DAG files on first use and caches them. */
-export function dagsAtHand(
+export function lazyDagFiles(
   options: Pick<ImportOptions, 'dags'> & EnvironmentOptions,
   sources: Pick<ReadSources, 'files' | 'airflowHome'>,
   observer: Observer,

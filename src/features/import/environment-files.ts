@@ -18,7 +18,7 @@ const ENVIRONMENT_ALIASES: ReadonlyMap<string, string> = new Map(
   }).flatMap(([word, all]) => all.map((one): [string, string] => [one, word])),
 )
 
-export interface OfOther {
+export interface OtherEnvironmentFile {
   readonly name: string
   /** The environment, as spelled in the file name. */
   readonly environment: string
@@ -28,9 +28,9 @@ export interface OfOther {
  * Returns the files that belong to an environment other than `chosen`. Because `dev` is the default for `-e`, it counts
  * as a choice only if there are files for several environments.
  */
-export function ofOtherEnvironments(names: readonly string[], chosen: string): readonly OfOther[] {
+export function otherEnvironmentFiles(names: readonly string[], chosen: string): readonly OtherEnvironmentFile[] {
   const meant = (environment: string): string => ENVIRONMENT_ALIASES.get(environment) ?? environment
-  const found = names.flatMap((name): OfOther[] => {
+  const found = names.flatMap((name): OtherEnvironmentFile[] => {
     const environment = name.split(/[-_.]/).find((part) => ENVIRONMENT_ALIASES.has(part) || part === chosen)
     return environment === undefined ? [] : [{ name, environment }]
   })

@@ -7,7 +7,7 @@ import { shown } from '../../core/runtime/open-hub.ts'
 import { reading } from './reading.ts'
 
 /** Returns a reader for files on disk. `instead` overrides the contents of individual files, by absolute path. */
-export function filesNamed(instead: ReadonlyMap<string, TextFile>): TextFiles {
+export function diskFilesWith(instead: ReadonlyMap<string, TextFile>): TextFiles {
   return {
     read(path, from) {
       const absolute = resolve(from ?? '.', path)

@@ -7,8 +7,8 @@ import { existsSync, readdirSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
 import { chosenComposeFiles } from '../../sources/read/index.ts'
-import { ofOtherEnvironments } from './environment-files.ts'
-import { filesNamed } from './files.ts'
+import { otherEnvironmentFiles } from './environment-files.ts'
+import { diskFilesWith } from './files.ts'
 import { reading } from './reading.ts'
 import { sourceByContent, type TextSource } from './source-by-content.ts'
 import { SAMPLE } from '../../hub/index.ts'
@@ -30,13 +30,13 @@ export interface FolderFiles {
     readonly source: TextSource
     readonly files: readonly string[]
   }[]
-  readonly passedOver: readonly PassedOver[]
+  readonly passedOver: readonly SkippedSourceFile[]
   /** Python requirements files, which are used to detect the Airflow version. */
   readonly requirements: readonly string[]
 }
 
 /** A file that looks like a source but is skipped. */
-export interface PassedOver {
+export interface SkippedSourceFile {
   readonly source: TextSource
   readonly file: string
   readonly why: string
@@ -52,7 +52,7 @@ const BASE_VALUES = /^values\.ya?ml$/
 const VALUES = /^values(?:[-_.][\w-]+)?\.ya?ml$/
 const REQUIREMENTS = /^(?:requirements|constraints)(?:[-_.][\w.-]*)?\.txt$/
 /** Less common names for source files. The first matching pattern determines the source type. */
-const ALIKE: readonly (readonly [TextSource, RegExp])[] = [
+const NONSTANDARD_NAMES: readonly (readonly [TextSource, RegExp])[] = [
   ['compose', /compose.*\.ya?ml$|dockerfile|containerfile/i],
   ['helm', /values.*\.ya?ml$/i],
   ['airflow-settings', /airflow[-_]settings.*\.ya?ml$/i],
@@ -77,12 +77,12 @@ export function filesOfFolder(
   const { environment } = options
   const calledIn = resolve(folder)
   const compose =
-    composeFiles ?? chosenComposeFiles(calledIn, names, { env: envSourceOf(options), files: filesNamed(new Map()) })
+    composeFiles ?? chosenComposeFiles(calledIn, names, { env: envSourceOf(options), files: diskFilesWith(new Map()) })
   const env = pick(ENV, SAMPLE)
   // Put the base values file first, because in Helm later files override earlier ones.
   const values = [...pick(BASE_VALUES), ...pick(VALUES, BASE_VALUES)]
   const ofOthers = new Map(
-    ofOtherEnvironments([...env, ...values], environment).map((one) => [one.name, one.environment]),
+    otherEnvironmentFiles([...env, ...values], environment).map((one) => [one.name, one.environment]),
   )
   const isOurs = (name: string): boolean => !ofOthers.has(name)
   const containers = [...compose, ...pick(DOCKERFILE), ...devcontainers(folder, names)]
@@ -103,10 +103,10 @@ export function filesOfFolder(
     texts: texts.filter(({ files }) => files.length > 0),
     requirements: pick(REQUIREMENTS).map(at),
     passedOver: others.flatMap((name) => {
-      const source = ALIKE.find(([, pattern]) => pattern.test(name))?.[0] ?? sourceByContent(at(name))
+      const source = NONSTANDARD_NAMES.find(([, pattern]) => pattern.test(name))?.[0] ?? sourceByContent(at(name))
       const other = ofOthers.get(name)
       if (source === undefined) return []
-      if (other === undefined) return [passedOver(source, at(name), compose.map(at))]
+      if (other === undefined) return [skippedSourceFile(source, at(name), compose.map(at))]
       const call = `plenum import folder ${shellQuote(folder)} -e ${shellQuote(other)}`
       const why = `it belongs to the ${other} environment (to import it, that environment must be declared in plenum.yaml)`
       return [{ source, file: at(name), why, call }]
@@ -114,7 +114,7 @@ export function filesOfFolder(
   }
 }
 
-function passedOver(source: TextSource, file: string, compose: readonly string[]): PassedOver {
+function skippedSourceFile(source: TextSource, file: string, compose: readonly string[]): SkippedSourceFile {
   const isOverlay = source === 'compose' && /\.ya?ml$/i.test(file)
   const why = isOverlay ? 'docker compose uses it only with -f' : 'it does not have a standard file name'
   // A second base compose file is a separate project, so it is not combined with the other files.

@@ -8,7 +8,7 @@ import { AirflowVersionError, providerOf } from '../../airflow/index.ts'
 import { type DeclaredAddition, declareEntries, setValue } from '../../hub/index.ts'
 import { parseText } from '../../hub/document.ts'
 import { type ChosenVersions, chooseVersions, type DetectedVersion } from '../../sources/read/index.ts'
-import { requireNotLeftOut } from '../../core/entries/declarations.ts'
+import { requireNotExcluded } from '../../core/entries/declarations.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import {
   type FoundHub,
@@ -87,7 +87,7 @@ export function openImportHub(
     doubts: text === undefined ? doubts : [],
     declaring(additions, how, projects = []) {
       if (current !== undefined)
-        for (const one of additions) requireNotLeftOut(current, one, ', or skip it with --except ID')
+        for (const one of additions) requireNotExcluded(current, one, ', or skip it with --except ID')
       const entries = additions.filter(({ kind, id }) => !overridden.has(`${kind}:${id}`))
       // A new hub needs at least one project, even if there are no entries.
       const wanted = text === undefined && entries.length + projects.length === 0 ? [options.holding] : projects

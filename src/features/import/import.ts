@@ -8,7 +8,7 @@ import { requireRoles } from '../../core/admin/state.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Kubectl } from '../../core/kubernetes/kubectl.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
@@ -18,7 +18,7 @@ import { writePublicFile } from '../../base/system/public-files.ts'
 import { publishAfter } from '../../core/reconcile/publish.ts'
 import { leftAloneOf } from '../../core/reconcile/up-report.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { type ImportPlan, planImport, type PlanImportOptions, proveImport } from './plan-and-verify.ts'
+import { type ImportPlan, planImport, type PlanImportOptions, verifyImport } from './plan-and-verify.ts'
 import { finishHistory, importHistory } from './history.ts'
 import { type ChangedFile, type Declared, requireImported } from './import-hub.ts'
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
@@ -90,7 +90,7 @@ export async function importEntries(
       requireRoles(hub, plan)
       // Verification uses the clients' own credentials, which a new hub does not have yet.
       await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
-      const proof = await proveImport(hub, arrived, { endpoint, kubectl: options.kubectl, observer, signal })
+      const proof = await verifyImport(hub, arrived, { endpoint, kubectl: options.kubectl, observer, signal })
       return { applied, leftAlone, proof }
     },
   })
@@ -110,7 +110,7 @@ export async function checkImport(
     observer,
     signal,
     isLook: true,
-    work: (endpoint) => proveImport(hub, entries, { endpoint, kubectl, observer, signal }),
+    work: (endpoint) => verifyImport(hub, entries, { endpoint, kubectl, observer, signal }),
   })
   return { applied: NOTHING_DONE, leftAlone: [], proof }
 }
@@ -144,7 +144,7 @@ async function apply(
 }
 
 /** The number of bytes needed to detect a file's encoding, which is the length of the longest byte order mark. */
-const MARK = 3
+const MAX_BOM_BYTES = 3
 
 /**
  * Writes the declarations. They include only entries that were written to Vault, so that plenum.yaml never declares a
@@ -160,7 +160,7 @@ function declare({ text, changed }: Declared, { out, observer }: ImportRunOption
   for (const one of changed) requireSame(one)
   for (const { file, before, text: after } of changed) {
     const isNew = before === undefined
-    writePublicFile(file, isNew ? after : encodeLike({ bytes: readBytes(file, MARK) }, after))
+    writePublicFile(file, isNew ? after : encodeLike({ bytes: readBytes(file, MAX_BOM_BYTES) }, after))
     observer.tell({ kind: 'declared', file, isNew })
   }
 }
@@ -181,7 +181,7 @@ function requireSame({ file, before }: ChangedFile): void {
 function requireOneFile({ changed }: Declared, { out }: ImportRunOptions): void {
   if (out === undefined || changed.length <= 1) return
   const files = changed.map(({ file }) => shown(file)).join(', ')
-  throw wrongCall(
+  throw usageError(
     `--out writes a single file, but these declarations belong in several: ${files}`,
     'import one project at a time with --only, or omit --out',
   )

@@ -1,8 +1,8 @@
 /** The parts of `import` that other features use. */
-export { portsOf } from './clean-up-places.ts'
+export { portsOf } from './clean-up-ports.ts'
 export { requireDatabaseConsent } from './database-consent.ts'
 export { declaredEntries } from './declared-entries.ts'
-export { filesNamed } from './files.ts'
+export { diskFilesWith } from './files.ts'
 export { filesOfFolder } from './folder.ts'
 export { type Declared, hubNameOf, type ImportHub, openImportHub } from './import-hub.ts'
 export { importEntries } from './import.ts'
@@ -23,4 +23,4 @@ export {
   type ReadSources,
 } from './sources.ts'
 export { removeRecord } from './undo.ts'
-export { ofOtherEnvironments } from './environment-files.ts'
+export { otherEnvironmentFiles } from './environment-files.ts'

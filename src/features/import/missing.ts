@@ -7,7 +7,7 @@ import { AirflowDatabaseError } from '../../airflow/db/index.ts'
 import { ImportError, type Reading, type SourceKind } from '../../sources/read/index.ts'
 import { openText } from './files.ts'
 
-export class Missing {
+export class UnreadableSources {
   readonly #mayGoOn: boolean
   readonly #errors: (ImportError | AirflowDatabaseError)[] = []
   readonly #readings: Reading[] = []

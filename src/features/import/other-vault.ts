@@ -1,9 +1,9 @@
 /**
  * Opens the source Vault for `plenum import vault --from-address`. Tokens for the hub's own Vault are never sent to it.
  */
-import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { fileToken, newPace, VaultClient } from '../../vault/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import type { ImportOptions } from './options.ts'
 import { reading } from './reading.ts'
 
@@ -15,7 +15,7 @@ export async function otherVault(options: ImportOptions): Promise<VaultClient | 
   const { fromAddress, fromTokenFile, fromCaCert, fromNamespace } = options
   if (fromAddress === undefined) return undefined
   if (fromTokenFile === undefined)
-    throw wrongCall(
+    throw usageError(
       '--from-address requires --from-token-file',
       'pass a file that contains a token for the source Vault, such as ~/.vault-token if you are logged in to it',
     )
@@ -25,6 +25,6 @@ export async function otherVault(options: ImportOptions): Promise<VaultClient | 
     namespace: fromNamespace,
     pace: newPace(),
     caCert:
-      fromCaCert === undefined ? undefined : reading(fromCaCert, () => textWithGaps({ bytes: readBytes(fromCaCert) })),
+      fromCaCert === undefined ? undefined : reading(fromCaCert, () => decodeLossy({ bytes: readBytes(fromCaCert) })),
   })
 }

@@ -39,9 +39,9 @@ export function untriedReaders(proof: readonly ArrivalFinding[]): string[] {
  * user's own login counts.
  */
 export function isImported({ applied, leftAlone, proof }: ImportOutcome): boolean {
-  return applied.notDone.length === 0 && leftAlone.length === 0 && isProved(proof)
+  return applied.notDone.length === 0 && leftAlone.length === 0 && isReadBackEqual(proof)
 }
 
-export function isProved(proof: readonly ArrivalFinding[]): boolean {
+export function isReadBackEqual(proof: readonly ArrivalFinding[]): boolean {
   return proof.every(({ outcome }) => outcome.kind === 'equal')
 }

@@ -25,7 +25,7 @@ import type { ImportedEntry } from '../../sources/read/index.ts'
 import { type Address, addressOf, type Change, type Plan } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
-import { type ArrivalFinding, type ExpectedObject, proveArrival } from '../../core/verify/index.ts'
+import { type ArrivalFinding, type ExpectedObject, verifyImportedEntries } from '../../core/verify/index.ts'
 import { requestRoleTokens } from '../../core/kubernetes/account-tokens.ts'
 import type { Kubectl } from '../../core/kubernetes/kubectl.ts'
 import { missingToken } from '../../core/reconcile/verify-roles.ts'
@@ -67,14 +67,14 @@ export async function planImport(
     partial: true,
   })
   const begun = await begunHistory(hub.hub, entries, { client, history, observer, signal })
-  return { plan: goingOn(plan, begun), access, resolved }
+  return { plan: withResumedEntries(plan, begun), access, resolved }
 }
 
 /**
  * Plans an update for entries whose older versions were partly written by an interrupted run. They would otherwise
  * count as drifted, and this run could not complete them.
  */
-function goingOn(plan: Plan, begun: ReadonlySet<Address>): Plan {
+function withResumedEntries(plan: Plan, begun: ReadonlySet<Address>): Plan {
   const ours = plan.drifted.filter(({ address, reason }) => reason === 'foreign' && begun.has(address))
   const updates = ours.map(
     ({ kind, address, version, fields }): Change => ({ action: 'update', kind, address, cas: version, fields }),
@@ -96,7 +96,7 @@ export interface PlanImportOptions extends HistoryOptions {
  */
 async function withOtherFields(
   entry: ImportedEntry,
-  { client, mount, path, signal }: SecretPlace,
+  { client, mount, path, signal }: SecretReadOptions,
 ): Promise<ImportedEntry> {
   try {
     const read = await readSecret(client, mount, path, { exactNumbers: true, signal })
@@ -109,7 +109,7 @@ async function withOtherFields(
   }
 }
 
-interface SecretPlace {
+interface SecretReadOptions {
   readonly client: VaultClient
   readonly mount: string
   readonly path: string
@@ -149,7 +149,7 @@ function sourceOf(origins: ImportedEntry['origins']): ValueSource {
   return { text: abridged([...new Set(origins.map(({ where }) => where))], 3), isSample }
 }
 
-interface ProofOptions extends OperationOptions {
+interface VerifyImportOptions extends OperationOptions {
   readonly endpoint: Endpoint
   /** Used to get tokens for roles that log in with a service account. */
   readonly kubectl?: Kubectl | undefined
@@ -161,10 +161,10 @@ interface ProofOptions extends OperationOptions {
 }
 
 /** Reads each entry back with the role that normally reads it, and compares it with the source. */
-export async function proveImport(
+export async function verifyImport(
   hub: OpenHub,
   entries: readonly ImportedEntry[],
-  { endpoint, kubectl, requiresReaders = false, observer, signal }: ProofOptions,
+  { endpoint, kubectl, requiresReaders = false, observer, signal }: VerifyImportOptions,
 ): Promise<readonly ArrivalFinding[]> {
   const access = accessOf(hub.hub, hub.target)
   const declared = declaredEntries(hub.hub)
@@ -185,7 +185,7 @@ export async function proveImport(
     })
   }
   return withStep(observer, 'prove', (onProgress) =>
-    proveArrival({
+    verifyImportedEntries({
       hub: hub.hub,
       access,
       objects,

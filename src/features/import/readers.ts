@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
-import { podFilesIn, type Readers, readingCode } from '../../sources/clean-up/index.ts'
+import { podFilesIn, type ValueConsumers, readingCode } from '../../sources/clean-up/index.ts'
 import { kindOf } from '../../sources/read/compose/file-kind.ts'
 import {
   type Container,
@@ -16,16 +16,16 @@ import {
   type TextFile,
 } from '../../sources/read/index.ts'
 import { shown, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
-import { textWithGaps } from '../../base/text/index.ts'
+import { decodeLossy } from '../../base/text/index.ts'
 import { projectFiles } from '../doctor/index.ts'
-import { filesNamed, openText } from './files.ts'
+import { diskFilesWith, openText } from './files.ts'
 import { filesOfFolder, type FolderFiles } from './folder.ts'
 import type { ImportOptions } from './options.ts'
 import { reading } from './reading.ts'
 import type { OpenedImport } from './opened-import.ts'
 import { envSourceOf, processEnvOf } from '../../core/runtime/process-env.ts'
 
-export interface FoundReaders extends Readers {
+export interface FoundReaders extends ValueConsumers {
   /** Files that may refer to a variable as `${NAME}`. */
   readonly texts: readonly TextFile[]
 }
@@ -66,9 +66,9 @@ export function findPodFiles(
   const sources = new Set(files.map((file) => resolve(file)))
   const trees = projectFiles(folder, processEnvOf(options))
     .paths.filter((path) => isTree(path) && !sources.has(resolve(folder, path)))
-    .flatMap((path) => filesNamed(new Map()).read(path, folder) ?? [])
+    .flatMap((path) => diskFilesWith(new Map()).read(path, folder) ?? [])
     .filter(({ bytes }) => bytes.includes('apiVersion'))
-    .map((file) => ({ path: file.path, text: textWithGaps(file) }))
+    .map((file) => ({ path: file.path, text: decodeLossy(file) }))
   return podFilesIn([...dags(), ...trees].map(({ path, text }) => ({ path: shown(path), text })))
 }
 
@@ -83,7 +83,7 @@ export function containersAround(
   const { projects } = projectsAround(files, options)
   return (instead = new Map()) =>
     projects.flatMap(({ files: paths, calledIn, isAside }) => {
-      const all = filesNamed(instead)
+      const all = diskFilesWith(instead)
       const own = isAside === true ? [] : paths.flatMap((path) => (isTree(path) ? (all.read(path) ?? []) : []))
       // Skip services without an image or build, which only extend a service in another file.
       return readContainers(
@@ -125,7 +125,7 @@ function projectsOf({ texts, calledIn, passedOver }: FolderFiles): ComposeProjec
 
 function servicesOf({ files, calledIn }: ComposeProject, options: EnvironmentOptions): readonly ServiceReader[] {
   const texts = opened(files.filter(isTree))
-  return readServices(texts, { env: envSourceOf(options), files: filesNamed(new Map()), calledIn })
+  return readServices(texts, { env: envSourceOf(options), files: diskFilesWith(new Map()), calledIn })
 }
 
 /** Opens the files, skipping any that do not exist, since COMPOSE_FILE may list missing files. */

@@ -4,7 +4,7 @@
 import { resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import {
-  askedSpellings,
+  findDagSpellings,
   CLASSES,
   type DagFile,
   ENV_SECRET,
@@ -16,17 +16,17 @@ import {
   type Reading,
   readVaultSource,
   type VaultReading,
-  selectObjects,
+  selectEntriesToImport,
   type Selection,
   SOURCE_KINDS,
   type SourceKind,
   type SpellingRules,
 } from '../../sources/read/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { dagFiles, dagsAtHand } from './dags.ts'
+import { dagFiles, lazyDagFiles } from './dags.ts'
 import { openText } from './files.ts'
 import { historyOf } from './history.ts'
 import { type ImportHub, openImportHub } from './import-hub.ts'
@@ -56,7 +56,7 @@ export async function openImport(
       airflowHome: undefined,
       reread: () => [],
     }
-    const dags = dagsAtHand(options, sources, observer)
+    const dags = lazyDagFiles(options, sources, observer)
     return { ...sources, hub, history: historyOf(read), selection: selectFrom([read], hub, options, dags), dags }
   }
   const local = await readLocalSources(source, paths, options, signal)
@@ -64,7 +64,7 @@ export async function openImport(
   for (const { file, why, call } of local.passedOver)
     warn(observer, `skipped ${file}: ${why}`, `run \`${call}\` to import it`)
   const hub = openImportHub(options, observer, local.versions)
-  const dags = dagsAtHand(options, local, observer)
+  const dags = lazyDagFiles(options, local, observer)
   const selection = selectFrom(readings, hub, options, dags)
   return { ...local, hub, history: new Map(), selection, dags }
 }
@@ -85,7 +85,7 @@ function selectFrom(
   const caseless = found.filter(({ kind, environmentName }) =>
     kind === 'name' ? options.names === 'variables' : environmentName !== undefined,
   )
-  const asked = askedSpellings(
+  const asked = findDagSpellings(
     (caseless.length === 0 ? [] : dags()).map(({ path, text }) => ({ path: shown(path), text })),
     caseless.map(({ id }) => id),
   )
@@ -144,7 +144,7 @@ export function selectWith(
 ): Selection {
   const { entries = [], projects = [], teams } = hub.current?.hub ?? {}
   const ownFiles = new Set(projects.flatMap(({ name, file }) => (teams === 'apart' && file !== undefined ? name : [])))
-  return selectObjects(readings, {
+  return selectEntriesToImport(readings, {
     only: options.only ?? [],
     except: options.except ?? [],
     withDefaults: options.withDefaults === true,
@@ -199,7 +199,7 @@ function parseRule(text: string): { readonly pattern: string | undefined; readon
   const pattern = at === -1 ? undefined : text.slice(0, at)
   const project = text.slice(at + 1)
   if (pattern !== '' && project !== '') return { pattern, project }
-  throw wrongCall(
+  throw usageError(
     `invalid --project ${text}: expected PROJECT or PATTERN=PROJECT`,
     "use a format such as --project 'trading_*=trading' or --project trading",
   )
@@ -210,7 +210,7 @@ function classesOf({ class: given }: ImportOptions): readonly NameClass[] {
   return classes.map((one) => {
     const known = CLASSES.find((name) => name === one)
     if (known !== undefined) return known
-    throw wrongCall(`unknown class in --class ${one}`, `use one of: ${CLASSES.join(', ')}`)
+    throw usageError(`unknown class in --class ${one}`, `use one of: ${CLASSES.join(', ')}`)
   })
 }
 
@@ -218,7 +218,7 @@ function preferred({ prefer }: ImportOptions): SourceKind | undefined {
   if (prefer === undefined) return undefined
   const known = SOURCE_KINDS.find((kind) => kind === prefer)
   if (known !== undefined) return known
-  throw wrongCall(`unknown source in --prefer ${prefer}`, `use one of: ${SOURCE_KINDS.join(', ')}`)
+  throw usageError(`unknown source in --prefer ${prefer}`, `use one of: ${SOURCE_KINDS.join(', ')}`)
 }
 
 async function readOtherVault(

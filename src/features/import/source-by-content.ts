@@ -1,6 +1,6 @@
 /** Detects a file's source type from the start of its contents, when its name does not indicate the type. */
 import { statSync } from 'node:fs'
-import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { readBytes, decodeLossy } from '../../base/text/index.ts'
 
 /** The source types that are read from files. */
 export type TextSource = 'env-file' | 'compose' | 'airflow-export' | 'airflow-settings' | 'helm'
@@ -8,13 +8,13 @@ export type TextSource = 'env-file' | 'compose' | 'airflow-export' | 'airflow-se
 /**
  * The number of bytes to read for detection. A folder may contain large data files, which should not be read in full.
  */
-const BEGINNING = 64 * 1024
+const DETECTION_BYTES = 64 * 1024
 
 /**
  * Each row has a source type, a file name pattern, and patterns that the contents must all match. The first matching
  * row wins.
  */
-const SIGNS: readonly (readonly [TextSource, RegExp, readonly RegExp[]])[] = [
+const CONTENT_PATTERNS: readonly (readonly [TextSource, RegExp, readonly RegExp[]])[] = [
   ['compose', /\.ya?ml$/i, [/^services:/m, /^ +(?:environment|env_file|secrets):/m]],
   ['airflow-settings', /\.ya?ml$/i, [/^airflow:/m, /^[ -]+(?:conn_id|variable_name):/m]],
   ['helm', /\.ya?ml$/i, [/^(?:airflowVersion|defaultAirflowTag|extraSecrets|fernetKey|webserverSecretKey):/m]],
@@ -26,7 +26,7 @@ const SIGNS: readonly (readonly [TextSource, RegExp, readonly RegExp[]])[] = [
 ]
 
 export function sourceByContent(path: string): TextSource | undefined {
-  const possible = SIGNS.filter(([, name]) => name.test(path))
+  const possible = CONTENT_PATTERNS.filter(([, name]) => name.test(path))
   if (possible.length === 0) return undefined
   const text = beginningOf(path)
   return possible.find(([, , signs]) => signs.every((sign) => sign.test(text)))?.[0]
@@ -38,7 +38,7 @@ export function sourceByContent(path: string): TextSource | undefined {
  */
 function beginningOf(path: string): string {
   try {
-    return statSync(path).isFile() ? textWithGaps({ bytes: readBytes(path, BEGINNING) }) : ''
+    return statSync(path).isFile() ? decodeLossy({ bytes: readBytes(path, DETECTION_BYTES) }) : ''
   } catch (error) {
     if (error instanceof Error && 'syscall' in error) return ''
     throw error

@@ -29,12 +29,12 @@ import {
   type TextFiles,
 } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { textWithGaps } from '../../base/text/index.ts'
+import { decodeLossy } from '../../base/text/index.ts'
 import { commandRequest, requireDatabaseConsent } from './database-consent.ts'
-import { bytesOf, filesNamed, openText } from './files.ts'
+import { bytesOf, diskFilesWith, openText } from './files.ts'
 import { filesOfFolder, type FolderFiles, type TextSource } from './folder.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
-import { Missing } from './missing.ts'
+import { UnreadableSources } from './missing.ts'
 import { openUnedited, type UneditedFile, withoutEdits } from './unedited-files.ts'
 import { reading } from './reading.ts'
 import { run } from '../../base/system/run.ts'
@@ -79,7 +79,7 @@ export async function readLocalSources(
   const { airflowHome } = found
   // A clean-up requires every source to be readable, because it might otherwise remove something that an unread source
   // still needs.
-  const missing = new Missing(source === 'folder' && options.finish === undefined)
+  const missing = new UnreadableSources(source === 'folder' && options.finish === undefined)
   const unedited = source === 'folder' ? new Map<string, UneditedFile>() : await openUnedited(paths, options, signal)
   const more = { source: 'airflow-export', files: options.exports ?? [] } as const
   const texts = [...found.texts, more]
@@ -105,7 +105,7 @@ export async function readLocalSources(
     // A compose file may refer to a file that was also passed directly. Both readers must see the same file under the
     // same name.
     const given = new Map([...all, ...instead, ...unedited])
-    const named = remembering(filesNamed(given), opened)
+    const named = remembering(diskFilesWith(given), opened)
     return texts.map(({ source: kind, files }) => {
       const own = files.flatMap((path) => given.get(resolve(path)) ?? [])
       return withoutEdits(READERS[kind](own, { named, calledIn: found.calledIn, options }), unedited)
@@ -119,7 +119,7 @@ export async function readLocalSources(
     const passedOver = found.passedOver.filter(({ file }) => !opened.has(resolve(file)))
     const versions = [
       ...readings.flatMap((one) => one.versions ?? []),
-      ...found.requirements.flatMap((path) => filesNamed(new Map()).read(path) ?? []).flatMap(requiredVersions),
+      ...found.requirements.flatMap((path) => diskFilesWith(new Map()).read(path) ?? []).flatMap(requiredVersions),
     ]
     return { readings, versions, database: rows?.source, reread, passedOver, files, airflowHome }
   }
@@ -155,7 +155,7 @@ function filesGiven(source: Exclude<LocalSource, 'folder'>, files: readonly stri
   return { calledIn: undefined, airflowHome: undefined, texts, passedOver: [], requirements: [] }
 }
 
-interface Surroundings {
+interface SourceReaderContext {
   /** Reads the files that the sources refer to, such as env files and compose secrets. */
   readonly named: TextFiles
   readonly calledIn: FolderFiles['calledIn']
@@ -163,7 +163,7 @@ interface Surroundings {
 }
 
 /** The function that reads each kind of file. */
-const READERS: Readonly<Record<TextSource, (files: readonly TextFile[], around: Surroundings) => Reading>> = {
+const READERS: Readonly<Record<TextSource, (files: readonly TextFile[], around: SourceReaderContext) => Reading>> = {
   'env-file': (files, { options }) => readEnvFiles(files, { env: envSourceOf(options) }),
   compose: (files, { named, calledIn, options }) =>
     readCompose(files, { env: envSourceOf(options), files: named, calledIn }),
@@ -245,7 +245,7 @@ function withDotenv(files: readonly TextFile[], options: ProcessEnvOptions): Env
 }
 
 function keysIn(path: string): Sensitive<string> {
-  return reading(path, () => sensitive(textWithGaps({ bytes: bytesOf(resolve(path), path) }).trim()))
+  return reading(path, () => sensitive(decodeLossy({ bytes: bytesOf(resolve(path), path) }).trim()))
 }
 
 /**
@@ -254,7 +254,7 @@ function keysIn(path: string): Sensitive<string> {
  */
 function readConfig(path: string): string | undefined {
   try {
-    return textWithGaps({ bytes: bytesOf(path) })
+    return decodeLossy({ bytes: bytesOf(path) })
   } catch (error) {
     if (error instanceof Error && 'syscall' in error) return undefined
     throw error

@@ -17,7 +17,7 @@ import { type VaultClient, VaultError } from '../../vault/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { portsOf, storeOf } from './clean-up-places.ts'
+import { portsOf, storeOf } from './clean-up-ports.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import { databaseOfSource, openForWriting } from './sources.ts'
 

@@ -9,7 +9,7 @@
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
-import { installed } from '../../base/system/programs.ts'
+import { findProgramOutside } from '../../base/system/programs.ts'
 import { run } from '../../base/system/run.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { requireVaultConsent } from '../../core/runtime/vault-consent.ts'
@@ -77,7 +77,7 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
     await requireVaultConsent(options, request)
   }
   const env = processEnvOf(options)
-  const program = installed('sops', realpathSync('.'), env)
+  const program = findProgramOutside('sops', realpathSync('.'), env)
   if (program === undefined)
     throw new ImportError(
       'import-sops',

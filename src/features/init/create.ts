@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { findAirflow } from '../../core/runtime/find-python.ts'
 import { readKnownStores, writeKnownStores } from '../../core/runtime/known-stores.ts'
 import { silent } from '../../core/runtime/observer.ts'
@@ -40,11 +40,11 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
   requireName('--name', name)
   requireName('--project', project)
   if (/-project(?:-|$)/.test(name))
-    throw wrongCall('a hub name cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
+    throw usageError('a hub name cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
   let nearest = folder
   while (!existsSync(nearest)) nearest = dirname(nearest)
   if (!statSync(nearest).isDirectory())
-    throw wrongCall(`${shown(nearest)} is not a folder`, 'set --hub to the folder for the new hub')
+    throw usageError(`${shown(nearest)} is not a folder`, 'set --hub to the folder for the new hub')
   const env = processEnvOf(options)
   const facts = existsSync(folder) ? await gatherFacts(projectFiles(folder, env)) : undefined
   const installed = facts?.hasAirflowImage === true ? undefined : await findAirflow(folder, env, options.signal)
@@ -99,7 +99,7 @@ export function createHub(draft: HubDraft, options: ProcessEnvOptions): CreatedH
 }
 
 function requireName(option: string, name: string): void {
-  if (!isProjectName(name)) throw wrongCall(`invalid ${option} ${JSON.stringify(name)}`, `use ${PROJECT_NAME_FORM}`)
+  if (!isProjectName(name)) throw usageError(`invalid ${option} ${JSON.stringify(name)}`, `use ${PROJECT_NAME_FORM}`)
 }
 
 function existingIn({ definitions, services, settings, dags }: Facts): HubDraft['existing'] {

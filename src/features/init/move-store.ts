@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { flush } from '../../base/system/flush.ts'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
-import { callFor, embeddedOf, type OpenHub, runOf, shown } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, embeddedOf, type OpenHub, runOf, shown } from '../../core/runtime/open-hub.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { waitForOthersTurn } from '../../core/runtime/turn.ts'
 import { findRunning } from '../../core/runtime/running.ts'
@@ -57,7 +57,7 @@ async function requireStopped(hub: OpenHub): Promise<void> {
     await waitForOthersTurn({ ...hub, run }, { observer: silent })
     if ((await findRunning(run)) !== undefined)
       throw new CommandError('store-unmoved', `cannot move the store while the server for ${environment} is running`, {
-        hint: `stop it with \`${callFor('down', { environment })}\`, and run \`plenum init\` again`,
+        hint: `stop it with \`${commandLineFor('down', { environment })}\`, and run \`plenum init\` again`,
       })
   }
 }

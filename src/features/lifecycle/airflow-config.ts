@@ -33,9 +33,9 @@ import {
   lacksAudience,
   podTemplate,
 } from '../../core/credentials/airflow-files.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
-import { callFor, type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { addressAt, portFor } from '../../core/runtime/ports.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
 import { readServerFile } from '../../core/runtime/server-file.ts'
@@ -75,12 +75,12 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const { purpose, start, title } = choose(hub.hub, options)
   const role = roleOf(accessOf(hub.hub, hub.target), purpose)
   const ofKubernetes = KUBERNETES_FORMATS.find((one) => one === format)
-  if (ofKubernetes !== undefined && hub.target.kind === 'embedded') throw wrongCall(NO_POD, OTHER_VAULT)
-  const endpoint = await whereAirflowLooks(hub, observer)
+  if (ofKubernetes !== undefined && hub.target.kind === 'embedded') throw usageError(NO_POD, OTHER_VAULT)
+  const endpoint = await resolveAirflowEndpoint(hub, observer)
   const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
   if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
-    warn(observer, LOOPBACK_ALONE, LISTEN_HINT)
+    warn(observer, LOOPBACK_ONLY, LISTEN_HINT)
   if (format === 'pod' && hub.target.kind === 'embedded') warn(observer, NO_POD, OTHER_VAULT)
   // Ignore the configured agent: pods run their agent as a sidecar, so the user does not need to start one.
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
@@ -96,7 +96,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
     const how = start !== undefined && format === 'patch' ? [startNote(start)] : []
     return { ...made, note: [...how, ...notes].join('\n') || undefined }
   }
-  if (format !== 'pod' && lacksAudience(role.login)) warn(observer, ORDINARY_TOKEN, PROJECT_TOKEN)
+  if (format !== 'pod' && lacksAudience(role.login)) warn(observer, DEFAULT_TOKEN_WARNING, PROJECTED_TOKEN_HINT)
   const pod = format === 'pod' ? podTemplate(hub, role, endpoint) : undefined
   const { folder, kwargs, authority } = airflowCredentialFiles(hub, role)
   const there = filesOnAirflow(hub, role)
@@ -124,7 +124,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
         : renderSettings(settings, format as SettingsFormat)
   const how =
     start === undefined
-      ? CENTRAL
+      ? SHARED_PROCESS_NOTE
       : isPodOfTask
         ? "set pod_template_file to this file in the executor_config of the team's tasks"
         : startNote(start)
@@ -148,13 +148,13 @@ interface Chosen {
 
 function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
   if (hub.teams === undefined && (project ?? process) !== undefined)
-    throw wrongCall(
+    throw usageError(
       '--project and --for do not apply, because all Airflow processes of this hub use the same settings',
       'to give each team its own settings, set `teams: apart` in plenum.yaml',
     )
   if (project === undefined) {
     if (process !== undefined && process !== 'api-server')
-      throw wrongCall(`each team has its own ${process}`, 'specify the team with --project')
+      throw usageError(`each team has its own ${process}`, 'specify the team with --project')
     const purpose: RolePurpose = process === undefined ? centralReader(hub) : { kind: 'shared' }
     return purpose.kind === 'shared'
       ? { purpose, title: 'the API server (or webserver) and the scheduler' }
@@ -162,7 +162,7 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
   }
   requireProject(hub, project)
   if (process === 'api-server')
-    throw wrongCall(
+    throw usageError(
       "the API server cannot use a team's role, because it passes the secrets that it reads to every task",
       'omit --project',
     )
@@ -171,14 +171,14 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
   return { purpose: { kind: 'team', project }, start, title: `a ${kind} of project ${project}` }
 }
 
-const CENTRAL =
+const SHARED_PROCESS_NOTE =
   "these settings give access only to the entries shared with all teams, even if a LocalExecutor, DAG processor or triggerer uses them. Pass --project to print a team's settings"
 const NO_POD = 'pods cannot reach the embedded server'
 const OTHER_VAULT = 'use -e to select an environment that has a Vault address'
-const ORDINARY_TOKEN =
+const DEFAULT_TOKEN_WARNING =
   "the role requires a token issued for its audience, but these settings use the pod's default token, which is issued for the Kubernetes API"
-const PROJECT_TOKEN = 'use `plenum airflow config helm` or `patch`, or set token_file to a projected token'
-const LOOPBACK_ALONE =
+const PROJECTED_TOKEN_HINT = 'use `plenum airflow config helm` or `patch`, or set token_file to a projected token'
+const LOOPBACK_ONLY =
   "the embedded server listens only on 127.0.0.1, so containers must use the host's network to reach it"
 const LISTEN_HINT =
   "to give the containers their own network, add `listen: 172.17.0.1:8200` (Docker's bridge address) next to `vault: embedded` in plenum.yaml"
@@ -187,7 +187,7 @@ const LISTEN_HINT =
  * Returns the Vault address to put in Airflow's settings. If the embedded server is not running yet, returns the
  * address that it will have.
  */
-async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<AirflowEndpoint> {
+async function resolveAirflowEndpoint(hub: OpenHub, observer: Observer): Promise<AirflowEndpoint> {
   if (hub.target.kind === 'remote') return locateVault(hub)
   const running = readServerFile(hub.run)
   const address = running?.address ?? addressAt(await portFor(hub))
@@ -195,7 +195,7 @@ async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<Airf
     warn(
       observer,
       `the embedded server is not running; these settings assume that it will listen at ${address}`,
-      `start it with \`${callFor('up', hub)}\``,
+      `start it with \`${commandLineFor('up', hub)}\``,
     )
   return { address, namespace: undefined, caCertFile: undefined, connection: {} }
 }

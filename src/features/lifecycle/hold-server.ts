@@ -21,7 +21,7 @@ import { asTemporary } from '../../core/runtime/temporary-server.ts'
 import { inTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
-import { makeReady } from './prepare-hub.ts'
+import { prepareHub } from './prepare-hub.ts'
 
 export interface HeldServer {
   readonly endpoint: Endpoint
@@ -48,7 +48,7 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
       skipsIndex: true,
       approve: async () => true,
     }
-    const report = await makeReady(hub, { ...fixed, resolved, endpoint, client, observer, signal })
+    const report = await prepareHub(hub, { ...fixed, resolved, endpoint, client, observer, signal })
     if (report === undefined) throw new Error('an auto-approved plan was unexpectedly rejected')
     return report
   }

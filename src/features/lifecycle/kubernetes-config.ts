@@ -2,19 +2,19 @@
  * The Kubernetes formats of `plenum airflow config`: Helm chart values, a patch for manifests, and a `pod_override`.
  */
 import type { AirflowSetting } from '../../airflow/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
 import { whyNoSidecar } from '../../core/kubernetes/agent-sidecar.ts'
-import { hiddenOptions, SWITCHES, variableOfOption } from '../../core/kubernetes/chart.ts'
+import { hiddenOptions, BUILT_IN_VARIABLES_KEY, variableOfOption } from '../../core/kubernetes/chart.ts'
 import { routed } from '../../core/kubernetes/chart-values.ts'
 import { type HubPods, podsOf } from '../../core/kubernetes/hub-pods.ts'
 import { secretCommands, writeSecretFolders } from '../../core/kubernetes/pod-secrets.ts'
-import { placeOfRelease, type ReleaseOptions, unadmittedAccounts } from '../../core/kubernetes/release.ts'
+import { resolveReleaseName, type ReleaseOptions, unadmittedAccounts } from '../../core/kubernetes/release.ts'
 import { renderChartValues, renderPatch, renderPodOverride } from '../../core/kubernetes/render.ts'
 import { SHARED_ONLY } from '../../core/kubernetes/team-policy.ts'
 import { isLoopback } from '../../core/runtime/endpoint.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
-import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type HubRole, serviceAccountsOf, shortRoleName } from '../../hub/index.ts'
 
 export const KUBERNETES_FORMATS = ['helm', 'patch', 'pod-override'] as const
@@ -49,9 +49,9 @@ export function configureForKubernetes(
 ): KubernetesConfig {
   const { project, observer } = options
   if (format === 'helm' && project !== undefined)
-    throw wrongCall('--project cannot be used with helm, because the chart values cover all teams', 'omit --project')
+    throw usageError('--project cannot be used with helm, because the chart values cover all teams', 'omit --project')
   if (format === 'pod-override' && project === undefined)
-    throw wrongCall(
+    throw usageError(
       "pod-override requires --project, because it assigns a team's role to a task",
       'specify the team with --project. If the hub has no teams, `plenum airflow config helm` also configures the task pods',
     )
@@ -60,13 +60,13 @@ export function configureForKubernetes(
   const pods = podsOf(hub, endpoint, format === 'patch' ? role : undefined)
   const noAgent = format === 'pod-override' ? undefined : whyNoSidecar(hub, pods.roles)
   if (noAgent !== undefined) warn(observer, noAgent.text, noAgent.hint)
-  const { name, namespace } = placeOfRelease(hub, options)
+  const { name, namespace } = resolveReleaseName(hub, options)
   const lacking = writeSecretFolders(hub, pods, endpoint).map(shortRoleName)
   if (lacking.length > 0)
     warn(
       observer,
       `this machine has no credentials for ${lacking.join(', ')}`,
-      `run \`${callFor('up', hub)}\`, then run this command again`,
+      `run \`${commandLineFor('up', hub)}\`, then run this command again`,
     )
   const commands = secretCommands(hub, pods, namespace)
   const notes =
@@ -78,7 +78,7 @@ export function configureForKubernetes(
   if (format === 'patch') return { ...patchOf(pods, role, more, options), notes, roles: pods.roles }
   if (format === 'pod-override') {
     const team = pods.teams.find((one) => one.project === project)
-    if (team === undefined) throw wrongCall(`${project} reads only shared entries, so its tasks need no pod_override`)
+    if (team === undefined) throw usageError(`${project} reads only shared entries, so its tasks need no pod_override`)
     const how =
       "the pod template must provide the token and the CA certificate; `plenum airflow config helm` adds both to the chart's template"
     return { text: renderPodOverride(routed(team, release)), settings: team.settings, notes: [...notes, how] }
@@ -93,7 +93,7 @@ export function configureForKubernetes(
     warn(
       observer,
       `the chart sets ${variableOfOption(option)}, so Airflow ignores the value in Vault`,
-      `once Vault has the same value as the cluster, set \`${SWITCHES}.${variableOfOption(option)}: false\`. Run \`plenum adopt --kubectl\` to compare the values`,
+      `once Vault has the same value as the cluster, set \`${BUILT_IN_VARIABLES_KEY}.${variableOfOption(option)}: false\`. Run \`plenum adopt --kubectl\` to compare the values`,
     )
   const ofTeams = pods.teams.length === 0 ? [] : [SHARED_ONLY, 'worker sets need version 1.19 of the chart']
   return {

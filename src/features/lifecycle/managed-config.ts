@@ -13,7 +13,7 @@ import {
   versionWarnings,
 } from '../../airflow/index.ts'
 import { transportWarnings } from '../../airflow/settings.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { airflowCredentialFiles, settingsOptions } from '../../core/credentials/airflow-files.ts'
 import { type ManagedFiles, managedFiles, writeManagedFiles } from '../../core/credentials/managed-files.ts'
 import { type Endpoint, isDeclared, isLoopback, locateVault } from '../../core/runtime/endpoint.ts'
@@ -72,25 +72,25 @@ export async function configureManagedService(
 
 function readerFor({ hub, target }: OpenHub, title: string, { project, process }: ManagedConfigOptions): HubRole {
   if (target.kind === 'embedded')
-    throw wrongCall(
+    throw usageError(
       `${title} cannot reach the embedded server`,
       'use -e to select an environment that has a Vault address',
     )
   if (hub.teams === 'apart')
-    throw wrongCall(
+    throw usageError(
       `${title} gives all workers the same settings, so it cannot isolate teams`,
       'give each team its own hub and deployment, or remove `teams: apart` from plenum.yaml',
     )
   if ((project ?? process) !== undefined)
-    throw wrongCall(`${title} gives all processes the same settings`, 'omit --project and --for')
+    throw usageError(`${title} gives all processes the same settings`, 'omit --project and --for')
   const role = roleOf(accessOf(hub, target), { kind: 'airflow' })
   if (role.login !== undefined)
-    throw wrongCall(
+    throw usageError(
       `Plenum supports only AppRole login for ${title}, but this environment uses ${role.login.kind} login`,
       'remove airflow_auth from this environment in plenum.yaml, then run `plenum up`',
     )
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
-    throw wrongCall(
+    throw usageError(
       `the agent cannot run alongside Airflow on ${title}`,
       "remove Airflow's agent from this environment in plenum.yaml",
     )
@@ -99,18 +99,18 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
 
 function requireReachable(hub: OpenHub, title: string, endpoint: Endpoint): void {
   if (!isDeclared(hub, endpoint))
-    throw wrongCall(
+    throw usageError(
       'refusing to send the secret ID to VAULT_ADDR, which differs from the address in plenum.yaml',
       'unset VAULT_ADDR',
     )
   const address = endpoint.airflowAddress ?? endpoint.address
   if (isLoopback(address))
-    throw wrongCall(
+    throw usageError(
       `${title} cannot reach ${address}`,
       'set airflow_address in plenum.yaml to an address that the service can reach',
     )
   if (endpoint.connection.clientCert !== undefined)
-    throw wrongCall(
+    throw usageError(
       `this environment uses a client certificate, but ${title} cannot store its key in a private file`,
       'declare an environment whose address does not require a client certificate',
     )

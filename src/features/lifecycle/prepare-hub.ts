@@ -21,7 +21,7 @@ import { checkNamespace } from '../../core/runtime/ignored-namespace.ts'
 import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
 import { isComplete, publishAfter } from '../../core/reconcile/publish.ts'
 import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
-import { warnOfEndings } from '../../core/credentials/expiry-warnings.ts'
+import { warnOfExpiringCredentials } from '../../core/credentials/expiry-warnings.ts'
 import { leftAloneOf, type UpReport } from '../../core/reconcile/up-report.ts'
 import { withValuesAsWarnings } from '../../core/verify/index.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
@@ -46,7 +46,7 @@ export interface ReadyOptions extends OperationOptions {
 }
 
 /** Runs the steps of `plenum up` on a running Vault. Returns `undefined` if the plan was not approved. */
-export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
+export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
   const { endpoint, client, overwrite, atOnce, signal, approve } = options
   const observer = withOneExpiryWarning(options.observer)
   await checkNamespace(open, endpoint, client, observer)
@@ -77,7 +77,7 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
   const skipped = options.skipsAdvice === true ? versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider) : []
   for (const warning of settings.warnings) if (!skipped.includes(warning)) warn(observer, warning)
-  await warnOfEndings(hub, access, endpoint.storeId, observer)
+  await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)
   const verify = withValuesAsWarnings(await verifyWithCredentials(hub, { access, endpoint, observer, signal }))
   if (options.skipsIndex !== true && isComplete(plan, apply, signal))
     await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }, undefined, {

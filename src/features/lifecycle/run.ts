@@ -3,12 +3,12 @@
  * afterwards.
  */
 import { basename } from 'node:path'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import {
   catchSignals,
   type Program,
-  type ProgramEnd,
+  type ProgramExit,
   type ProgramOptions,
   startProgram,
 } from '../../base/system/program.ts'
@@ -56,7 +56,7 @@ export async function runWithAirflow(
   hub: OpenHub,
   command: readonly string[],
   options: RunOptions,
-): Promise<ProgramEnd> {
+): Promise<ProgramExit> {
   const { observer, signal, onReady } = options
   const project = await teamOf(hub, options)
   const installed = await checkAirflow(hub, command[0] ?? '', signal)
@@ -132,7 +132,7 @@ async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<s
   const usable = grants.some(readsValues) ? grants.filter(readsValues) : grants
   const [only, ...others] = new Set(usable.map((grant) => grant.project))
   if (only !== undefined && others.length === 0) return only
-  throw wrongCall(
+  throw usageError(
     'missing --project: each team of this hub reads only its own entries',
     `available projects: ${names.join(', ')}`,
   )

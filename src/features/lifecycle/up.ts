@@ -8,10 +8,10 @@ import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
 import { checkStore, findMissingStore, rememberStore } from '../../core/runtime/missing-store.ts'
 import { forgetStarter } from '../../core/runtime/on-demand.ts'
-import { makeReady } from './prepare-hub.ts'
+import { prepareHub } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
-import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { portFor, settlePort } from '../../core/runtime/ports.ts'
 import { embeddedEndpoint, type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { findRunning } from '../../core/runtime/running.ts'
@@ -49,7 +49,7 @@ export async function placeToBringUp(
     throw new CommandError(
       'store-locked',
       `the embedded server was started temporarily by another command (process ${running.pid}) and will stop when that command exits`,
-      { hint: `wait for that command to exit, then run \`${callFor('up', hub)}\` again` },
+      { hint: `wait for that command to exit, then run \`${commandLineFor('up', hub)}\` again` },
     )
   forgetStarter(hub, 'run')
   if (running !== undefined) rememberStore(hub, running.storeId, observer)
@@ -88,7 +88,7 @@ export async function bringUpThere(
 ): Promise<UpReport | undefined> {
   const resolved = resolveIncluded(hub)
   return withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
-    makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
+    prepareHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
   )
 }
 
@@ -124,7 +124,7 @@ export async function bringUpHere(
   try {
     const { endpoint } = embedded
     const report = await embedded.asRoot((client) =>
-      makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve: async () => true }),
+      prepareHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve: async () => true }),
     )
     if (report === undefined) throw new Error('an auto-approved plan was unexpectedly rejected')
     return { report, reopenAudit: () => embedded.reopenAudit(), close: () => embedded.close() }

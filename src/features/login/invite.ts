@@ -4,7 +4,7 @@
  * Invariant: the address in the link is never contacted. Only the link's token is used, and only with the selected
  * environment's Vault. The link is single-use, so it is redeemed only after the user has entered a valid password.
  */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -21,11 +21,11 @@ import { loginName } from '../../core/people/person.ts'
 export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<string> {
   const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
-    throw wrongCall('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
+    throw usageError('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
   // Reject only a mismatch with a remote environment: another user's embedded server may have a different environment
   // name in this plenum.yaml.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
-    throw wrongCall(
+    throw usageError(
       `this invite is for environment ${environment}, not ${hub.environment}`,
       `run \`plenum login --invite -e ${environment}\`; the link has not been used`,
     )

@@ -4,7 +4,7 @@
  * Invariant: a password, token or invite is sent only to the environment's own address, or to VAULT_ADDR for an
  * embedded environment. A failed login leaves the previous session unchanged.
  */
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { isoMinute } from '../../base/text/time.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -114,7 +114,7 @@ async function loginEndpoint(hub: OpenHub): Promise<Endpoint> {
   })
   // Never send the password to a stale VAULT_ADDR left over in the shell.
   if (target.kind === 'remote' && !isDeclared(hub, endpoint))
-    throw wrongCall(
+    throw usageError(
       `VAULT_ADDR does not match an address of environment ${environment}`,
       'unset VAULT_ADDR, or add that address to plenum.yaml; nothing was sent to it',
     )
@@ -143,7 +143,7 @@ function isOnlyOurs({ method, isPrinted }: SavedSession): boolean {
 /** Revokes the session's token. Returns the reason if that fails, or undefined on success. */
 async function tryRevoke(at: LoginTarget, { token }: SavedSession): Promise<string | undefined> {
   try {
-    const isOver = (await revokeToken(at, token)) || (await lookUp(at, token)) === 'hidden'
+    const isOver = (await revokeToken(at, token)) || (await lookupTokenInfo(at, token)) === 'hidden'
     return isOver ? undefined : "the token's policies do not allow it to revoke itself"
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
@@ -161,14 +161,14 @@ async function requireReachable({ endpoint, signal }: LoginTarget): Promise<void
 }
 
 async function requireValid(at: LoginTarget, token: Sensitive<string>): Promise<TokenInfo> {
-  const info = await lookUp(at, token)
+  const info = await lookupTokenInfo(at, token)
   if (info !== 'hidden') return info
   throw new CommandError('login-refused', `Vault at ${at.endpoint.address} does not accept this token`, {
     hint: 'the token may be mistyped, expired or revoked, or it may lack the `default` policy',
   })
 }
 
-function lookUp({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<TokenInfo | 'hidden'> {
+function lookupTokenInfo({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<TokenInfo | 'hidden'> {
   return withClient(openClient(endpoint, staticToken(token)), (client) =>
     unlessDenied(() => lookupSelf(client, signal)),
   )

@@ -55,10 +55,10 @@ export function oidcSession(
     const answer = await receiveRedirect(state, signal, () => open(url))
     const code = answer.get('code')
     if (code === null)
-      throw notAdmitted(`your identity provider rejected the login (${answer.get('error') ?? 'no code'})`)
+      throw loginRejected(`your identity provider rejected the login (${answer.get('error') ?? 'no code'})`)
     const login = await finishOidcLogin(client, request, state, sensitive(code)).catch((cause: unknown) => {
       if (!(cause instanceof VaultError && (cause.status === 400 || cause.status === 403))) throw cause
-      throw notAdmitted(`Vault rejected the login: ${cause.errors.join('; ')}`)
+      throw loginRejected(`Vault rejected the login: ${cause.errors.join('; ')}`)
     })
     return sessionOf(method, login)
   })
@@ -103,7 +103,7 @@ async function receiveRedirect(
   }
 }
 
-function notAdmitted(message: string): CommandError {
+function loginRejected(message: string): CommandError {
   return new CommandError('login-refused', visible(message), {
     hint: 'ask the operator whether one of your groups has a role in this hub (`plenum people`)',
   })

@@ -10,7 +10,7 @@ import {
 } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { ForwardedLogins } from './model/forwarded-logins.ts'
-import { lookupJudge, Tally } from './model/lookups.ts'
+import { createLookupClassifier, Tally } from './model/lookups.ts'
 import { openAuditLogs } from '../../core/audit-log/find.ts'
 import { isHeartbeat } from '../../core/audit-log/writers.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
@@ -18,7 +18,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Checked } from './model/metrics.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
-interface Following {
+interface AuditCheckOptions {
   readonly auditLog: readonly string[] | undefined
   readonly windowMs: number
   /**
@@ -32,7 +32,7 @@ export function auditCheck({
   auditLog,
   windowMs,
   silenceMs,
-}: Following): (hub: OpenHub, signal: AbortSignal) => Promise<Checked> {
+}: AuditCheckOptions): (hub: OpenHub, signal: AbortSignal) => Promise<Checked> {
   const tally = new Tally(windowMs)
   const timeline = new Timeline(silenceMs)
   const logins = new ForwardedLogins()
@@ -47,7 +47,7 @@ export function auditCheck({
       ...log,
       files: log.files.filter((file) => file === log.name || statSync(file).mtimeMs >= since),
     }))
-    const classify = lookupJudge(hub.hub, accessOf(hub.hub, hub.target))
+    const classify = createLookupClassifier(hub.hub, accessOf(hub.hub, hub.target))
     // Count into a separate tally, because a failed pass is retried and its records must not be counted twice.
     const pass = new Tally(windowMs)
     const count = (record: AuditRecord): void => {

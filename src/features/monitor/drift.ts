@@ -9,7 +9,7 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { expiryDate } from '../../core/reconcile/expiry.ts'
 import { accessOf } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { byProject, unseen } from './inside.ts'
+import { byProject, accessDeniedGap } from './authenticated-checks.ts'
 import type { Checked } from './model/metrics.ts'
 
 /** The state of the declared entries, determined from their version metadata without reading any values. */
@@ -65,6 +65,6 @@ export async function checkDrift(session: Session): Promise<Checked> {
       ...byProject('plenum_drift', session.hub, [...settings, ...[...missing, ...changed].map((one) => noted(one))]),
       ...byProject('plenum_entries_expiring', session.hub, dated),
     ],
-    gaps: [...plan.hidden, ...hidden.map((one) => noted(one).note)].map(unseen),
+    gaps: [...plan.hidden, ...hidden.map((one) => noted(one).note)].map(accessDeniedGap),
   }
 }

@@ -15,10 +15,10 @@ import { describeFailure } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { auditCheck } from './audit.ts'
-import { checkBackup, checkCredentials, checkMembers, checkReview } from './inside.ts'
+import { checkBackup, checkCredentials, checkMembers, checkReview } from './authenticated-checks.ts'
 import { checkDrift } from './drift.ts'
 import { checkRotations } from './rotations.ts'
-import { checkSeal, checkSync } from './outside.ts'
+import { checkSeal, checkSync } from './unauthenticated-checks.ts'
 import { checkVerify } from './verify.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -38,7 +38,7 @@ export interface MonitorOptions {
   readonly signal: AbortSignal
 }
 
-const INSIDE = [
+const AUTHENTICATED_CHECKS = [
   ['credentials', checkCredentials],
   ['verify', checkVerify],
   ['drift', checkDrift],
@@ -135,10 +135,10 @@ export class Monitor {
         // Test the login first, so that a rejected login is attempted once instead of once per check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
-        for (const [name, check] of INSIDE) await this.#runCheck(name, () => check(session))
+        for (const [name, check] of AUTHENTICATED_CHECKS) await this.#runCheck(name, () => check(session))
       })
     } catch (error) {
-      for (const [name] of INSIDE) this.#fail(name, error)
+      for (const [name] of AUTHENTICATED_CHECKS) this.#fail(name, error)
     }
   }
 

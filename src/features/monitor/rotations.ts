@@ -4,7 +4,7 @@
  */
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { expiringFix, orphanFix, type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'
-import { secondsUntil } from './inside.ts'
+import { secondsUntil } from './authenticated-checks.ts'
 import { type Checked, type Sample, sample } from './model/metrics.ts'
 
 export async function checkRotations(session: Session): Promise<Checked> {

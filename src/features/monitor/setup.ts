@@ -2,10 +2,10 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { dashboardText, isMailAddress, type Mail, routesText, rulesText } from './model/files.ts'
-import { readIfThere } from '../../core/cluster/folder.ts'
+import { readIfExists } from '../../core/cluster/folder.ts'
 import { setUpTimerLogin } from '../../core/credentials/timer-login.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
@@ -38,17 +38,17 @@ export interface MonitoringFilesOptions extends Mail {
 export function writeMonitoringFiles({ hub, environment }: OpenHub, options: MonitoringFilesOptions): string[] {
   const { out = join(hub.folder, 'monitoring', environment), mailTo, smtp, runbook, force = false, observer } = options
   if (!isMailAddress(mailTo))
-    throw wrongCall('--mail-to must be a single email address', 'for example --mail-to ops@example.com')
-  if (!/^[\w.-]+:\d{1,5}$/.test(smtp)) throw wrongCall('--smtp must be HOST:PORT', 'for example mail.example.com:587')
+    throw usageError('--mail-to must be a single email address', 'for example --mail-to ops@example.com')
+  if (!/^[\w.-]+:\d{1,5}$/.test(smtp)) throw usageError('--smtp must be HOST:PORT', 'for example mail.example.com:587')
   const scope = { hub: hub.name, environment }
   const files = Object.entries({
     'rules.yml': rulesText(scope, runbook),
     'alertmanager.yml': routesText(scope, hub.projects, options),
     'dashboard.json': dashboardText(scope),
-  }).map(([name, text]) => ({ path: join(out, name), text, old: readIfThere(join(out, name)) ?? text }))
+  }).map(([name, text]) => ({ path: join(out, name), text, old: readIfExists(join(out, name)) ?? text }))
   const differing = files.filter(({ text, old }) => old !== text)
   if (differing.length > 0 && !force)
-    throw wrongCall(
+    throw usageError(
       `this command would overwrite ${differing.map(({ path }) => shown(path)).join(' and ')}`,
       'pass --force to overwrite, saving each previous version as .old',
     )

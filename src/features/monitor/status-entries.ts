@@ -2,11 +2,11 @@
 import { groupBy } from '../../base/collections/groups.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
-import { isOfAdministrator } from '../../core/admin/state.ts'
+import { needsAdministrator } from '../../core/admin/state.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
 import type { Entry } from '../../core/entries/entry.ts'
-import { missing as missingError, type Session } from '../../core/entries/find.ts'
+import { entryMissingError as missingError, type Session } from '../../core/entries/find.ts'
 import { type Address, addressOf, idOf, type Plan } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { expiryDate } from '../../core/reconcile/expiry.ts'
@@ -122,7 +122,7 @@ export async function driftSection(
   const missing = new Set(states.missing.map(addressOfEntry))
   const present = (all: readonly { readonly address: Address }[]) =>
     all.map(({ address }) => address).filter((address) => !missing.has(address))
-  const atStart = isStopped ? plan.changes.filter(isOfAdministrator) : []
+  const atStart = isStopped ? plan.changes.filter(needsAdministrator) : []
   const blocked = groupBy(plan.blocked, ({ hint }) => hint)
   const pending = await unlessDenied(() => readPending(session))
   const findings = [

@@ -4,14 +4,14 @@
  */
 import { describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { plural } from '../../base/text/plural.ts'
-import { rightsOn, unlessDenied } from '../../core/apply/index.ts'
+import { capabilitiesOn, unlessDenied } from '../../core/apply/index.ts'
 import { readClusterFolder } from '../../core/cluster/folder.ts'
 import { managedChanges } from '../../core/credentials/managed-files.ts'
 import { nameOf, parseName, type Session } from '../../core/entries/find.ts'
 import { describeHolder, identify, type Identity } from '../../core/runtime/identity.ts'
 import { type OperationOptions, silent } from '../../core/runtime/observer.ts'
 import { isOnDemand } from '../../core/runtime/on-demand.ts'
-import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { findMissingStore } from '../../core/runtime/missing-store.ts'
 import { hasStore, requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -19,7 +19,7 @@ import { isConfined, ownFolder } from '../../hub/index.ts'
 import { readMounts } from '../../vault/index.ts'
 import type { NodeState } from '../cluster/index.ts'
 import { readEntryStates } from './drift.ts'
-import { checkBackup, checkCredentials, checkMembers, secondsUntil } from './inside.ts'
+import { checkBackup, checkCredentials, checkMembers, secondsUntil } from './authenticated-checks.ts'
 import { firingOf } from './model/alerts.ts'
 import type { MetricName, Sample } from './model/metrics.ts'
 import {
@@ -35,7 +35,7 @@ import {
   type StatusFinding,
   type StatusSection,
 } from './model/status.ts'
-import { judgeNodes, nodesOf } from './outside.ts'
+import { assessNodes, nodesOf } from './unauthenticated-checks.ts'
 import { checkRotations } from './rotations.ts'
 import { driftOfVersions, driftSection, entriesSection, entriesWithoutStore } from './status-entries.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
@@ -77,7 +77,7 @@ export async function readStatus(
       done.set('entries', entriesWithoutStore(hub))
       return finish('nothing is stored yet')
     }
-    const { problems, isServing } = judgeNodes(nodes)
+    const { problems, isServing } = assessNodes(nodes)
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
@@ -102,7 +102,8 @@ export async function readStatus(
             await guarded('server', signal, () => membersSection(session, server.summary), server.summary),
           )
         step = 'entries'
-        for (const one of await checkInside(session, identity, { isStopped, skipsValues })) done.set(one.name, one)
+        for (const one of await authenticatedSections(session, identity, { isStopped, skipsValues }))
+          done.set(one.name, one)
       },
     })
   } catch (error) {
@@ -124,7 +125,7 @@ export function readHubSections(session: Session): Promise<StatusSection[]> {
   ])
 }
 
-async function checkInside(
+async function authenticatedSections(
   session: Session,
   identity: Identity | undefined,
   { isStopped, skipsValues }: { readonly isStopped: boolean; readonly skipsValues: boolean },
@@ -199,7 +200,7 @@ function stoppedFinding(hub: OpenHub): StatusFinding {
   if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
   return problem(
     'embedded, stopped; outside `plenum run`, Airflow falls back to its environment and its database',
-    `run \`${callFor('up --detach', hub)}\``,
+    `run \`${commandLineFor('up --detach', hub)}\``,
   )
 }
 
@@ -226,7 +227,7 @@ function findingsOf(session: Session, samples: readonly Sample[]): StatusFinding
 }
 
 /** Returns the lowest value of the given metrics, or Infinity if there are no such samples. */
-function least(samples: readonly Sample[], ...metrics: MetricName[]): number {
+function minValueOf(samples: readonly Sample[], ...metrics: MetricName[]): number {
   return samples.reduce((low, { metric, value }) => (metrics.includes(metric) ? Math.min(low, value) : low), Infinity)
 }
 
@@ -253,7 +254,7 @@ async function credentialsSection(
   ]
   if (found.length > 0) return section('credentials', null, found)
   if (!hasAny) return section('credentials', null, [note('no secret ID or certificate')])
-  const left = least(samples, 'plenum_credential_left_seconds', 'plenum_certificate_left_seconds')
+  const left = minValueOf(samples, 'plenum_credential_left_seconds', 'plenum_certificate_left_seconds')
   return section('credentials', left === Infinity ? 'none that expire' : `next expiry in ${spanText(left)}`)
 }
 
@@ -263,9 +264,9 @@ async function rotationsSection(session: Session): Promise<StatusSection> {
   // If the login cannot list the rotation records, the check silently misses rotations that have no rule, so report
   // that.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
-  if ((await rightsOn(session.client, [records], session.signal))(records, 'list') === false)
+  if ((await capabilitiesOn(session.client, [records], session.signal))(records, 'list') === false)
     found.push(notChecked(DENIED))
-  const left = least(samples, 'plenum_rotation_left_seconds')
+  const left = minValueOf(samples, 'plenum_rotation_left_seconds')
   if (found.length > 0) return section('rotations', null, found)
   if (samples.length === 0) return section('rotations', null, [note('none declared')])
   if (left <= 0) return section('rotations', null, [note('a rotation is due', 'run `plenum rotate --due`')])
@@ -289,6 +290,6 @@ async function backupSection(session: Session): Promise<StatusSection> {
     return section('backup', null, [...found, none])
   }
   if (found.length > 0) return section('backup', null, found)
-  const age = spanText(least(samples, 'plenum_backup_age_seconds'))
+  const age = spanText(minValueOf(samples, 'plenum_backup_age_seconds'))
   return section('backup', `${age} ago${untested === undefined ? '' : ', restore not tested'}`)
 }

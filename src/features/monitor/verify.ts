@@ -12,7 +12,7 @@ import { Elsewhere, verifyHub } from '../../core/verify/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { readHoldings } from '../credentials/index.ts'
 import { elsewhereOf, rolesWithOutdatedCa } from '../../core/reconcile/verify-roles.ts'
-import { byProject, unseen } from './inside.ts'
+import { byProject, accessDeniedGap } from './authenticated-checks.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import type { Checked } from './model/metrics.ts'
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
@@ -43,7 +43,7 @@ export async function checkVerify(session: Session): Promise<Checked> {
           connect(session, { as: role, endpoint: marked.endpoint })
         )
       return new Elsewhere(
-        credential?.state === 'hidden' ? unseen("the role's secret ID") : 'no valid secret ID on this machine',
+        credential?.state === 'hidden' ? accessDeniedGap("the role's secret ID") : 'no valid secret ID on this machine',
         '',
       )
     },
@@ -74,7 +74,7 @@ export async function checkVerify(session: Session): Promise<Checked> {
     ]),
     gaps: [
       ...ofRoles.filter(({ isUntried }) => isUntried).map(({ note }) => note),
-      ...(pending === 'hidden' ? [unseen('pending revocations')] : []),
+      ...(pending === 'hidden' ? [accessDeniedGap('pending revocations')] : []),
     ],
   }
 }

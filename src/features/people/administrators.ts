@@ -44,7 +44,7 @@ const LOGGED_WITHIN_MS = 3000
  * Plans the revocation of an administrator without changing anything. `auditLogs` are the values of `--audit-log`.
  * @throws {CommandError} if `name` is the last administrator or the current user
  */
-export async function planShutOut(
+export async function planAdministratorRevocation(
   at: OpenHub & AtVault,
   all: readonly Administrator[],
   name: string,
@@ -93,7 +93,7 @@ export async function planShutOut(
         ),
       `administrators can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for anything that ${name} created`,
     ],
-    take: () => shutOut(at, name, theirs),
+    take: () => revokeAdministrator(at, name, theirs),
   }
 }
 
@@ -119,7 +119,11 @@ async function createdBy(
   return [...found]
 }
 
-async function shutOut({ hub, client, signal }: AtVault, name: string, theirs: readonly StoredToken[]): Promise<void> {
+async function revokeAdministrator(
+  { hub, client, signal }: AtVault,
+  name: string,
+  theirs: readonly StoredToken[],
+): Promise<void> {
   const user = { mount, name }
   const { accessor: own } = await lookupSelf(client, signal)
   const lock = async (): Promise<void> => {

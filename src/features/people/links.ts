@@ -15,7 +15,7 @@ import type { AccessStep, AtVault } from '../../core/runtime/steps.ts'
 import { peopleMount } from '../../hub/index.ts'
 import { listUsers, readAuthMounts, revokeLogins, writeUser } from '../../vault/index.ts'
 
-export interface LinkMaker {
+export interface LinkCreator {
   /**
    * Whether a person or a role created the link, as recorded in the audit log. A role is identified by its name in
    * Vault.
@@ -37,7 +37,7 @@ export interface LinkRemoval extends AccessStep {
  */
 export async function planLinkRemoval(
   at: OpenHub & AtVault,
-  maker: LinkMaker,
+  maker: LinkCreator,
   auditLogs?: readonly string[],
 ): Promise<LinkRemoval> {
   const { hub, client, signal } = at
@@ -102,8 +102,8 @@ type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
  * restore may have reactivated it. A link created by a token or a role is `unknown`, because `maker` may control that
  * token or role.
  */
-function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkMaker, isComplete: boolean): LinkState {
-  const isBy = ({ who }: AuditRecord, one: LinkMaker): boolean =>
+function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkCreator, isComplete: boolean): LinkState {
+  const isBy = ({ who }: AuditRecord, one: LinkCreator): boolean =>
     who.kind === one.kind && who.name.toLowerCase() === one.name.toLowerCase()
   const last = writes.toSorted((a, b) => a.time - b.time).at(-1)
   if (last !== undefined && isBy(last, maker)) return 'unused'

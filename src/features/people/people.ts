@@ -24,12 +24,12 @@ import {
   type AtVault,
   atVault,
   type PeopleOptions,
-  takeSteps,
+  executeAccessSteps,
 } from '../../core/runtime/steps.ts'
 import { DEFAULT_ORIGIN, originOf } from '../../core/runtime/ui-address.ts'
 import { ADMINISTRATORS, isConfined } from '../../hub/index.ts'
 import { deleteUser } from '../../vault/index.ts'
-import { planShutOut } from './administrators.ts'
+import { planAdministratorRevocation } from './administrators.ts'
 import { planLinkRemoval } from './links.ts'
 
 export interface PersonOptions extends AccessOptions {
@@ -67,7 +67,7 @@ export async function changePerson(
       log: (removal) => logRevocation(hub, at, removal),
       administratorSteps: (...whom) => administratorSteps({ ...hub, ...at }, ...whom),
     })
-    return { ...(await takeSteps(at, plan.steps, options)), ...plan.outcome() }
+    return { ...(await executeAccessSteps(at, plan.steps, options)), ...plan.outcome() }
   })
 }
 
@@ -91,7 +91,7 @@ export async function changeGroup(
       oidcMount: options.oidcMount,
       log: (removal) => logRevocation(hub, at, removal),
     })
-    return takeSteps(at, steps, options)
+    return executeAccessSteps(at, steps, options)
   })
 }
 
@@ -116,7 +116,7 @@ async function administratorSteps(
   name: string,
 ): Promise<AccessStep[]> {
   const { client, observer, signal } = at
-  const adminRevocation = await planShutOut(at, all, name)
+  const adminRevocation = await planAdministratorRevocation(at, all, name)
   const links = await planLinkRemoval(at, { kind: 'person', name })
   for (const gap of [...adminRevocation.gaps, ...links.gaps]) warn(observer, gap)
   const { secretIds, hidden } = await listHubSecretIds(at)

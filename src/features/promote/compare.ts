@@ -11,7 +11,7 @@ import { fieldsOf } from '../../hub/index.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
 import { mustDiffer } from '../../hub/field-secrecy.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { type Column, type Digested, type EnvironmentComparison, matrixOf } from '../../hub/comparison.ts'
@@ -30,7 +30,8 @@ export async function compareEnvironments(
   all: readonly OpenHub[],
   options: CompareEnvironmentsOptions,
 ): Promise<EnvironmentComparison> {
-  if (all.length < 2) throw wrongCall('at least two environments are required', 'for example `plenum compare dev prod`')
+  if (all.length < 2)
+    throw usageError('at least two environments are required', 'for example `plenum compare dev prod`')
   const { project } = options
   const key = fingerprintKey()
   const columns: Column[] = []

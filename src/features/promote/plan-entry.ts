@@ -15,7 +15,7 @@ import {
 } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
-import { type Return, returnsText, samplesText } from '../../core/plan/index.ts'
+import { type RevertedField, revertsText, samplesText } from '../../core/plan/index.ts'
 import type { RevokedValues } from '../../core/replaced/index.ts'
 import { checkVersions } from './returns.ts'
 import { dueVersions, type Version } from './versions-to-copy.ts'
@@ -52,7 +52,7 @@ export interface PromotionStep {
   /** The fields whose values come from the target's declaration instead of the source. */
   readonly own: readonly string[]
   /** The fields that would revert to an earlier value. This is a conflict unless `--overwrite` is passed. */
-  readonly returns?: readonly Return[]
+  readonly returns?: readonly RevertedField[]
 }
 
 export interface PlannedEntry {
@@ -65,7 +65,7 @@ export interface PlannedEntry {
   readonly fromSamples?: readonly string[]
 }
 
-export interface Promoting {
+export interface PromotionContext {
   readonly from: Side
   readonly to: Side
   readonly newest: boolean
@@ -76,11 +76,11 @@ export interface Promoting {
 }
 
 /** Plans the promotion of one entry. `entry` can come from the source or the target. @throws {VaultError} */
-export async function planEntry(entry: Entry, promoting: Promoting): Promise<PlannedEntry> {
+export async function planEntry(entry: Entry, promoting: PromotionContext): Promise<PlannedEntry> {
   const { from, to } = promoting
   const source = from.entries.get(entry.path)
   const target = to.entries.get(entry.path) ?? { ...entry, declared: undefined, stored: undefined }
-  const stays = whyItStays(source, target, promoting)
+  const stays = promotionSkipReason(source, target, promoting)
   const isDecided = target.declared?.external === false
   const marks = target.stored?.customMetadata ?? {}
   if (isCopy(marks) || isOfOtherHub(target, to))
@@ -102,7 +102,11 @@ export async function planEntry(entry: Entry, promoting: Promoting): Promise<Pla
   }
 }
 
-function whyItStays(source: Entry | undefined, target: Entry, { from, to }: Promoting): string | undefined {
+function promotionSkipReason(
+  source: Entry | undefined,
+  target: Entry,
+  { from, to }: PromotionContext,
+): string | undefined {
   for (const [{ hub, environment }, entry] of [
     [to, target],
     [from, source],
@@ -150,7 +154,7 @@ function idle(target: Entry, action: PromotionStep['action'], reason: string | n
   return { step, source: undefined, target, due: [] }
 }
 
-async function planWrite(source: Entry | undefined, target: Entry, promoting: Promoting): Promise<PlannedEntry> {
+async function planWrite(source: Entry | undefined, target: Entry, promoting: PromotionContext): Promise<PlannedEntry> {
   const { from, to, newest, overwrite } = promoting
   const follows = versionOf(target)
   const marks = target.stored?.customMetadata ?? {}
@@ -193,7 +197,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
   }
   if (returns.length > 0 && !overwrite)
-    return { step: { ...step, action: 'conflict', reason: returnsText(returns), returns }, source, target, due: [] }
+    return { step: { ...step, action: 'conflict', reason: revertsText(returns), returns }, source, target, due: [] }
   const hasHistory = (source?.stored?.versions.filter((one) => stateOf(one) === 'kept').length ?? 0) > 1
   const written = {
     versions: source === undefined ? [] : due.map(({ version }) => version),
@@ -214,7 +218,7 @@ async function shapeFor(
   { declared, path }: Entry,
   versions: readonly Version[],
   present: SecretData | undefined,
-  { from, to, planned }: Promoting,
+  { from, to, planned }: PromotionContext,
 ): Promise<Shaped> {
   if (declared?.external !== false) return { versions, own: [] }
   const coming = (other: string) => planned.get(other)?.due.at(-1)?.data

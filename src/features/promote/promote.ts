@@ -73,13 +73,13 @@ export async function promote(from: OpenHub, to: OpenHub, options: PromoteOption
   if (project !== undefined) requireProject(to.hub, project)
   const how = { ...options, all: [from, to] }
   return withSide(from, { ...how, isLook: true }, (source) =>
-    withSide(to, { ...how, isLook: dryRun }, (target) => between(source, target, options)),
+    withSide(to, { ...how, isLook: dryRun }, (target) => promoteBetween(source, target, options)),
   )
 }
 
-async function between(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
+async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
   const { project, ids = [], dryRun = false, approve } = options
-  const entries = await chosen(from, to, options)
+  const entries = await selectEntries(from, to, options)
   await requireAllowedReferences(
     to,
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
@@ -117,7 +117,7 @@ async function between(from: Side, to: Side, options: PromoteOptions): Promise<P
   return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
 }
 
-async function chosen(from: Side, to: Side, { ids = [], project }: PromoteOptions): Promise<Entry[]> {
+async function selectEntries(from: Side, to: Side, { ids = [], project }: PromoteOptions): Promise<Entry[]> {
   const names = ids.map(parseName)
   const fits = ({ kind, id }: (typeof names)[number], entry: Entry): boolean =>
     id === entry.id && (kind ?? entry.kind) === entry.kind
@@ -200,7 +200,7 @@ async function planEntries(
 }
 
 /** The error codes that affect only one entry. Any other error would also make the remaining entries fail. */
-const OF_ONE_ENTRY: readonly VaultError['code'][] = [
+const PER_ENTRY_ERRORS: readonly VaultError['code'][] = [
   'vault-denied',
   'vault-cas-mismatch',
   'vault-bad-request',
@@ -224,7 +224,7 @@ async function copyAll(
         verified.push(address)
       } catch (error) {
         if (!(error instanceof VaultError || error instanceof CommandError)) throw error
-        isDown ||= error instanceof VaultError && !OF_ONE_ENTRY.includes(error.code)
+        isDown ||= error instanceof VaultError && !PER_ENTRY_ERRORS.includes(error.code)
         failed.push(...describeFailure(error).problems.map((problem) => ({ address, ...problem })))
       }
       onProgress(verified.length + failed.length, work.length)

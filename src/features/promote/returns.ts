@@ -7,12 +7,12 @@ import type { SecretData } from '../../vault/index.ts'
 import type { KvValue } from '../../vault/kv-mount.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import type { Entry } from '../../core/entries/entry.ts'
-import type { Hold, Return } from '../../core/plan/index.ts'
+import type { Hold, RevertedField } from '../../core/plan/index.ts'
 import { checkoutId, readReturns, type RevokedValues, secretsFromSamples } from '../../core/replaced/index.ts'
 import type { Side } from './side.ts'
 import type { Version } from './versions-to-copy.ts'
 
-interface Checking {
+interface VersionCheckContext {
   readonly from: Side
   readonly to: Side
   /**
@@ -37,7 +37,7 @@ interface Checked extends Hold {
 }
 
 /** @throws {CommandError | VaultError} */
-export async function checkVersions(due: readonly Version[], checking: Checking): Promise<Checked> {
+export async function checkVersions(due: readonly Version[], checking: VersionCheckContext): Promise<Checked> {
   const { from, to, revoked, target, version } = checking
   const { path, declared, stored } = target
   const mount = kvMount(to.client, to.mount, { signal: to.signal })
@@ -52,7 +52,7 @@ export async function checkVersions(due: readonly Version[], checking: Checking)
   }
   const present = checking.present && fieldsOf(target, checking.present)
   const files = { marks: stored?.customMetadata ?? {}, checkout: checkoutId(to.hub) }
-  const returnsOf = ({ data }: Version): Promise<Return[]> =>
+  const returnsOf = ({ data }: Version): Promise<RevertedField[]> =>
     readReturns(kv, { entry: target, path, version, present, after: fieldsOf(target, data), files, revoked })
   const sourceOf = (field: string) =>
     declared?.external !== false || ['generate', 'prompt'].includes(declared.fields.get(field)?.kind ?? '')

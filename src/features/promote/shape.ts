@@ -5,7 +5,7 @@
  * the target's files give it a different value, every version gets the target's value for that field.
  */
 import { randomBytes } from 'node:crypto'
-import { entryData, placesOf, sourceField } from '../../core/apply/index.ts'
+import { entryData, entryFoldersOf, sourceField } from '../../core/apply/index.ts'
 import {
   assembleData,
   type DeclaredEntry,
@@ -77,7 +77,7 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
 
 /** Builds the entry's data from its declaration. `kept` supplies the values of `generate` and `prompt` fields. */
 function declaredData(kept: Values, { to, declared, coming }: Shaping): Promise<SecretData> {
-  const places = placesOf(to.hub)
+  const places = entryFoldersOf(to.hub)
   const followed = (field: ResolvedField): ResolvedField => {
     if (field.kind !== 'vault') return field
     const data = coming(field.path)

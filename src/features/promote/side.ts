@@ -5,7 +5,7 @@ import { readSecret, type SecretData, VaultError } from '../../vault/index.ts'
 import { declaredEntry, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
 import { readSession, type SavedSession } from '../../core/runtime/saved-session.ts'
@@ -48,7 +48,7 @@ export function withSide<T>(
 ): Promise<T> {
   const twin = all.toSpliced(all.indexOf(hub), 1).find((other) => isSameVault(hub, other))
   if (twin !== undefined)
-    throw wrongCall(
+    throw usageError(
       `${hub.environment} and ${twin.environment} use the same Vault`,
       'specify environments that use different servers or namespaces',
     )

@@ -7,7 +7,7 @@
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { locate, placesOf, unlessDenied } from '../../core/apply/index.ts'
+import { locate, entryFoldersOf, unlessDenied } from '../../core/apply/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
@@ -53,7 +53,7 @@ async function publish(session: Session, project: string | undefined, planned: P
   const usage = await orWarn(session, 'DAG usage', async () => (await import('./uses.ts')).findUses(session, survey))
   const { entries, copies } = byProject(hub, survey)
   await mapBounded(targets, client.pace, async ({ name, what, stored, changesSeen }) => {
-    const folders = name === undefined ? placesOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, name)
+    const folders = name === undefined ? entryFoldersOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, name)
     if (!folders.every((folder) => survey.isListed(folder))) return
     const make = async (before: WholeIndex | undefined): Promise<WholeIndex> => ({
       format: 1,
@@ -109,7 +109,7 @@ function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
   const unseen = new Set(hidden)
   const seen = entries.filter(({ path }) => !unseen.has(path))
   const byPrefix = projectByPrefix(hub)
-  const places = placesOf(hub, teamFolders(hub))
+  const places = entryFoldersOf(hub, teamFolders(hub))
   return {
     entries: groupBy(seen, ({ project, kind, id }) => project ?? (kind === 'secret' ? undefined : byPrefix(id))),
     copies: groupBy(copies, (path) => projectNamed(hub, locate(places, path)?.team)),

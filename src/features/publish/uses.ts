@@ -7,7 +7,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { EntryIndex, IndexedEntry } from '../../hub/entry-index.ts'
 import { isCodeFile } from '../../sources/dags/index.ts'
 import { gatherFacts, projectFiles } from '../doctor/index.ts'
-import { isWhollyComputed, joinUses, mayBe, type Needed, withoutSamples } from '../uses/index.ts'
+import { isWhollyComputed, joinUses, mayMatchId, type Needed, withoutSamples } from '../uses/index.ts'
 import { boundComputed, boundMissing, boundUses } from './bound-uses.ts'
 
 export interface Usage {
@@ -55,7 +55,7 @@ export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Surve
   return {
     of(entry) {
       const one = exact.get(keyOf(entry))
-      const possible = patterns.filter(({ kind, id }) => kind === entry.kind && mayBe(id, entry.id))
+      const possible = patterns.filter(({ kind, id }) => kind === entry.kind && mayMatchId(id, entry.id))
       const isOnlySource = (live.get(keyOf(entry)) ?? []).every(({ path }) => path === entry.path)
       return {
         ...boundUses(placesOf(one), possible.flatMap(placesOf)),

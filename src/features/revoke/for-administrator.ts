@@ -24,7 +24,7 @@ export function isInPlace({ of, policies }: Scope, { policy, patterns }: PolicyD
   return earlier?.safeAt !== undefined && withDenial(text, earlier, patterns) === withDenial(text, earlier, [])
 }
 
-export interface Begun {
+export interface RevocationStart {
   /** When the revocation began, in Unix ms by Vault's clock. */
   readonly at: number
   readonly pendingId: string
@@ -59,7 +59,12 @@ const SAFE_AT = -1
  * Returns a script that performs the steps of `close` in the same order. `lingersMs` is counted from when the script
  * runs, because a stolen token can issue secret IDs until then.
  */
-export function revocationScript(open: OpenHub, scope: Scope, { at, pendingId }: Begun, lingersMs: number): string {
+export function revocationScript(
+  open: OpenHub,
+  scope: Scope,
+  { at, pendingId }: RevocationStart,
+  lingersMs: number,
+): string {
   const { of, denials, logins, policies } = scope
   const textOf = (policy: string): string => policies.get(policy) ?? ''
   const denied = ({ policy, patterns, loses }: PolicyDenial, safeAt: number | undefined): string => {

@@ -1,3 +1,3 @@
 /** The exports of `revoke` that other features use. */
-export { revocationSteps } from './again.ts'
+export { revocationSteps } from './reapply.ts'
 export { revokedNames } from './policies.ts'

@@ -10,10 +10,10 @@ import { warn } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type AccessChanged, type AccessOptions, takeSteps } from '../../core/runtime/steps.ts'
+import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../core/runtime/steps.ts'
 import { monitorRole, rotateRole, timerRoles } from '../../core/credentials/timer-roles.ts'
 import { readAdministrators } from '../../core/people/administrators.ts'
-import { endLogin, endTokens } from './revoke-logins.ts'
+import { revokeLoginCredentials, revokeTokensWithPolicies } from './revoke-logins.ts'
 import { denialsOf, editPolicy, type Policies, readHubPolicies } from './policies.ts'
 import { liftScript } from './for-administrator.ts'
 import { needsAdministrator } from './scope.ts'
@@ -104,7 +104,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       const { roles = [] } = (await readPending(session)).find((one) => one.of === of) ?? {}
       const ended = loginsOf(session, policies, 'hidden').filter(({ name }) => roles.includes(name))
       return {
-        ...(await takeSteps(session, [withdraw], options)),
+        ...(await executeAccessSteps(session, [withdraw], options)),
         next: await issuersOf(session, ended),
         isWithdrawn: true,
       }
@@ -130,7 +130,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
         denying,
         platforms.map(({ policy }) => policy),
       )
-      return { ...(await takeSteps(session, [withdraw], options)), next, commands }
+      return { ...(await executeAccessSteps(session, [withdraw], options)), next, commands }
     }
     const steps = [
       {
@@ -140,7 +140,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
         ),
         // Revoke these roles' tokens, because the roles could still log in while the revocation was in force.
         take: async () =>
-          void (await endTokens(
+          void (await revokeTokensWithPolicies(
             session,
             platforms.map(({ policy }) => policy),
             false,
@@ -153,7 +153,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       })),
       withdraw,
     ]
-    return { ...(await takeSteps(session, steps, options)), next }
+    return { ...(await executeAccessSteps(session, steps, options)), next }
   })
 }
 
@@ -177,7 +177,7 @@ async function riskOf(session: Session, { of, safeAt }: Revocation, logins: read
   if (safeAt === undefined)
     return { text: `some credentials of ${of} were not revoked and would work again`, fix: again }
   for (const login of logins)
-    if ((await endLogin(session, login, true)).secretIds > 0)
+    if ((await revokeLoginCredentials(session, login, true)).secretIds > 0)
       return { text: `a new secret ID was issued for ${login.name} after it was revoked`, fix: again }
   if ((await serverTime(session.client, session.signal)) >= safeAt) return undefined
   const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and could read the new values`

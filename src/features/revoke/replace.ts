@@ -20,7 +20,7 @@ interface ReplaceOptions extends EntryOptions {
   readonly revokedProject: string | undefined
 }
 
-export function rotatesAlone({ declared }: Entry): boolean {
+export function rotatesAutomatically({ declared }: Entry): boolean {
   return declared?.rotate !== undefined && declared.rotate.by !== 'hand'
 }
 
@@ -49,7 +49,7 @@ async function replace(
   if (rule === undefined)
     return { state: 'by-hand', text: 'no rotation rule: if the value is secret, REPLACE IT YOURSELF' }
   const call = `\`plenum rotate ${nameOf(hub, entry)} --after 0s\``
-  if (!rotatesAlone(entry)) return { state: 'by-hand', text: `REPLACE IT YOURSELF: ${call}` }
+  if (!rotatesAutomatically(entry)) return { state: 'by-hand', text: `REPLACE IT YOURSELF: ${call}` }
   if (isDrill) return { state: 'has-rule', text: `${rule.field} would be rotated (by: ${rule.by})` }
   const failed = (why: readonly string[]) =>
     ({

@@ -21,14 +21,14 @@ import { isUser, type Login } from './subject.ts'
 /** Vault's default maximum token TTL in seconds, used when a role does not set one. */
 const DEFAULT_MAX_TTL = 32 * 86_400
 
-export interface Ended {
+export interface LoginRevocation {
   readonly secretIds: number
   /** How long the login's batch tokens can remain valid. */
   readonly lingersMs: number
 }
 
-/** Returns the path, if any, that the token must be able to write for `endLogin` to succeed. */
-export function pathToEnd(login: Login): string[] {
+/** Returns the path, if any, that the token must be able to write for `revokeLoginCredentials` to succeed. */
+export function pathsToRevokeLogin(login: Login): string[] {
   const { kind, mount, name } = login
   if (kind === 'platform') return []
   return [isUser(login) ? `auth/${mount}/users/${name}` : `auth/${mount}/role/${name}/secret-id-accessor/destroy`]
@@ -38,12 +38,12 @@ export function pathToEnd(login: Login): string[] {
  * Revokes a login's credentials, or only counts them in a drill. Administrators are handled by a separate step in the
  * scope. Set `keepsRoleId` for a confined token, which cannot replace the role ID.
  */
-export async function endLogin(
+export async function revokeLoginCredentials(
   { client, signal }: Session,
   login: Login,
   isDrill: boolean,
   keepsRoleId = false,
-): Promise<Ended> {
+): Promise<LoginRevocation> {
   const { kind, mount, name } = login
   if (kind === 'administrator') return { secretIds: 0, lingersMs: 0 }
   if (kind === 'person') {
@@ -69,7 +69,7 @@ export async function endLogin(
  * Revokes the service tokens that have one of these policies, or only counts them in a drill. Every token must be
  * looked up, because Vault cannot list tokens by role and all AppRole logins share one lease prefix.
  */
-export async function endTokens(
+export async function revokeTokensWithPolicies(
   { client, observer, signal }: Session,
   policies: readonly string[],
   isDrill: boolean,

@@ -12,15 +12,15 @@ import { findAuditLogs } from '../../core/audit-log/find.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import { inSession, type Session } from '../../core/entries/find.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessOptions } from '../../core/runtime/steps.ts'
-import { endLogin, endTokens, pathToEnd } from './revoke-logins.ts'
-import { type Begun, isInPlace, revocationScript } from './for-administrator.ts'
+import { revokeLoginCredentials, revokeTokensWithPolicies, pathsToRevokeLogin } from './revoke-logins.ts'
+import { type RevocationStart, isInPlace, revocationScript } from './for-administrator.ts'
 import { editPolicy, revokedNames } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
-import { type Replacement, replaceValues, rotatesAlone } from './replace.ts'
+import { type Replacement, replaceValues, rotatesAutomatically } from './replace.ts'
 import { notWritable, type PolicyDenial, readScope, type Scope } from './scope.ts'
 import { secretIdsOf, type SuspectSecretId } from './secret-ids.ts'
 import { isUser, type Login } from './subject.ts'
@@ -36,7 +36,7 @@ export interface RevokeOptions extends Omit<AccessOptions, 'url'> {
   readonly auditLogs?: readonly string[] | undefined
 }
 
-interface Closed {
+interface BlockResult {
   readonly secretIds: number
   readonly tokens: number
   /** When the last batch token expires, in Unix ms by Vault's clock. Undefined if there are no batch tokens. */
@@ -47,7 +47,7 @@ interface Closed {
   readonly commands?: string
 }
 
-export interface Revoked extends Closed, ReadsFound {
+export interface Revoked extends BlockResult, ReadsFound {
   /** `pending` means that an administrator must run `commands`, and then `plenum revoke` must be run again. */
   readonly outcome: 'revoked' | 'drill' | 'pending'
   readonly of: string
@@ -62,7 +62,7 @@ export interface Revoked extends Closed, ReadsFound {
   readonly since: number
 }
 
-export const NOT_REMEMBERED =
+export const VALUES_NOT_RECORDED =
   'this token is not allowed to record the revoked values, so only the version history prevents `plenum apply` from writing them again'
 const WEEK_MS = 7 * 86_400_000
 /**
@@ -80,7 +80,7 @@ const MARGIN_MS = 60_000
 export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
   const { isDrill = false, since = Date.now() - WEEK_MS, auditLogs = [], observer } = options
   if (since > Date.now())
-    throw wrongCall('--since must not be in the future', 'specify a duration such as 7d, or a past date')
+    throw usageError('--since must not be in the future', 'specify a duration such as 7d, or a past date')
   // Reject a mistyped log path before anything is changed.
   if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
   const done = await inSession(hub, options, isDrill ? 'look' : 'change', async (session) => {
@@ -91,7 +91,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     const began = performance.now()
     const roles = scope.logins.flatMap((login) => (isUser(login) ? [] : login.name))
     const pendingId = scope.needsAdministrator && !isDrill ? await addPending(session, { of: scope.of, roles }) : ''
-    const closed = await close(session, scope, isDrill, pendingId)
+    const closed = await blockAccess(session, scope, isDrill, pendingId)
     const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
     if (!isDrill) await logRevocation(hub, session, { kind: 'revoked', name: scope.of })
     const { issued, gaps: unlisted } = await secretIdsOf(session, scope)
@@ -115,7 +115,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
 
 async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (scope.owned.length === 0) return []
-  if (!(await rememberValues(session, scope))) return [NOT_REMEMBERED]
+  if (!(await rememberValues(session, scope))) return [VALUES_NOT_RECORDED]
   const inForce = await revokedNames(session, 'all')
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
   return others.length === 0
@@ -127,10 +127,15 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
  * Writes the denials and revokes the credentials in `scope`. `pendingId` comes from `addPending`. Without it, the
  * returned `commands` only indicate that an administrator is needed and are not meant to be run.
  */
-export async function close(session: Session, scope: Scope, isDrill: boolean, pendingId = ''): Promise<Closed> {
+export async function blockAccess(
+  session: Session,
+  scope: Scope,
+  isDrill: boolean,
+  pendingId = '',
+): Promise<BlockResult> {
   const { of, denials, logins, administrator, links } = scope
   const at = await serverTime(session.client, session.signal)
-  if (scope.needsAdministrator) return closeConfined(session, scope, { at, pendingId }, isDrill)
+  if (scope.needsAdministrator) return blockAccessConfined(session, scope, { at, pendingId }, isDrill)
   const deny = async ({ policy, patterns, loses }: PolicyDenial, safeAt: Denial['safeAt']): Promise<void> => {
     if (isDrill) return
     const admin = logins.find((one) => one.kind === 'administrator' && one.policy === policy)
@@ -147,8 +152,8 @@ export async function close(session: Session, scope: Scope, isDrill: boolean, pe
   let secretIds = 0
   let lingersMs = 0
   for (const login of logins) {
-    const isAllowed = (await notWritable(session, pathToEnd(login))).length === 0
-    const ended = isAllowed ? await unlessDenied(() => endLogin(session, login, isDrill)) : 'hidden'
+    const isAllowed = (await notWritable(session, pathsToRevokeLogin(login))).length === 0
+    const ended = isAllowed ? await unlessDenied(() => revokeLoginCredentials(session, login, isDrill)) : 'hidden'
     if (ended === 'hidden') notEnded.push(`the credentials of ${login.name}`)
     else {
       secretIds += ended.secretIds
@@ -158,7 +163,7 @@ export async function close(session: Session, scope: Scope, isDrill: boolean, pe
   const batchTokensEndAt =
     lingersMs === 0 ? undefined : (await serverTime(session.client, session.signal)) + lingersMs + MARGIN_MS
   const ofRoles = logins.flatMap((login) => (isUser(login) ? [] : login.policy))
-  const tokens = await unlessDenied(() => endTokens(session, ofRoles, isDrill))
+  const tokens = await unlessDenied(() => revokeTokensWithPolicies(session, ofRoles, isDrill))
   if (tokens === 'hidden') notEnded.push('service tokens')
   if (!isDrill && links !== undefined && (await unlessDenied(() => links.take())) === 'hidden')
     notEnded.push('invite links')
@@ -171,11 +176,16 @@ export async function close(session: Session, scope: Scope, isDrill: boolean, pe
  * Revokes with a confined token: destroys the secret IDs and returns a script for the administrator, unless that script
  * has already been run.
  */
-async function closeConfined(session: Session, scope: Scope, begun: Begun, isDrill: boolean): Promise<Closed> {
+async function blockAccessConfined(
+  session: Session,
+  scope: Scope,
+  begun: RevocationStart,
+  isDrill: boolean,
+): Promise<BlockResult> {
   let secretIds = 0
   let lingersMs = 0
   for (const login of scope.logins) {
-    const ended = await endLogin(session, login, isDrill, true)
+    const ended = await revokeLoginCredentials(session, login, isDrill, true)
     secretIds += ended.secretIds
     lingersMs = Math.max(lingersMs, ended.lingersMs === 0 ? 0 : ended.lingersMs + MARGIN_MS)
   }
@@ -184,7 +194,7 @@ async function closeConfined(session: Session, scope: Scope, begun: Begun, isDri
   return { ...closed, commands: revocationScript(session, scope, begun, lingersMs) }
 }
 
-export function closingStepsOf({ hub }: Session, { denials, logins, administrator, links }: Scope): string[] {
+export function blockingStepsOf({ hub }: Session, { denials, logins, administrator, links }: Scope): string[] {
   const short = (name: string): string => name.replace(namePrefix(hub), '')
   const ending = ({ kind, name, mount }: Login): string | readonly string[] =>
     ({
@@ -206,7 +216,7 @@ export function closingStepsOf({ hub }: Session, { denials, logins, administrato
 
 function stepsOf(session: Session, scope: Scope): string[] {
   const { reach } = scope
-  const rotating = reach.filter(rotatesAlone)
+  const rotating = reach.filter(rotatesAutomatically)
   const isLeft = scope.needsAdministrator && !scope.denials.every((one) => isInPlace(scope, one))
   return [
     ...(isLeft
@@ -214,7 +224,7 @@ function stepsOf(session: Session, scope: Scope): string[] {
           'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:',
         ]
       : []),
-    ...closingStepsOf(session, scope),
+    ...blockingStepsOf(session, scope),
     ...(rotating.length === 0
       ? []
       : [`rotate ${abridged(rotating.map(titleOf), 8)}: anything that still uses an old value will fail`]),

@@ -28,7 +28,7 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { AS_ADMINISTRATOR, notChecked, readAdministrators } from '../../core/people/administrators.ts'
-import { planLinkRemoval, planShutOut } from '../people/index.ts'
+import { planLinkRemoval, planAdministratorRevocation } from '../people/index.ts'
 import { type Policies, readHubPolicies, type Rights, rightsIn } from './policies.ts'
 import { findSubject, isUser, labelOf, type Login, loginsOf } from './subject.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
@@ -77,11 +77,13 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   const logins = all.filter(({ policy }) => cut.includes(policy))
   const admin = logins.find(({ kind }) => kind === 'administrator')
   const adminRevocation =
-    admin && administrators !== 'hidden' ? await planShutOut(session, administrators, admin.name, auditLogs) : undefined
+    admin && administrators !== 'hidden'
+      ? await planAdministratorRevocation(session, administrators, admin.name, auditLogs)
+      : undefined
   const gaps = [...(adminRevocation?.gaps ?? [])]
   if (administrators === 'hidden' && of.startsWith('person:')) gaps.push(`${notChecked(of)}; ${AS_ADMINISTRATOR}`)
   const rights = new Map<string, Rights>()
-  for (const policy of cut) rights.set(policy, await rightsBeside(session, policy, logins, gaps))
+  for (const policy of cut) rights.set(policy, await combinedRightsOf(session, policy, logins, gaps))
   const could = (capability: 'read' | 'update', path: string) =>
     [...rights.values()].some((one) => one.may(capability, path))
   const issuable = all.filter(
@@ -115,7 +117,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   // Include entries whose latest version is deleted, because their older versions can still be read.
   const inventory = await readInventory(session)
   const entries = inventory.filter(({ stored }) => stored?.versions.some((one) => stateOf(one) === 'kept'))
-  const named = cut.length === 0 ? await asStored(session, policies, inventory.filter(owns)) : []
+  const named = cut.length === 0 ? await withStoredPaths(session, policies, inventory.filter(owns)) : []
   const isOwned = (entry: Entry): boolean => owns(entry) || named.some(({ copies }) => copies?.includes(entry.path))
   const owned = entries.filter(isOwned)
   const reach = entries.filter(
@@ -157,7 +159,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
  * Returns the combined permissions of a policy and all other policies that its tokens have. The other policies matter
  * because their rules could be more specific than the denial.
  */
-async function rightsBeside(
+async function combinedRightsOf(
   { client, signal }: Session,
   policy: string,
   logins: readonly Login[],
@@ -189,7 +191,7 @@ async function rightsBeside(
  * Adds every path at which Vault stores the entry's id to its copies, because the local plenum.yaml may be older or
  * newer than the applied one.
  */
-function asStored(
+function withStoredPaths(
   { hub, client, mount, signal }: Session,
   policies: Policies,
   owned: readonly Entry[],

@@ -8,15 +8,15 @@ import {
   personPolicyPrefix,
   pipelineRole,
   pipelinesOf,
-  placeOfRole,
+  locationOfRole,
   projectOfRole,
-  type RolePlace,
+  type RoleLocation,
   vaultRoles,
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { entryNamed, type Session } from '../../core/entries/find.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { type Administrator, AS_ADMINISTRATOR, notChecked } from '../../core/people/administrators.ts'
 import { requireAdministrator } from '../../core/people/for-administrator.ts'
@@ -26,7 +26,7 @@ import type { Policies } from './policies.ts'
  * A role or user that can log in, and the policy in which its revocation is stored. All of the login's tokens have that
  * policy, except for an administrator's tokens.
  */
-export interface Login extends RolePlace {
+export interface Login extends RoleLocation {
   readonly kind: 'approle' | 'platform' | 'person' | 'administrator'
   readonly policy: string
 }
@@ -52,7 +52,7 @@ export function loginsOf(session: Session, policies: Policies, administrators: A
   const timers = timerRoles(session).map(({ name }) => ({ name, policies: [name], login: undefined }))
   const roles = [...vaultRoles(accessOf(hub, target)), ...timers].flatMap((role) =>
     role.policies.map(
-      (policy): Login => ({ ...placeOfRole(role), kind: role.login === undefined ? 'approle' : 'platform', policy }),
+      (policy): Login => ({ ...locationOfRole(role), kind: role.login === undefined ? 'approle' : 'platform', policy }),
     ),
   )
   const persons = [...policies.keys()]
@@ -83,7 +83,7 @@ export function isCalled({ hub }: Session, of: string, name: string): boolean {
 
 /** Rejects a name that matches more than one label. @throws {CommandError} */
 export function requireUnambiguous(labels: readonly string[]): void {
-  if (labels.length > 1) throw wrongCall('the name is ambiguous', `specify ${visible(labels.join(' or '))}`)
+  if (labels.length > 1) throw usageError('the name is ambiguous', `specify ${visible(labels.join(' or '))}`)
 }
 
 /** @throws {CommandError | VaultError} */

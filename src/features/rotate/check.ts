@@ -29,7 +29,7 @@ export function checkRotations(hub: OpenHub, options: CheckOptions): Promise<Log
   return inSession(hub, options, 'change', (session) => checkRotatedEntries(session, options))
 }
 
-interface How extends Pick<CheckOptions, 'names' | 'tested'> {
+interface CheckRunOptions extends Pick<CheckOptions, 'names' | 'tested'> {
   /** Set for the timer's hourly run, which avoids logins that are known to fail. */
   readonly isRoutine?: boolean
 }
@@ -38,9 +38,9 @@ interface How extends Pick<CheckOptions, 'names' | 'tested'> {
  * Tests the selected entries. An entry that cannot be tested does not stop the others.
  * @throws {CommandError} if a named entry has no rotation rule
  */
-export async function checkRotatedEntries(session: Session, how: How = {}): Promise<LoginCheck[]> {
+export async function checkRotatedEntries(session: Session, how: CheckRunOptions = {}): Promise<LoginCheck[]> {
   const checks: LoginCheck[] = []
-  const entries = await chosen(session, how.names)
+  const entries = await selectRotatedEntries(session, how.names)
   for (const { declared, rule } of entries) {
     const { kind, id, project } = declared
     const result = await checkOne(session, declared, rule, how).catch((error: unknown) => {
@@ -60,7 +60,7 @@ export async function checkRotatedEntries(session: Session, how: How = {}): Prom
 
 /** Marks entries as untested without contacting a provider. The monitor reports them until a check passes. */
 export async function markUntested(session: Session, names?: readonly string[]): Promise<void> {
-  const entries = (await chosen(session, names)).map(({ declared }) => declared)
+  const entries = (await selectRotatedEntries(session, names)).map(({ declared }) => declared)
   await mapBounded(entries, session.client.pace, async (declared) => {
     const stored = await readSecretVersions(session.client, session.mount, declared.path, session.signal)
     if (isLive(stored)) await recordLogin(session, declaredEntry(declared, stored), 'untested')
@@ -81,7 +81,7 @@ async function checkOne(
   session: Session,
   declared: DeclaredEntry,
   { by }: RotationRule,
-  { tested = false, isRoutine = false }: How,
+  { tested = false, isRoutine = false }: CheckRunOptions,
 ): Promise<Result> {
   if (by === 'generate')
     return { status: 'untested', cause: 'no-provider', reason: 'it has no provider to test against', fix: null }
@@ -95,7 +95,7 @@ async function checkOne(
   let result: Result
   try {
     const expiry = await testAtProvider(session, subject, !isRoutine || before === 'stale' || before === 'untested')
-    result = expiry === undefined ? WORKS : await judgeExpiry(session, subject, expiry)
+    result = expiry === undefined ? WORKS : await checkExpiry(session, subject, expiry)
   } catch (error) {
     if (!(error instanceof RejectedError)) throw error
     const fix =
@@ -119,7 +119,7 @@ const NOT_REPEATED = 'it failed its last test, and --due does not retest it beca
 /** How far in advance to report an expiring password when no rotation is scheduled. */
 const NOTICE_MS = 14 * 86_400_000
 
-async function judgeExpiry(session: Session, { entry, rule }: Subject, { at, setting }: Expiry): Promise<Result> {
+async function checkExpiry(session: Session, { entry, rule }: Subject, { at, setting }: Expiry): Promise<Result> {
   const record = await Journal.peek(session, entry)
   const { dueAt = null, isDue = false } = record === undefined ? {} : rotationOf(entry, rule, record)
   const isPlanned = dueAt !== null && !isDue
@@ -179,7 +179,7 @@ function notTested(error: unknown): Result {
   return { status: 'untested', cause, reason: problem.message, fix: problem.hint ?? null }
 }
 
-async function chosen(
+async function selectRotatedEntries(
   session: Session,
   names: readonly string[] | undefined,
 ): Promise<{ declared: DeclaredEntry; rule: RotationRule }[]> {

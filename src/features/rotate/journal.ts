@@ -103,7 +103,7 @@ export class Journal {
   /** Runs `work` while holding the rotation's lock. Fails if the record has changed since it was read. */
   async holding<T>(work: () => Promise<T>): Promise<T> {
     const { holder } = this.#record
-    if (holder !== null && isAtWork(holder)) throw this.#busy(`process ${holder.pid} on ${visible(holder.host)}`)
+    if (holder !== null && isHolderActive(holder)) throw this.#busy(`process ${holder.pid} on ${visible(holder.host)}`)
     running.add(this.#run)
     try {
       await this.save({})
@@ -184,10 +184,10 @@ export class Journal {
 
 /** Whether the holder is known to be running, which can only be confirmed for a process on this machine. */
 export function isRunningHere(holder: Holder): boolean {
-  return holder.host === hostname() && isAtWork(holder)
+  return holder.host === hostname() && isHolderActive(holder)
 }
 
-export function isAtWork({ host, pid, run, until }: Holder): boolean {
+export function isHolderActive({ host, pid, run, until }: Holder): boolean {
   if (until < Date.now()) return false
   return host !== hostname() || (pid === process.pid ? running.has(run) : isAlive(pid))
 }

@@ -7,7 +7,7 @@ import { type EntryOptions, inSession, type Session } from '../../core/entries/f
 import { firstWrite } from '../../core/entries/writers.ts'
 import { warnOfExpiry } from '../../core/reconcile/expiry.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { isAtWork, isRunningHere, Journal } from './journal.ts'
+import { isHolderActive, isRunningHere, Journal } from './journal.ts'
 import { loginStateOf } from './login.ts'
 import type { Rotation } from './outcome.ts'
 import { isoOrNull } from '../../base/text/time.ts'
@@ -114,5 +114,5 @@ const MAX_WAIT_MS = 8 * 86_400_000
 function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
   if (open === null) return false
   if (open.stage !== 'wait') return holder === null || !isRunningHere(holder)
-  return (holder !== null && !isAtWork(holder)) || Date.now() - open.since > graceMs + MAX_WAIT_MS
+  return (holder !== null && !isHolderActive(holder)) || Date.now() - open.since > graceMs + MAX_WAIT_MS
 }

@@ -17,26 +17,26 @@ import { orphansIn, rotationOf } from './list.ts'
 import { mayLockAccount, recordLogin } from './login.ts'
 import type { LoginCheck, Rotated, RotateOptions, Rotation } from './outcome.ts'
 import { publishRotations } from './publish.ts'
-import { type Halt, Stages } from './stages.ts'
+import { type RotationHalt, Stages } from './stages.ts'
 import { readSubject, type Subject, testAtProvider } from './subject.ts'
 import { BlockedError, ProviderError, UnchangedError } from './model/rotator.ts'
 
-const UNCHANGED: Halt = { status: 'unchanged', notes: [] }
-const ABANDONED: Halt = {
+const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
+const ABANDONED: RotationHalt = {
   status: 'abandoned',
   notes: ['nothing was retired, so the provider may still accept both values'],
 }
-const DECLINED: Halt = { status: 'declined', notes: [] }
+const DECLINED: RotationHalt = { status: 'declined', notes: [] }
 
 /** Resumes the entry's unfinished rotation, or starts a new one. @throws {CommandError | VaultError} */
 export function rotateEntry(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
   return inSession(hub, options, 'change', (session) =>
-    publishing(session, name, () => rotateIn(session, name, options)),
+    withPublishedState(session, name, () => rotateIn(session, name, options)),
   )
 }
 
 /** Runs `work` and then publishes the rotation's state to the index, even if the rotation failed. */
-async function publishing(session: Session, name: string, work: () => Promise<Rotated>): Promise<Rotated> {
+async function withPublishedState(session: Session, name: string, work: () => Promise<Rotated>): Promise<Rotated> {
   const { kind, id } = parseName(name)
   const named = session.hub.entries.filter((one) => one.id === id && one.kind === (kind ?? one.kind))
   let isReachable = true
@@ -61,10 +61,10 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
     if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
     const stages = new Stages(session, subject, journal, options)
     if (isOpen) {
-      const halt = await patiently(await stages.resume(), stages, options)
+      const halt = await waitIfRequested(await stages.resume(), stages, options)
       if (halt.status !== 'rotated' || begin !== 'anew') return halt
     }
-    return patiently(await stages.begin(), stages, options)
+    return waitIfRequested(await stages.begin(), stages, options)
   })
 }
 
@@ -138,7 +138,7 @@ async function rotateDueIn(session: Session, options: RotateOptions): Promise<Ro
  */
 export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
   return inSession(hub, options, 'change', (session) =>
-    publishing(session, name, () => abandonIn(session, name, options)),
+    withPublishedState(session, name, () => abandonIn(session, name, options)),
   )
 }
 
@@ -169,7 +169,11 @@ async function abandonIn(session: Session, name: string, options: RotateOptions)
   })
 }
 
-async function patiently(first: Halt, stages: Stages, { wait, signal, observer }: RotateOptions): Promise<Halt> {
+async function waitIfRequested(
+  first: RotationHalt,
+  stages: Stages,
+  { wait, signal, observer }: RotateOptions,
+): Promise<RotationHalt> {
   if (wait !== true || first.status !== 'waiting') return first
   warn(observer, `waiting to retire the old value: ${first.notes.join('; ')}`)
   let halt = first
@@ -183,7 +187,7 @@ async function patiently(first: Halt, stages: Stages, { wait, signal, observer }
 async function withRotation(
   session: Session,
   name: string,
-  work: (subject: Subject, journal: Journal) => Promise<Halt>,
+  work: (subject: Subject, journal: Journal) => Promise<RotationHalt>,
 ): Promise<Rotated> {
   const subject = await readSubject(session, name)
   const { entry, rule } = subject

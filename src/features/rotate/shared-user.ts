@@ -11,7 +11,7 @@ import { DATABASE_OPTIONS, fieldsOf, mayShareUser, readEnvLayers, textOf } from 
 import { readSecret } from '../../vault/index.ts'
 import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
-import { compareLogins, type Login, loginsIn, usualPort } from './model/same-user.ts'
+import { compareLogins, type Login, loginsIn, defaultDatabasePort } from './model/same-user.ts'
 import type { Subject } from './subject.ts'
 
 interface Other {
@@ -29,7 +29,7 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
   const { rule, content, current } = subject
   if (rule.by !== 'postgres' && rule.by !== 'mysql') return []
   const text = (name: string): string => content.fields.get(name)?.map(String).reveal() ?? ''
-  const server = { host: text('host'), port: Number(text('port')) || usualPort(rule.by), engine: rule.by }
+  const server = { host: text('host'), port: Number(text('port')) || defaultDatabasePort(rule.by), engine: rule.by }
   const own = [...new Set([current.login, ...rule.users])].map(
     (user): Login => ({ ...server, user, password: user === current.login ? current.value.reveal() : undefined }),
   )

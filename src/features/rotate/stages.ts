@@ -14,7 +14,7 @@ import { titleOf, versionOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
-import { isAtWork, type Journal } from './journal.ts'
+import { isHolderActive, type Journal } from './journal.ts'
 import { recordLogin } from './login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
@@ -32,7 +32,7 @@ import {
 } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 
-export type Halt = Pick<Rotated, 'status' | 'notes'>
+export type RotationHalt = Pick<Rotated, 'status' | 'notes'>
 
 /** Whether the database user stays the same, in which case setting the new password invalidates the old one. */
 const isInPlace = ({ old, next }: Change): boolean => old.login !== '' && old.login === next.login
@@ -52,7 +52,7 @@ export class Stages {
     this.#options = options
   }
 
-  async begin(): Promise<Halt> {
+  async begin(): Promise<RotationHalt> {
     const subject = await this.#readAgain()
     const { current: old } = subject
     const rotator = await rotatorOf(this.#session, subject)
@@ -101,14 +101,14 @@ export class Stages {
   }
 
   /** Resumes the rotation. The `wait` stage changes nothing, so it does not hold the lock. */
-  async resume(): Promise<Halt> {
+  async resume(): Promise<RotationHalt> {
     const journal = this.#journal
     for (let { open } = journal.record; open !== null; { open } = journal.record) {
       const halt = open.stage === 'wait' ? await this.#wait(open) : undefined
       if (halt !== undefined) {
         // Release the lock of a process that died just as the `wait` stage began.
         const { holder } = journal.record
-        if (holder !== null && !isAtWork(holder)) await journal.holding(async () => undefined)
+        if (holder !== null && !isHolderActive(holder)) await journal.holding(async () => undefined)
         return { ...halt, notes: [...halt.notes, ...this.#caveats] }
       }
       await journal.holding(async () => {
@@ -190,7 +190,7 @@ export class Stages {
     throw error
   }
 
-  async #wait(open: OpenRotation): Promise<Halt | undefined> {
+  async #wait(open: OpenRotation): Promise<RotationHalt | undefined> {
     const { subject, change } = await this.#readState(open, this.#session)
     const { by, graceMs } = subject.rule
     const confirmed = versionOf(subject.entry)
@@ -245,7 +245,7 @@ export class Stages {
     return ruleText(this.#subject.entry.project, this.#subject.rule)
   }
 
-  #needsManualStep(what: string, flag: string): Halt {
+  #needsManualStep(what: string, flag: string): RotationHalt {
     return {
       status: 'needs-person',
       notes: [`${what} \`plenum rotate ${nameOf(this.#session, this.#subject.entry)}${flag}\``],

@@ -8,7 +8,7 @@ import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
 import { type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
-import { findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { findEntry, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import { firstMarks, mark, withStoredCopies } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { commandRotator } from './model/command.ts'
@@ -32,7 +32,7 @@ export async function readSubject(session: Session, name: string): Promise<Subje
   const content = await readWhole(session, entry)
   const texts = textsOf(content)
   const value = texts.get(rule.field)
-  if (value === undefined) throw missing(session, entry)
+  if (value === undefined) throw entryMissingError(session, entry)
   const login = rule.by === 'postgres' || rule.by === 'mysql' ? texts.get('login')?.reveal() : undefined
   return { entry, rule, content, current: { login: login ?? '', value } }
 }
@@ -126,7 +126,7 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
   return Promise.all(
     [entry.path, ...(entry.copies ?? [])].map(async (path) => {
       const newest = (await readSecretVersions(client, mount, path))?.versions.at(-1)
-      if (newest === undefined) throw missing(session, entry)
+      if (newest === undefined) throw entryMissingError(session, entry)
       return { path, version: newest.version, at: newest.createdAt }
     }),
   )
@@ -154,7 +154,7 @@ function unfinished(why: string): CommandError {
 
 async function readWhole(session: Session, entry: Entry): Promise<Content> {
   const content = await readContent(session, entry)
-  if (content === undefined) throw missing(session, entry)
+  if (content === undefined) throw entryMissingError(session, entry)
   if (content.data === undefined) throw await denied(session, entry, 'read')
   return content
 }

@@ -8,18 +8,18 @@
 import { visible } from '../../base/sensitive/index.ts'
 import {
   catchSignals,
-  ENDING_SIGNALS,
+  TERMINATION_SIGNALS,
   type Program,
-  type ProgramEnd,
+  type ProgramExit,
   type ProgramOptions,
   startProgram,
 } from '../../base/system/program.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { findService, type ServiceChoice } from './find-service.ts'
-import { type HandOver, handOver, type HandOverOptions } from './hand-over.ts'
+import { type PreparedProgramEnv, prepareProgramEnv, type ProgramEnvOptions } from './program-env.ts'
 import { processEnvOf, withoutLogins } from '../../core/runtime/process-env.ts'
 
-export interface ExecOptions extends ServiceChoice, HandOverOptions, ProgramOptions {
+export interface ExecOptions extends ServiceChoice, ProgramEnvOptions, ProgramOptions {
   readonly restart?: boolean | undefined
   /** The interval between checks for changed secrets, in ms. */
   readonly interval?: number | undefined
@@ -30,7 +30,7 @@ export async function execService(
   command: readonly string[],
   options: ExecOptions,
   observer: Observer,
-): Promise<ProgramEnd> {
+): Promise<ProgramExit> {
   const { restart = false, interval } = options
   const service = await findService(options, observer)
   const { withheld } = service
@@ -38,7 +38,7 @@ export async function execService(
     Object.entries(withoutLogins(processEnvOf(options))).filter(([name]) => !withheld.includes(name)),
   )
   let running: Program | undefined
-  let next: HandOver | undefined
+  let next: PreparedProgramEnv | undefined
   let isEnding = false
   // Secrets are read in parallel, so one outage can alternate between several error messages. Each is shown only once.
   const warned = new Set<string>()
@@ -56,17 +56,17 @@ export async function execService(
     onChange(changed) {
       if (isEnding) return
       const waiting = next
-      next = handOver(secrets.fields(), inherited, options)
+      next = prepareProgramEnv(secrets.fields(), inherited, options)
       if (waiting !== undefined) return waiting.removeFiles()
       warn(observer, `${visible(changed.join(', '))} changed, restarting the program`)
       void running?.stop()
     },
   })
   const release = catchSignals((signal) => {
-    isEnding ||= ENDING_SIGNALS.includes(signal)
+    isEnding ||= TERMINATION_SIGNALS.includes(signal)
     running?.pass(signal)
   })
-  const run = async (given: HandOver): Promise<ProgramEnd> => {
+  const run = async (given: PreparedProgramEnv): Promise<ProgramExit> => {
     next = undefined
     try {
       running = startProgram(command, given.env, options)
@@ -82,7 +82,7 @@ export async function execService(
   try {
     if (secrets.fields().length === 0)
       warn(observer, 'the project has no secrets', 'declare them under `secrets:` in plenum.yaml')
-    next = handOver(secrets.fields(), inherited, options)
+    next = prepareProgramEnv(secrets.fields(), inherited, options)
     for (;;) {
       const end = await run(next)
       if (next === undefined || isEnding) return end

@@ -44,13 +44,13 @@ export async function findService(choice: ServiceChoice, observer: Observer): Pr
 function currentFolder({ hub, environment, project }: ServiceChoice): string | undefined {
   const home = findHub(hub).folder
   const { folder } = runFolder(home, environment, environment).credentials(environment, `project-${project ?? ''}`)
-  const [only, another] = project === undefined ? beginningWith(folder) : [folder]
+  const [only, another] = project === undefined ? pathsWithPrefix(folder) : [folder]
   if (only === undefined || another !== undefined || !existsSync(join(only, SERVICE_FILE))) return undefined
   const { sources, stamp, isOnlyProject } = readServiceFile(only)
   return stampOf(home, sources) === stamp && (project !== undefined || isOnlyProject === true) ? only : undefined
 }
 
-function beginningWith(start: string): string[] {
+function pathsWithPrefix(start: string): string[] {
   const parent = dirname(start)
   const paths = existsSync(parent) ? readdirSync(parent).map((name) => join(parent, name)) : []
   return paths.filter((path) => path.startsWith(start))

@@ -5,7 +5,7 @@ import type { Health } from './model/index.ts'
 const TIMEOUT_MS = 10_000
 
 /** Returns the health of the sync at `url`, or undefined if there is no response or it comes from another program. */
-export async function askSync(url: string): Promise<Health | undefined> {
+export async function fetchSyncHealth(url: string): Promise<Health | undefined> {
   try {
     const answer = await fetch(`${url}/healthz`, { redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) })
     const health: unknown = await answer.json()

@@ -1,2 +1,2 @@
 /** The parts of `sync` that other features use. */
-export { askSync } from './fetch-status.ts'
+export { fetchSyncHealth } from './fetch-status.ts'

@@ -20,14 +20,14 @@ import {
   type ProjectRules,
   type Reading,
   type RowReader,
-  selectObjects,
+  selectEntriesToImport,
   type Selection,
 } from '../../sources/read/index.ts'
 import { type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
 import {
   writeBack,
   type WriteBackContext,
-  type GoneAnswer,
+  type BulkDeletionChoice,
   Passes,
   type PassResult,
   type Outcome,
@@ -44,7 +44,7 @@ import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type DatabaseSource, openForWriting, projectRules } from '../import/index.ts'
 import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
-import { returnsOfRow } from './returns.ts'
+import { revertReasonsOfRow } from './reverts.ts'
 import type { SyncOptions } from './options.ts'
 import { SyncedObjects } from './objects.ts'
 
@@ -141,7 +141,7 @@ export class Session {
         hub: this.#hub.name,
         rule: options.onConflict,
         key,
-        readReturns: (write) => returnsOfRow({ hub: this.#hub, client, signal }, write),
+        readReturns: (write) => revertReasonsOfRow({ hub: this.#hub, client, signal }, write),
       },
       sides: this.#sides(database, key),
       isDryRun,
@@ -236,7 +236,7 @@ export class Session {
     const projects = this.#hub.projects.map(({ name }) => name)
     const ids = reading.found.map(({ id }) => id)
     const rules = projectRules(options, projects, ids)
-    const selection = selectObjects([reading], {
+    const selection = selectEntriesToImport([reading], {
       only: options.only ?? [],
       except: options.except ?? [],
       withDefaults: options.withDefaults === true,
@@ -262,7 +262,7 @@ export class Session {
     try {
       const { hub } = reopenHub()
       // If the hub's paths in Vault have changed, the cached state of its entries is no longer valid.
-      if (placeOf(hub) !== placeOf(this.#hub)) this.#passes = undefined
+      if (hubLocationKey(hub) !== hubLocationKey(this.#hub)) this.#passes = undefined
       this.#hub = hub
       this.#objects = new SyncedObjects(hub)
     } catch (error) {
@@ -272,13 +272,13 @@ export class Session {
   }
 }
 
-function answerOf({ deleteGone, keepGone }: SyncOptions): GoneAnswer | undefined {
+function answerOf({ deleteGone, keepGone }: SyncOptions): BulkDeletionChoice | undefined {
   if (deleteGone !== undefined) return { set: deleteGone, meant: 'delete' }
   return keepGone === undefined ? undefined : { set: keepGone, meant: 'keep' }
 }
 
 /** Returns a key that identifies where the hub's entries are stored in Vault. */
-function placeOf({ name, vault, teams }: Hub): string {
+function hubLocationKey({ name, vault, teams }: Hub): string {
   return JSON.stringify([name, vault, teams])
 }
 

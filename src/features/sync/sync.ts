@@ -4,7 +4,7 @@
  */
 import {
   Alarm,
-  isUpstreamFailure,
+  outcomeNeedsAttention,
   type Outcome,
   type PassResult,
   runSync,
@@ -66,7 +66,7 @@ export async function syncOnce(
 
 /** Returns whether the pass left nothing that needs the user's attention or another pass. */
 export function isInStep({ result: { findings = [] }, outcomes }: OnePass): boolean {
-  const isWaiting = outcomes.some(([, outcome]) => isUpstreamFailure(outcome) || outcome.kind === 'raced')
+  const isWaiting = outcomes.some(([, outcome]) => outcomeNeedsAttention(outcome) || outcome.kind === 'raced')
   return !isWaiting && findings.every(({ severity }) => severity !== 'error')
 }
 
@@ -100,7 +100,7 @@ export async function followDatabase(hub: OpenHub, call: FollowCall): Promise<vo
   const alarm = new Alarm()
   const session = openSession(hub, call, { source, client, onNotify: () => alarm.ring() })
   try {
-    await requirePossible(signal, async () => {
+    await failOnPermanentError(signal, async () => {
       await checkNamespace(hub, endpoint, client, call.observer)
       await session.open()
     })
@@ -152,19 +152,19 @@ function openSession(hub: OpenHub, { options, onOutcome, observer, signal }: Syn
  * Tries to connect to the database and Vault before the first pass, so that permanent errors such as a wrong key fail
  * early. Temporary errors are ignored.
  */
-async function requirePossible(signal: AbortSignal, open: () => Promise<void>): Promise<void> {
+async function failOnPermanentError(signal: AbortSignal, open: () => Promise<void>): Promise<void> {
   try {
     await open()
   } catch (error) {
     // Being stopped while connecting to the database or Vault is not an error.
     if (signal.aborted) return
     const outage = outageOf(error)
-    if (outage === undefined || !PASSING.has(outage.code)) throw error
+    if (outage === undefined || !TRANSIENT_ERROR_CODES.has(outage.code)) throw error
   }
 }
 
 /** Codes of errors that may be temporary. */
-const PASSING: ReadonlySet<string> = new Set([
+const TRANSIENT_ERROR_CODES: ReadonlySet<string> = new Set([
   'import-database-refused',
   'import-database-host',
   'import-database-timeout',

@@ -5,7 +5,14 @@
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { bringBack, type DeletedTogether, findDeleted, inPasses, lastBulkDeletion, vaultOf } from './model/index.ts'
+import {
+  restoreDeletedEntry,
+  type DeletedTogether,
+  findDeleted,
+  groupByPass,
+  lastBulkDeletion,
+  vaultOf,
+} from './model/index.ts'
 import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -51,7 +58,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       const objects = new SyncedObjects(hub.hub)
       const pathOf = (address: string): string | undefined => objects.pathOf(address)
       const addresses = await objects.list(client, signal)
-      const passes = inPasses(await findDeleted(addresses, { vault, pathOf, concurrency: client.pace }))
+      const passes = groupByPass(await findDeleted(addresses, { vault, pathOf, concurrency: client.pace }))
       const found = { passes, chosen: choose(passes, options) }
       if (!(await approve(found))) return { ...found, isDone: false }
       await undeleteAll(hub, endpoint, client, found.chosen, signal)
@@ -99,7 +106,7 @@ async function undeleteAll(
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
     // The first deletion is restored last, so that the pass keeps its name until everything is restored.
     await mapBounded(passes.flat().reverse(), client.pace, (one) =>
-      bringBack(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
+      restoreDeletedEntry(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
     )
   } finally {
     await role?.close()

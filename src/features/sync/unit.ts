@@ -1,7 +1,7 @@
 /** Describes the systemd unit for `plenum sync`, and keeps the database's secrets out of the unit file. */
 import { dirname, resolve } from 'node:path'
 import { readDsn } from '../../airflow/db/index.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
+import { usageError } from '../../base/findings/failure.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import type { ServiceJob } from '../../core/schedule/write.ts'
@@ -23,7 +23,7 @@ const SECRET_VARIABLE =
 export async function describeSyncService(options: SyncOptions, argv: readonly string[]): Promise<ServiceJob> {
   for (const [flag, variable] of Object.entries(DSN_VARIABLES))
     if (argv.some((word, at) => (word.startsWith(`${flag}=`) || argv[at - 1] === flag) && hasSecret(word)))
-      throw wrongCall(
+      throw usageError(
         `the ${flag} URL contains a password, and systemd unit files are readable by all users`,
         `set ${variable} instead, both in this shell and in the service's environment file`,
       )

@@ -13,7 +13,7 @@ import { pythonEnv } from '../../core/runtime/find-python.ts'
 import { withBackendToken } from './backend-token.ts'
 import { ANSWER_MARK, HOOK_PROGRAM } from './hook-program.ts'
 import { addressOf } from './model/address.ts'
-import { classifyMessage, type HookAnswer, judgePassed, SKIPPED_TESTERS } from './model/hooks.ts'
+import { classifyMessage, type HookResult, verdictOfPassedHook, SKIPPED_TESTERS } from './model/hooks.ts'
 import { FAILURES, failed, type TestOutcome, type Verdict } from './model/result.ts'
 import type { Subject } from './model/subject.ts'
 import { type Limits, probe } from './reach.ts'
@@ -25,7 +25,7 @@ export interface LocalAirflow {
   readonly provider: string
 }
 
-export interface HookOrder extends Limits, LocalAirflow {
+export interface HookTestRequest extends Limits, LocalAirflow {
   /** The team whose role is used for the lookups, if the hub has `teams: apart`. */
   readonly project: string | undefined
   readonly entries: readonly Entry[]
@@ -40,7 +40,7 @@ const STARTUP_MS = 120_000
  * Runs the hooks' tests and returns the results by connection ID.
  * @throws {CommandError | VaultError} 'python-backend-broken' if any result is missing
  */
-export async function callHooks(session: Session, order: HookOrder): Promise<Map<string, HookAnswer>> {
+export async function callHooks(session: Session, order: HookTestRequest): Promise<Map<string, HookResult>> {
   const { python, project, entries, concurrency, httpPath, timeoutMs, signal } = order
   const installed = { airflow: order.version, provider: order.provider }
   const ids = entries.map(({ id }) => id)
@@ -71,7 +71,7 @@ export async function callHooks(session: Session, order: HookOrder): Promise<Map
     .filter((record) => record !== undefined)
   const answers = new Map(
     records.flatMap(({ id, message, ...rest }) =>
-      typeof id === 'string' ? [[id, { ...rest, message: sensitive(message) } as HookAnswer] as const] : [],
+      typeof id === 'string' ? [[id, { ...rest, message: sensitive(message) } as HookResult] as const] : [],
     ),
   )
   if (ids.every((id) => answers.has(id))) return answers
@@ -86,7 +86,11 @@ export async function callHooks(session: Session, order: HookOrder): Promise<Map
  * Converts a hook's result to a test outcome. Returns a string with the reason if the hook could not test the
  * connection.
  */
-export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: Limits): Promise<TestOutcome | string> {
+export async function interpretHookResult(
+  subject: Subject,
+  answer: HookResult,
+  limits: Limits,
+): Promise<TestOutcome | string> {
   const by = (verdict: Verdict, hook: string | null): TestOutcome => ({
     ...verdict,
     method: 'airflow',
@@ -116,7 +120,7 @@ export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: 
         null,
       )
     case 'passed':
-      return by(judgePassed(subject, answer), answer.hook)
+      return by(verdictOfPassedHook(subject, answer), answer.hook)
     case 'timeout':
       return by(await orNetwork(addressOf(subject) === 'no-host' ? HOOK_TIMEOUT : FAILURES.silent), answer.hook)
     case 'failed': {

@@ -8,11 +8,18 @@ import { request as tlsRequest } from 'node:https'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import { FileLimitError, readBytes } from '../../base/text/index.ts'
 import { UNREADABLE_TLS_FILE } from './model/database.ts'
-import { hasCredentials, type Headers, type HttpRequest, isRedirect, isSuccess, judgeResponse } from './model/http.ts'
+import {
+  hasCredentials,
+  type Headers,
+  type HttpRequest,
+  isRedirect,
+  isSuccess,
+  verdictOfHttpStatus,
+} from './model/http.ts'
 import { FAILURES, failed, type Verdict } from './model/result.ts'
 import { type Limits, networkFailure } from './reach.ts'
 
-interface Sending extends Limits {
+interface SendOptions extends Limits {
   readonly headers: Headers
   readonly idleMs: number | undefined
   readonly tls: SecureContextOptions & { readonly rejectUnauthorized: boolean }
@@ -48,9 +55,9 @@ export async function testRequest(request: HttpRequest, env: NodeJS.ProcessEnv, 
     response = await send(url, own)
   }
   if (!('code' in response)) return response
-  if (!isSuccess(response.code) || !hasCredentials(request)) return judgeResponse(request, response.code)
+  if (!isSuccess(response.code) || !hasCredentials(request)) return verdictOfHttpStatus(request, response.code)
   const control = await send(url, anonymous)
-  return judgeResponse(request, response.code, 'code' in control ? control.code : undefined)
+  return verdictOfHttpStatus(request, response.code, 'code' in control ? control.code : undefined)
 }
 
 /**
@@ -70,7 +77,7 @@ function readTlsFiles({ verify, clientFiles }: HttpRequest, env: NodeJS.ProcessE
   }
 }
 
-async function send(url: URL, { headers, tls, idleMs, timeoutMs, signal }: Sending): Promise<Response | Verdict> {
+async function send(url: URL, { headers, tls, idleMs, timeoutMs, signal }: SendOptions): Promise<Response | Verdict> {
   const isTls = url.protocol === 'https:'
   const request = (isTls ? tlsRequest : plainRequest)(url, { ...tls, headers, agent: false, timeout: idleMs, signal })
   let step: 'dns' | 'tcp' | 'tls' | 'request' = /[g-z]/i.test(url.hostname) ? 'dns' : 'tcp'

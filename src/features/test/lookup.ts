@@ -4,15 +4,15 @@
  */
 import { providerOf, readStoredConnection } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { CommandError, describeFailure, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, describeFailure, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { isSame, type Values } from '../../core/entries/content.ts'
 import { declaredEntry, type Entry, isLive, titleOf, undeclaredEntry } from '../../core/entries/entry.ts'
-import { entryNamed, findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { entryNamed, findEntry, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { resolveOne } from '../../core/entries/sources.ts'
-import { centralReader, fieldsOf, foldersAsked, pathsOfObject, readerOfProject, URI_FIELD } from '../../hub/index.ts'
+import { centralReader, fieldsOf, lookupFoldersOf, pathsOfObject, readerOfProject, URI_FIELD } from '../../hub/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { failed, untested, type Verdict } from './model/result.ts'
 import { type Subject, subjectOf } from './model/subject.ts'
@@ -27,19 +27,19 @@ export interface Selection {
   readonly path?: string | undefined
 }
 
-export interface Found {
+export interface FoundConnection {
   readonly entry: Entry
   readonly subject: Subject
   readonly differs: readonly string[]
 }
 
-export type Lookup = Found | { readonly entry: Entry; readonly verdict: Verdict }
+export type Lookup = FoundConnection | { readonly entry: Entry; readonly verdict: Verdict }
 
 /**
  * Reads the selected connections from Vault.
  * @throws {CommandError | VaultError} if an ID is not one of the hub's connections.
  */
-export async function lookUp(session: Session, { ids, project, path }: Selection): Promise<Lookup[]> {
+export async function lookUpConnections(session: Session, { ids, project, path }: Selection): Promise<Lookup[]> {
   if (path !== undefined) {
     const entry = await connectionAt(session, path)
     if (entry !== undefined) return [await read(session, entry)]
@@ -60,7 +60,7 @@ export async function lookUp(session: Session, { ids, project, path }: Selection
     owner !== project &&
     !(ids !== undefined && declared !== undefined && isSharedWith(declared, project))
   const outside = ids === undefined ? undefined : entries.find(isOutside)
-  if (outside !== undefined) throw wrongCall(`${titleOf(outside)} is not in project ${project}`, 'remove --project')
+  if (outside !== undefined) throw usageError(`${titleOf(outside)} is not in project ${project}`, 'remove --project')
   return mapBounded(
     entries.filter((entry) => !isOutside(entry)),
     pace,
@@ -87,7 +87,7 @@ async function connectionNamed(session: Session, name: string, project: string |
   const entry =
     (await entryNamed(session, `connection:${name}`, 'or-copy')) ?? (await findEntry(session, name, 'or-copy'))
   if (entry.kind === 'connection') return entry
-  throw wrongCall(
+  throw usageError(
     `${titleOf(entry)} is not a connection`,
     'run `plenum verify` to check the lookup of any kind of entry',
   )
@@ -102,14 +102,14 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
     return { entry, verdict: untested("you do not have permission to read this connection's values", hint) }
   }
   if (secret.kind !== 'found') {
-    const { message, hint } = missing(session, entry)
+    const { message, hint } = entryMissingError(session, entry)
     const isNew = entry.stored === undefined && entry.declared?.external === false
     return failure(isNew ? 'declared in plenum.yaml, but not applied to Vault yet' : message, hint)
   }
   const why = `run \`plenum why ${nameOf(session, entry)}\` to trace the lookup`
   const project = projectReading(hub, entry)
   const reader = project === undefined ? centralReader(hub) : readerOfProject(hub, project)
-  if (!foldersAsked(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))
+  if (!lookupFoldersOf(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))
     return failure('the connection is stored at a path that Airflow does not read', why)
   const reading = readStoredConnection(entry.id, secret.data, providerOf(hub.airflow.provider).generation)
   if (reading.kind !== 'connection')

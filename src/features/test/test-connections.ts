@@ -19,11 +19,11 @@ import {
 import { type OperationOptions, warn, withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
-import { callHooks, judgeAnswer, type LocalAirflow } from './hooks.ts'
-import { type Found, type Lookup, lookUp, type Selection } from './lookup.ts'
+import { callHooks, interpretHookResult, type LocalAirflow } from './hooks.ts'
+import { type FoundConnection, type Lookup, lookUpConnections, type Selection } from './lookup.ts'
 import { shownAddress } from './model/address.ts'
 import { USE_AIRFLOW } from './model/database.ts'
-import { type HookAnswer, isForHook, judgeHttp, judgeUsable, localKeysOf } from './model/hooks.ts'
+import { type HookResult, isForHook, combineHttpOutcomes, checkHookUsable, localKeysOf } from './model/hooks.ts'
 import { type ConnectionTest, outcomeOf, type TestOutcome } from './model/result.ts'
 import type { Subject } from './model/subject.ts'
 import { projectReading } from '../../core/entries/team-copies.ts'
@@ -54,17 +54,17 @@ const NO_CONSENT =
 export async function testConnections(hub: OpenHub, options: TestConnectionsOptions): Promise<TestedConnections> {
   const { project, observer, signal, python: named } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  const lookups = await inSession(hub, { observer, signal }, 'look', (session) => lookUp(session, options))
+  const lookups = await inSession(hub, { observer, signal }, 'look', (session) => lookUpConnections(session, options))
   const forHooks = lookups.filter((one) => 'subject' in one).filter(({ subject }) => isForHook(subject))
   const python = named === false || forHooks.length === 0 ? undefined : (named ?? findAirflowPython(hub.env.all()))
   const airflow = python === undefined ? null : await usableAirflow(hub, python, options)
-  const answers = airflow === null ? undefined : await askHooks(hub, airflow, forHooks, options)
+  const answers = airflow === null ? undefined : await runHookTests(hub, airflow, forHooks, options)
   // Show all consent prompts before the progress line starts.
   const refused = new Set<Lookup>()
   for (const one of lookups) {
     // Consent for the hook's test also covers the built-in test.
     if (!('subject' in one) || !hasBuiltinLogin(one.subject.type) || typeof answers?.get(one) === 'object') continue
-    if (!(await mayUseMachine(hub, one.subject, 'builtin'))) refused.add(one)
+    if (!(await confirmLocalAccess(hub, one.subject, 'builtin'))) refused.add(one)
   }
   const results = await withStep(observer, 'test', (onProgress) => {
     let done = 0
@@ -74,7 +74,7 @@ export async function testConnections(hub: OpenHub, options: TestConnectionsOpti
       const outcome =
         'verdict' in one
           ? outcomeOf('none', one.verdict)
-          : judgeUsable(one.subject, await testOne(hub, one.subject, answer, refused.has(one), options), answer)
+          : checkHookUsable(one.subject, await testOne(hub, one.subject, answer, refused.has(one), options), answer)
       onProgress((done += 1), lookups.length)
       return resultOf(one, outcome)
     })
@@ -86,15 +86,16 @@ export async function testConnections(hub: OpenHub, options: TestConnectionsOpti
 async function testOne(
   hub: OpenHub,
   subject: Subject,
-  answer: HookAnswer | 'no-consent' | undefined,
+  answer: HookResult | 'no-consent' | undefined,
   isRefused: boolean,
   options: TestConnectionsOptions,
 ): Promise<TestOutcome> {
-  const judged = answer === 'no-consent' ? NO_CONSENT : answer && (await judgeAnswer(subject, answer, options))
+  const judged = answer === 'no-consent' ? NO_CONSENT : answer && (await interpretHookResult(subject, answer, options))
   if (typeof judged === 'object' && subject.type !== 'http') return judged
   if (isRefused) return testReachability(subject, options, NO_CONSENT)
   const outcome = await testBuiltin(subject, { ...options, env: hub.env.all() })
-  if (typeof judged === 'object') return typeof answer === 'object' ? judgeHttp(outcome, judged, answer) : judged
+  if (typeof judged === 'object')
+    return typeof answer === 'object' ? combineHttpOutcomes(outcome, judged, answer) : judged
   // Do not suggest --airflow if Airflow was found.
   const instead = answer === 'no-consent' ? "pass --trust to test with Airflow's own driver" : null
   const hint = answer !== undefined && outcome.hint === USE_AIRFLOW ? instead : outcome.hint
@@ -151,16 +152,16 @@ async function usableAirflow(
  * Runs the hooks' tests. Starts one Python process per Vault role that Airflow uses, because a process has only one
  * secrets backend.
  */
-async function askHooks(
+async function runHookTests(
   hub: OpenHub,
   airflow: LocalAirflow,
-  found: readonly Found[],
+  found: readonly FoundConnection[],
   { timeoutMs, httpPath = '', observer, signal }: TestConnectionsOptions,
-): Promise<Map<Lookup, HookAnswer | 'no-consent'>> {
-  const answers = new Map<Lookup, HookAnswer | 'no-consent'>()
-  for (const one of found) if (!(await mayUseMachine(hub, one.subject, 'hook'))) answers.set(one, 'no-consent')
+): Promise<Map<Lookup, HookResult | 'no-consent'>> {
+  const answers = new Map<Lookup, HookResult | 'no-consent'>()
+  for (const one of found) if (!(await confirmLocalAccess(hub, one.subject, 'hook'))) answers.set(one, 'no-consent')
   const allowed = found.filter((one) => !answers.has(one))
-  const teamOf = ({ entry }: Found): string | undefined =>
+  const teamOf = ({ entry }: FoundConnection): string | undefined =>
     hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
   // Open the session in 'change' mode because Airflow's backend needs a listening server, which an in-memory copy of
   // the store does not provide.
@@ -183,7 +184,11 @@ async function askHooks(
  * Asks for consent if the test could run a program or use local credentials. Anyone who can edit the connection
  * controls its `extra`, so a changed value requires new consent.
  */
-async function mayUseMachine({ hub, consent }: OpenHub, subject: Subject, by: 'hook' | 'builtin'): Promise<boolean> {
+async function confirmLocalAccess(
+  { hub, consent }: OpenHub,
+  subject: Subject,
+  by: 'hook' | 'builtin',
+): Promise<boolean> {
   const keys = localKeysOf(subject, by)
   if (keys.length === 0 || consent === undefined) return true
   const names = keys.map((key) => `extra.${key}`).join(', ')

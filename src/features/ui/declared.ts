@@ -2,7 +2,7 @@
  * Reads the entries that plenum.yaml currently declares. An environment's catalogs only contain what was declared at
  * its last apply.
  */
-import { rightsOn } from '../../core/apply/index.ts'
+import { capabilitiesOn } from '../../core/apply/index.ts'
 import { inSession } from '../../core/entries/find.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -16,7 +16,7 @@ export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<De
     const projects = hub.projects.filter(({ name }) => !leftOut.has(name))
     const pathOf = (name: string) => `${mount}/data/${catalogPath(hub.name, vaultNameOf(hub, name))}`
     const paths = projects.map(({ name }) => pathOf(name))
-    const may = await rightsOn(client, paths, signal)
+    const may = await capabilitiesOn(client, paths, signal)
     return projects
       .filter(({ name }) => may(pathOf(name), 'read') === true)
       .map((one) => ({ project: one.name, entries: catalogOf(hub, one).flatMap(({ entries }) => entries) }))

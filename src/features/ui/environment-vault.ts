@@ -26,7 +26,7 @@ interface Connection {
   readonly hasCertificate: boolean
 }
 
-export interface ReachedVault extends Connection {
+export interface ConnectedVault extends Connection {
   /** The hub, opened for this environment. */
   readonly hub: OpenHub
   /** Set while this process has temporarily opened the store of a stopped embedded server. */
@@ -87,8 +87,8 @@ export class EnvironmentVault {
    * Connects to the Vault and runs `work`.
    * @throws {CommandError | VaultUsageError} if no embedded server is available or a setting is invalid
    */
-  async use<T>(work: (vault: ReachedVault) => Promise<T>): Promise<T> {
-    const reach = async (server?: Unlisted): Promise<ReachedVault> => {
+  async use<T>(work: (vault: ConnectedVault) => Promise<T>): Promise<T> {
+    const reach = async (server?: Unlisted): Promise<ConnectedVault> => {
       const hub = { ...this.hub, borrowed: server && { address: server.address, storeId: server.storeId } }
       return { ...(await this.#connect(hub)), hub, server }
     }

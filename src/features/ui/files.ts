@@ -23,7 +23,7 @@ const TYPES: ReadonlyMap<string, string> = new Map([
  * route and gets index.html.
  * @throws {CommandError}
  */
-export function readPage(folder: string = BUILT): (name: string) => Reply {
+export function loadStaticFiles(folder: string = BUILT): (name: string) => Reply {
   const files = new Map<string, Reply>()
   for (const entry of existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : []) {
     const type = TYPES.get(extname(entry.name))

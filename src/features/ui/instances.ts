@@ -14,9 +14,9 @@ import { parseRecord } from '../../base/json/record.ts'
 import { isLoopback } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isAlive } from '../../core/runtime/server-file.ts'
-import type { PlaceOptions } from '../../core/runtime/ui-address.ts'
+import type { UiAddressOptions } from '../../core/runtime/ui-address.ts'
 import type { Vaults } from './environment-vault.ts'
-import { type HandOverTarget, vaultsToSignIn } from './hand-over.ts'
+import { type SignInTarget, vaultsToSignIn } from './sign-in-link.ts'
 import { readRecord, recordsOf, writeRecord } from './records.ts'
 
 const INSTANCE = z.object({
@@ -35,7 +35,7 @@ const INSTANCE = z.object({
   folder: z.string(),
 })
 
-export interface Instance extends HandOverTarget {
+export interface Instance extends SignInTarget {
   readonly pid: number
 }
 
@@ -76,7 +76,11 @@ export function announce(
  * Finds a running instance that listens on the `wanted` host and port (if specified) and uses the same Vaults that this
  * process would sign in to.
  */
-export async function findInstance(hub: OpenHub, vaults: Vaults, wanted: PlaceOptions): Promise<Instance | undefined> {
+export async function findInstance(
+  hub: OpenHub,
+  vaults: Vaults,
+  wanted: UiAddressOptions,
+): Promise<Instance | undefined> {
   const needed = vaultsToSignIn(vaults, hub.environment)
   const names = existsSync(recordsOf(hub)) ? readdirSync(recordsOf(hub)) : []
   for (const name of names.filter((one) => /^\d+\.json$/.test(one)).toSorted()) {

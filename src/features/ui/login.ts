@@ -13,7 +13,7 @@ import { loginSource, tokensFor, usesAppRole } from '../../core/runtime/connect.
 import { type Endpoint, endpointOf, openClient } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withClient } from '../../vault/with-client.ts'
-import type { ReachedVault } from './environment-vault.ts'
+import type { ConnectedVault } from './environment-vault.ts'
 
 export interface Login {
   readonly token: Sensitive<string>
@@ -27,7 +27,7 @@ const LIFE = { ttl: `${SESSION.token_ttl}s`, explicit_max_ttl: `${SESSION.token_
  * @throws {CommandError | VaultError} if the login fails
  */
 export async function withLogin<T>(
-  { hub, server }: Pick<ReachedVault, 'hub' | 'server'>,
+  { hub, server }: Pick<ConnectedVault, 'hub' | 'server'>,
   signal: AbortSignal,
   work: (login: Login, client: VaultClient) => Promise<T>,
 ): Promise<T> {

@@ -1,9 +1,9 @@
 /** Signs in to a `plenum ui` that already serves the hub. */
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type PlaceOptions, placeOf } from '../../core/runtime/ui-address.ts'
+import { type UiAddressOptions, uiAddressOf } from '../../core/runtime/ui-address.ts'
 import { closeVaults, vaultsOf } from './environment-vault.ts'
-import { type HandOver, handOver, signInAddress } from './hand-over.ts'
+import { type HandOver, handOver, signInAddress } from './sign-in-link.ts'
 import { findInstance } from './instances.ts'
 
 export interface RunningUi {
@@ -20,9 +20,9 @@ export interface RunningUi {
  */
 export async function openRunning(
   hub: OpenHub,
-  options: PlaceOptions & OperationOptions,
+  options: UiAddressOptions & OperationOptions,
 ): Promise<RunningUi | undefined> {
-  if (placeOf(options).publicOrigin !== undefined) return undefined
+  if (uiAddressOf(options).publicOrigin !== undefined) return undefined
   const { environment } = hub
   const vaults = vaultsOf(hub, true, options.observer)
   try {

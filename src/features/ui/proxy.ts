@@ -20,16 +20,16 @@ const MAX_BODY_BYTES = 4 * 1024 * 1024
  */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 
-interface Passage {
+interface ForwardOptions {
   readonly vault: EnvironmentVault
   readonly kvMount: string
   readonly timeoutMs: number
 }
 
-export async function passOn(
+export async function forwardToVault(
   { method, path, query, headers }: ToVault,
   response: ServerResponse,
-  { vault, kvMount, timeoutMs }: Passage,
+  { vault, kvMount, timeoutMs }: ForwardOptions,
 ): Promise<Reply> {
   const bytes = await readBody(response.req, MAX_BODY_BYTES)
   if (!Buffer.isBuffer(bytes)) return bytes

@@ -8,7 +8,7 @@ import { describeFailure } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { revokeSelf } from '../../vault/index.ts'
 import type { Vaults } from './environment-vault.ts'
-import { vaultsToSignIn } from './hand-over.ts'
+import { vaultsToSignIn } from './sign-in-link.ts'
 import { withLogin, withoutConsent } from './login.ts'
 import type { RefreshJob } from './refresh-thread.ts'
 

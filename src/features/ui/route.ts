@@ -41,7 +41,7 @@ const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const
  * The only headers that are forwarded to Vault. The browser must not send Vault cookies, proxy credentials, forwarded
  * addresses or a namespace.
  */
-const PASSED_ON = ['x-vault-token', 'x-vault-wrap-ttl', 'x-vault-index', 'content-type']
+const FORWARDED_HEADERS = ['x-vault-token', 'x-vault-wrap-ttl', 'x-vault-index', 'content-type']
 
 export function routeOf({ method, url = '', headers }: Head, origins: readonly string[]): Route {
   const origin = origins.find((one) => new URL(one).host === headers.host?.toLowerCase())
@@ -67,7 +67,7 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
   if (isForeign) return FOREIGN
   const known = METHODS.find((one) => one === method)
   if (known === undefined) return WRONG_METHOD
-  const passed = PASSED_ON.flatMap((name) => (typeof headers[name] === 'string' ? [[name, headers[name]]] : []))
+  const passed = FORWARDED_HEADERS.flatMap((name) => (typeof headers[name] === 'string' ? [[name, headers[name]]] : []))
   const query = url.slice(whole.length)
   return { kind: 'vault', environment, method: known, path, query, headers: Object.fromEntries(passed) }
 }

@@ -15,19 +15,19 @@ import { describeFailure } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { closeVaults, type Vaults, vaultsOf } from './environment-vault.ts'
-import { readPage } from './files.ts'
-import { type HandOver, handOver, type OpenHandOver } from './hand-over.ts'
+import { loadStaticFiles } from './files.ts'
+import { type HandOver, handOver, type PendingSignIn } from './sign-in-link.ts'
 import { type Announcement, announce, SIGNATURE_HEADER } from './instances.ts'
 import { listenAt, listenNear } from './listen.ts'
 import { type LocalRoutes, localRoutes } from './local.ts'
-import { passOn } from './proxy.ts'
-import { originsOf, placeOf, type PlaceOptions } from '../../core/runtime/ui-address.ts'
+import { forwardToVault } from './proxy.ts'
+import { originsOf, uiAddressOf, type UiAddressOptions } from '../../core/runtime/ui-address.ts'
 import { noteSignedOut, readSignedOut } from './records.ts'
 import { refreshIndexes } from './refresh.ts'
 import { refusal, type Reply, send } from './reply.ts'
 import { routeOf } from './route.ts'
 
-export interface ServeUiOptions extends PlaceOptions {
+export interface ServeUiOptions extends UiAddressOptions {
   /** The folder with the web UI's files. Default: the files in this package. */
   readonly folder?: string | undefined
   /** How long to wait for a response from Vault, in milliseconds. Default 60,000. */
@@ -56,7 +56,7 @@ interface Site {
   readonly origins: readonly string[]
   readonly page: (name: string) => Reply
   readonly vaults: Vaults
-  readonly handOvers: OpenHandOver[]
+  readonly handOvers: PendingSignIn[]
   readonly timeoutMs: number
   /** The handler for local actions. Undefined if the web UI is served to other users. */
   readonly local: LocalRoutes | undefined
@@ -88,9 +88,9 @@ export function serveUiCommand(hub: OpenHub, options: ServeUiOptions): Promise<U
 
 async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: typeof listenAt): Promise<UiServer> {
   const { observer, signal, timeoutMs = 60_000 } = options
-  const place = placeOf(options)
+  const place = uiAddressOf(options)
   const isPublic = place.publicOrigin !== undefined
-  const page = readPage(options.folder)
+  const page = loadStaticFiles(options.folder)
   const vaults = vaultsOf(hub, !isPublic, observer)
   const start = async () => {
     await vaults.get(hub.environment)?.use(async () => signal.throwIfAborted())
@@ -171,7 +171,7 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
       const token = route.headers['x-vault-token'] ?? ''
       if (route.path === 'auth/token/revoke-self' && site.handOvers.some((one) => one.hasLent(token)))
         return { status: 204, body: '' }
-      return passOn(route, response, { vault, kvMount: site.hub.hub.vault.mount, timeoutMs: site.timeoutMs })
+      return forwardToVault(route, response, { vault, kvMount: site.hub.hub.vault.mount, timeoutMs: site.timeoutMs })
     }
   }
 }

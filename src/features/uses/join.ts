@@ -1,5 +1,5 @@
 /** Matches the entries that DAG code uses with those defined in the project or stored in Vault. Pure. */
-import { fallsBackOnMachine, namesSecret, objectOfName, type Use } from '../../sources/dags/index.ts'
+import { fallsBackToMachineIdentity, suggestsSecret, objectOfName, type Use } from '../../sources/dags/index.ts'
 import type { Definition } from '../doctor/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
 import { groupBy } from '../../base/collections/groups.ts'
@@ -13,7 +13,7 @@ export interface Needed extends Pick<Use, 'kind' | 'id'> {
   readonly uses: readonly Omit<Use, 'kind' | 'id' | 'into' | 'keys'>[]
 }
 
-export interface Known {
+export interface KnownDefinitions {
   readonly definitions: readonly Defined[]
   /** Whether a plenum.yaml was found. Without one, an entry that no file defines may still be in Airflow's database. */
   readonly hasHub: boolean
@@ -26,11 +26,11 @@ export interface Known {
 const keyOf = ({ kind, id }: Pick<Use, 'kind' | 'id'>): string => `${kind} ${id}`
 
 /** Returns one row per used or defined entry, sorted by kind and id. */
-export function joinUses(all: readonly Use[], known: Known): Needed[] {
+export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[] {
   const { definitions, hasHub, valueless, isUnchecked = false } = known
   const uses = all
     .map((use) => (use.kind === 'environment' ? { ...use, ...objectOfName(use.id) } : use))
-    .filter(({ kind, id }) => kind !== 'environment' || namesSecret(id))
+    .filter(({ kind, id }) => kind !== 'environment' || suggestsSecret(id))
   const places = groupBy(uses, keyOf)
   // An environment variable matches an id regardless of case.
   const spellings = groupBy(definitions, (one) => keyOf(one).toLowerCase())
@@ -50,7 +50,10 @@ export function joinUses(all: readonly Use[], known: Known): Needed[] {
     if (row.kind === 'environment') return 'unknown'
     if (stores.some((store) => store !== 'hub' || !(isUnchecked || empty.has(key))) || here.some(isCreation))
       return 'ok'
-    if (fallsBackOnMachine(row.id) || here.every(({ hasDefault, by }) => hasDefault || by === 'Variable.delete'))
+    if (
+      fallsBackToMachineIdentity(row.id) ||
+      here.every(({ hasDefault, by }) => hasDefault || by === 'Variable.delete')
+    )
       return 'optional'
     return hasHub && !isUnchecked ? 'missing' : 'unknown'
   }
@@ -66,7 +69,7 @@ export function joinUses(all: readonly Use[], known: Known): Needed[] {
 /**
  * Checks whether an id built at run time (`pattern`) could be `id`. A pattern without any literal word never matches.
  */
-export function mayBe(pattern: string, id: string): boolean {
+export function mayMatchId(pattern: string, id: string): boolean {
   return pattern.includes('*') && !isWhollyComputed(pattern) && matchesText(pattern, id)
 }
 

@@ -13,7 +13,7 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
-import { type Defined, joinUses, mayBe, type Needed } from './join.ts'
+import { type Defined, joinUses, mayMatchId, type Needed } from './join.ts'
 import { withoutSamples } from './samples.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { denied } from '../../core/entries/refusals.ts'
@@ -56,7 +56,7 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
   for (const { at } of facts.unread)
     warn(observer, `cannot parse ${visible(at.file)}:${at.line}, so the list may be incomplete`)
 
-  const asked = hub === undefined || options.offline ? undefined : await askVault(hub, options)
+  const asked = hub === undefined || options.offline ? undefined : await queryVault(hub, options)
   const [vault, unchecked] = typeof asked === 'string' ? [undefined, asked] : [asked, undefined]
   const stored = vault?.entries ?? []
   const entries = joinUses(facts.dags.uses, {
@@ -91,7 +91,7 @@ function definedBy(entries: readonly Pick<Entry, 'kind' | 'id'>[], store: Define
 }
 
 /** Reads the stored entries from Vault. Returns the error message instead if Vault's address is not trusted. */
-async function askVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
+async function queryVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
   try {
     return await inSession(hub, options, 'look', async (session) => {
       const entries = await readInventory(session)
@@ -119,7 +119,7 @@ async function sameValues(session: Session, entries: readonly Entry[]): Promise<
 function narrowed(report: UsesReport, name: string): UsesReport {
   const { kind, id } = parseName(name)
   const entries = report.entries.filter(
-    (one) => (kind ?? one.kind) === one.kind && (one.id === id || mayBe(one.id, id)),
+    (one) => (kind ?? one.kind) === one.kind && (one.id === id || mayMatchId(one.id, id)),
   )
   if (entries.length === 0) {
     const nearest = nearestWord(

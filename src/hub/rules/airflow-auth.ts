@@ -7,7 +7,7 @@ import type { Json } from '../../base/sensitive/index.ts'
 import { AUTH_MOUNT } from '../access-policies.ts'
 import type { PlatformLogin } from '../hub.ts'
 import type { Complaint, DocPath } from '../messages.ts'
-import { admitSame } from '../platform-login.ts'
+import { loginsOverlap } from '../platform-login.ts'
 import { isMapping, valueAt } from '../value.ts'
 import type { RuleContext } from './rule.ts'
 import { unknownProject } from './teams.ts'
@@ -18,7 +18,8 @@ export function checkAirflowAuth(context: RuleContext): void {
   for (const [name, target] of draft.hub.environments) {
     if (target.kind === 'embedded') continue
     const path = ['environments', name, 'vault']
-    if (document.has([...path, 'airflow_auth'])) checkWay(target.airflowAuth, [...path, 'airflow_auth'], context)
+    if (document.has([...path, 'airflow_auth']))
+      checkLoginMethod(target.airflowAuth, [...path, 'airflow_auth'], context)
     if (target.teamAuth !== undefined) checkTeams(target.teamAuth, [...path, 'team_auth'], context)
   }
 }
@@ -28,10 +29,10 @@ function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, 
   for (const project of Object.keys(valueAt(document.plain ?? null, above) ?? {})) {
     const path = [...above, project]
     const login = logins.get(project)
-    checkWay(login, path, context)
+    checkLoginMethod(login, path, context)
     const unknown = unknownProject(draft.hub, project)
     if (unknown !== undefined) findings.error({ path, on: 'key' }, { ...unknown, code: 'hub-airflow-auth' })
-    const [other = project] = [...logins].find(([, one]) => login !== undefined && admitSame(login, one)) ?? []
+    const [other = project] = [...logins].find(([, one]) => login !== undefined && loginsOverlap(login, one)) ?? []
     if (other === project) continue
     const text = `the workers of project ${other} could also log in with this identity and read this project's entries`
     const hint = 'give each team its own service account, namespace or subject'
@@ -39,14 +40,14 @@ function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, 
   }
 }
 
-function checkWay(login: PlatformLogin | undefined, path: DocPath, context: RuleContext): void {
+function checkLoginMethod(login: PlatformLogin | undefined, path: DocPath, context: RuleContext): void {
   const { document, findings } = context
   if (login === undefined) {
     // Report only an empty mapping here, because a misspelt key gets its own error.
     if (isEmpty(valueAt(document.plain ?? null, path)))
-      findings.error({ path, on: 'key' }, { ...NO_WAY, text: `${path[3]} does not specify a login method` })
+      findings.error({ path, on: 'key' }, { ...NO_LOGIN_METHOD, text: `${path[3]} does not specify a login method` })
   } else if (document.has([...path, 'kubernetes']) && document.has([...path, 'jwt']))
-    findings.error({ path, on: 'key' }, TWO_WAYS)
+    findings.error({ path, on: 'key' }, TWO_LOGIN_METHODS)
   else checkLogin(login, [...path, login.kind], context)
 }
 
@@ -110,11 +111,11 @@ export function mountComplaint(mount: string): Complaint | undefined {
   }
 }
 
-const NO_WAY: Omit<Complaint, 'text'> = {
+const NO_LOGIN_METHOD: Omit<Complaint, 'text'> = {
   code: 'hub-airflow-auth',
   hint: 'add kubernetes or jwt, or remove the key to make Airflow log in with AppRole',
 }
-const TWO_WAYS: Complaint = {
+const TWO_LOGIN_METHODS: Complaint = {
   code: 'hub-airflow-auth',
   text: 'specify either kubernetes or jwt, not both',
   hint: "use kubernetes if Vault can call the cluster's TokenReview API, otherwise use jwt",

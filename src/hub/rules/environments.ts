@@ -3,7 +3,7 @@
  * checks the address on which it listens for containers.
  */
 import { isLoopbackHost } from '../../base/text/index.ts'
-import { clearSecret } from '../clear-secret.ts'
+import { plaintextSecretError } from '../plaintext-secret.ts'
 import type { Reference, VaultAuth } from '../hub.ts'
 import type { Complaint, DocPath, Findings } from '../messages.ts'
 import { isMisspelt } from '../explain-keys.ts'
@@ -91,7 +91,7 @@ function checkAuth(auth: VaultAuth, target: DocPath, isWritten: boolean, finding
 }
 
 function refuseLiteral(reference: Reference, path: DocPath, findings: Findings): void {
-  if (reference.kind === 'literal') findings.error({ path, on: 'value' }, clearSecret(path))
+  if (reference.kind === 'literal') findings.error({ path, on: 'value' }, plaintextSecretError(path))
 }
 
 function checkAddress(address: string, path: DocPath, findings: Findings): void {

@@ -4,13 +4,13 @@
  */
 import { checkAgent } from './agent.ts'
 import { checkAirflowAuth } from './airflow-auth.ts'
-import { checkClearSecrets } from './plaintext-secrets.ts'
+import { checkPlaintextSecrets } from './plaintext-secrets.ts'
 import { checkCollisions } from './collisions.ts'
 import { checkConnections } from './connections.ts'
 import { checkEnvironments } from './environments.ts'
 import { checkIds } from './ids.ts'
 import { checkNames } from './names.ts'
-import { checkNotFilledIn } from './not-filled-in.ts'
+import { checkUnexpandedVariables } from './unexpanded-variables.ts'
 import { checkOptions } from './options.ts'
 import { checkPipelines } from './pipelines.ts'
 import { checkReferences } from './references.ts'
@@ -34,11 +34,11 @@ const RULES: readonly Rule[] = [
   checkTeams,
   checkConnections,
   checkUris,
-  checkClearSecrets,
+  checkPlaintextSecrets,
   checkOptions,
   checkReferences,
   checkRotation,
-  checkNotFilledIn,
+  checkUnexpandedVariables,
 ]
 
 export function checkRules(context: RuleContext): void {

@@ -8,14 +8,14 @@ import type { DraftEntry } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
 
 /** The options that configure the secrets backend, and therefore cannot be read from it. */
-const OF_THE_BACKEND: ReadonlySet<string> = new Set(['secrets.backend_kwargs', 'workers.secrets_backend_kwargs'])
+const BACKEND_OPTIONS: ReadonlySet<string> = new Set(['secrets.backend_kwargs', 'workers.secrets_backend_kwargs'])
 
 export function checkOptions({ draft, findings }: RuleContext): void {
   const secrets = new Map(draft.entries.flatMap((one) => (one.entry.kind === 'secret' ? [[one.entry.id, one]] : [])))
   for (const [option, secret] of draft.hub.airflow.options) {
     const path = ['airflow', 'options', option]
     if (!/^[a-z][a-z0-9_]*\.[a-z][a-z0-9_]*$/.test(option)) findings.error({ path, on: 'key' }, MALFORMED)
-    else if (OF_THE_BACKEND.has(option)) findings.error({ path, on: 'key' }, CIRCULAR)
+    else if (BACKEND_OPTIONS.has(option)) findings.error({ path, on: 'key' }, CIRCULAR)
     else if (!SENSITIVE_OPTIONS.has(option)) findings.warning({ path, on: 'key' }, UNKNOWN)
     const complaint = secretComplaint(secrets.get(secret))
     if (complaint !== undefined) findings.error({ path, on: 'value' }, complaint)

@@ -10,14 +10,14 @@
 import { isSensitiveName } from '../../airflow/index.ts'
 import { findSecrets, type FoundSecret, jsonOf } from '../../airflow/detect/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
-import { clearSecret, keyOf } from '../clear-secret.ts'
+import { plaintextSecretError, keyOf } from '../plaintext-secret.ts'
 import { URI_FIELD } from '../connection-uri.ts'
 import { splitFieldPath } from '../field-path.ts'
 import type { Complaint, DocPath } from '../messages.ts'
 import type { DraftEntry, DraftField } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
 
-export function checkClearSecrets({ draft, findings }: RuleContext): void {
+export function checkPlaintextSecrets({ draft, findings }: RuleContext): void {
   for (const one of draft.entries) {
     for (const field of one.fields) {
       // URIs are skipped here, because `uris.ts` checks each of their parts.
@@ -31,7 +31,7 @@ export function checkClearSecrets({ draft, findings }: RuleContext): void {
   }
 }
 
-interface ClearSecret {
+interface PlaintextSecretFinding {
   readonly path: DocPath
   readonly isCertain: boolean
   readonly complaint: Complaint
@@ -41,7 +41,7 @@ interface ClearSecret {
  * Returns the first certain secret in a field, or else the first possible one. One is enough, because the whole field
  * must be changed.
  */
-function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): ClearSecret | undefined {
+function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): PlaintextSecretFinding | undefined {
   const isVariable = entry.kind === 'variable'
   const [name = '', ...keys] = isVariable ? [entry.id] : splitFieldPath(field.name)
   const value = isVariable ? variableValue(literal) : name === 'host' ? asUrl(literal) : literal
@@ -86,7 +86,7 @@ function complaintOf({ because, holds }: FoundSecret, place: DocPath, isMasked: 
         : `make the whole value a reference, for example  ${key}: { env: … }`
     return { code: 'hub-clear-secret', text: 'this URL contains a plaintext password', hint: `${hint}\n${other}` }
   }
-  const { code, text, hint } = clearSecret(place)
+  const { code, text, hint } = plaintextSecretError(place)
   return {
     code,
     text: isMasked ? text : `this value looks like a plaintext secret: ${because}`,

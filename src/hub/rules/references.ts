@@ -14,10 +14,10 @@ import type { Sensitive } from '../../base/sensitive/index.ts'
 import { MAX_FILE_SIZE } from '../../base/text/index.ts'
 import { isSourceReference } from '../allow-list.ts'
 import { ReferenceGuard } from '../allowed-references.ts'
-import { NO_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
+import { INVALID_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
 import type { EnvLayers } from '../env-layers.ts'
 import { splitFieldPath } from '../field-path.ts'
-import { describeNoText, readFileValue, saveAsUtf8 } from '../file-text.ts'
+import { describeDecodeFailure, readFileValue, saveAsUtf8 } from '../file-text.ts'
 import type { Hub, Reference } from '../hub.ts'
 import { Findings, isVariableName, unsetVariable } from '../messages.ts'
 import type { DraftEntry, DraftField } from '../normalise.ts'
@@ -106,7 +106,7 @@ function checkFile(
   const spot = { path: field.path, on: 'value' } as const
   const content = files.read(reference.path)
   if (content === undefined) {
-    const beside = besideProjectFile(draft.hub, one, reference.path)
+    const beside = resolveFromProjectFile(draft.hub, one, reference.path)
     const hint =
       beside === undefined || files.read(beside) === undefined
         ? 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)'
@@ -116,7 +116,7 @@ function checkFile(
   const reading = readFileValue(content, reference)
   if (reading.kind === 'value') return checkValue(findings, reading.value, one, field, 'the referenced file')
   const shown = relative(draft.hub.folder, reference.path)
-  const text = describeNoText(reading, shown)
+  const text = describeDecodeFailure(reading, shown)
   if (reading.kind === 'too-large') return findings.error(spot, { code: 'hub-too-large', text })
   if (reading.kind === 'is-utf8')
     return findings.error(spot, { code: 'hub-not-text', text, hint: 'remove the encoding key' })
@@ -131,7 +131,7 @@ function checkFile(
 }
 
 /** Resolves the path relative to the project file instead of plenum.yaml, to detect that mistake. */
-function besideProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
+function resolveFromProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file
   return own === undefined ? undefined : resolve(dirname(own), relative(folder, path))
 }
@@ -155,7 +155,7 @@ function checkValue(
   }
   const uri = entry.kind === 'connection' && field.name === URI_FIELD ? readUri(entry.id, value) : undefined
   if (uri?.kind === 'unreadable') {
-    findings.error(spot, { code: 'hub-uri', text: `${what} ${NO_URI}`, hint: uri.hint ?? URI_HINT })
+    findings.error(spot, { code: 'hub-uri', text: `${what} ${INVALID_URI}`, hint: uri.hint ?? URI_HINT })
   }
   if (Buffer.byteLength(text) > MAX_VALUE_SIZE) {
     const large = `${what} is larger than 1 MB, Vault's default limit for a single value`
@@ -190,7 +190,7 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
   for (const [index, { path, content, badLines, isMixed, isTooLarge }] of layers.files.entries()) {
     const spot = { path: ['env_files', index], on: 'value' } as const
     if (isTooLarge) {
-      const text = describeNoText({ kind: 'too-large', most: MAX_FILE_SIZE }, relative(draft.hub.folder, path))
+      const text = describeDecodeFailure({ kind: 'too-large', most: MAX_FILE_SIZE }, relative(draft.hub.folder, path))
       findings.error(spot, { code: 'hub-too-large', text })
     } else if (content === undefined && isNeeded) {
       // A missing env file is an error only if a variable is also missing. In CI, the process environment may provide

@@ -6,22 +6,22 @@ import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
 import type { RuleContext } from './rule.ts'
 
-type Wrong = readonly [text: string, hint: string] | undefined
+type RotationProblem = readonly [text: string, hint: string] | undefined
 
 export function checkRotation({ draft: { hub, entries }, findings }: RuleContext): void {
   for (const { entry, path } of entries) {
     const { rotate } = entry
     const wrong =
       rotate &&
-      (ofAuthor(hub, entry, rotate) ??
-        ofValue(hub, entry, rotate) ??
-        ofKeys(entry, rotate) ??
-        ofAdmin(hub, entry, rotate))
+      (projectFileProblem(hub, entry, rotate) ??
+        rotatedValueProblem(hub, entry, rotate) ??
+        ruleKeysProblem(entry, rotate) ??
+        adminProblem(hub, entry, rotate))
     if (wrong !== undefined) findings.error({ path, on: 'key' }, { code: 'hub-rotate', text: wrong[0], hint: wrong[1] })
   }
 }
 
-function ofAuthor(hub: Hub, entry: DeclaredEntry, { by, admin, command }: RotationRule): Wrong {
+function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command }: RotationRule): RotationProblem {
   const isTeams = hub.projects.some(({ name, file }) => name === entry.project && file !== undefined)
   // Use `covers`, not `isOverridden`: overriding `uri` replaces every field but not the rotation rule.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
@@ -43,7 +43,11 @@ function ofAuthor(hub: Hub, entry: DeclaredEntry, { by, admin, command }: Rotati
   ]
 }
 
-function ofValue(hub: Hub, { external, fields, path, id }: DeclaredEntry, { field, users }: RotationRule): Wrong {
+function rotatedValueProblem(
+  hub: Hub,
+  { external, fields, path, id }: DeclaredEntry,
+  { field, users }: RotationRule,
+): RotationProblem {
   if (external)
     return [
       'cannot rotate an external entry, because its value is set outside plenum.yaml',
@@ -74,7 +78,7 @@ function ofValue(hub: Hub, { external, fields, path, id }: DeclaredEntry, { fiel
   )
 }
 
-function ofKeys({ kind }: DeclaredEntry, { by, field, admin, users, command }: RotationRule): Wrong {
+function ruleKeysProblem({ kind }: DeclaredEntry, { by, field, admin, users, command }: RotationRule): RotationProblem {
   const isDatabase = by === 'postgres' || by === 'mysql'
   if ((by === 'command') !== command.length > 0)
     return [
@@ -91,7 +95,7 @@ function ofKeys({ kind }: DeclaredEntry, { by, field, admin, users, command }: R
   return undefined
 }
 
-function ofAdmin(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): Wrong {
+function adminProblem(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): RotationProblem {
   if (admin === undefined) return undefined
   const isDeclared = hub.entries.some((one) => one !== entry && one.kind === 'connection' && one.id === admin)
   // The admin may be declared in a project file that was not read. In that case it is checked during the rotation.

@@ -43,7 +43,7 @@ function checkSharing({ draft, document, findings }: RuleContext): void {
   for (const { entry, path } of draft.entries) {
     const { sharedWith } = entry
     if (sharedWith === undefined) continue
-    if (!document.has(['teams'])) findings.warning({ path, on: 'key' }, NO_WALLS)
+    if (!document.has(['teams'])) findings.warning({ path, on: 'key' }, SHARING_WITHOUT_ISOLATION)
     for (const [index, project] of (sharedWith === 'all' ? [] : sharedWith).entries()) {
       const unknown = unknownProject(draft.hub, project)
       if (unknown !== undefined)
@@ -66,7 +66,7 @@ function checkIds({ draft, findings }: RuleContext): void {
   }
 }
 
-const NO_WALLS: Complaint = {
+const SHARING_WITHOUT_ISOLATION: Complaint = {
   code: 'hub-share',
   text: 'sharing has no effect without team isolation: the tasks of every project can already read all connections and variables',
   hint: 'set  teams: apart  in plenum.yaml',

@@ -5,18 +5,18 @@
  */
 import { findSecrets } from '../../airflow/detect/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { clearSecret } from '../clear-secret.ts'
-import { NO_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
+import { plaintextSecretError } from '../plaintext-secret.ts'
+import { INVALID_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
 import type { RuleContext } from './rule.ts'
 
 /** The fields that a URI connection may have. `description` is allowed because a URI cannot contain one. */
-const BESIDE: readonly string[] = [URI_FIELD, 'description']
+const FIELDS_ALLOWED_WITH_URI: readonly string[] = [URI_FIELD, 'description']
 
 export function checkUris({ draft, findings }: RuleContext): void {
   for (const { entry, path, fields } of draft.entries) {
     const uri = entry.kind === 'connection' ? fields.find(({ name }) => name === URI_FIELD) : undefined
     if (uri === undefined) continue
-    const beside = fields.find(({ name }) => !BESIDE.includes(name))
+    const beside = fields.find(({ name }) => !FIELDS_ALLOWED_WITH_URI.includes(name))
     if (beside !== undefined) {
       const text = 'a connection with a uri cannot have other fields except description'
       const hint = 'move this field into the URI, or replace the URI with separate fields'
@@ -26,9 +26,9 @@ export function checkUris({ draft, findings }: RuleContext): void {
     const spot = { path: [...path, URI_FIELD], on: 'value' } as const
     const reading = readUri(entry.id, sensitive(uri.literal))
     if (reading.kind === 'unreadable') {
-      findings.error(spot, { code: 'hub-uri', text: `this value ${NO_URI}`, hint: reading.hint ?? URI_HINT })
+      findings.error(spot, { code: 'hub-uri', text: `this value ${INVALID_URI}`, hint: reading.hint ?? URI_HINT })
     } else if ([...reading.fields].some(isSecret)) {
-      findings.error(spot, clearSecret(spot.path))
+      findings.error(spot, plaintextSecretError(spot.path))
     }
   }
 }

@@ -9,7 +9,7 @@ import { Durations, type DurationSummary } from '../logical/durations.ts'
 import { LogicalError } from '../logical/index.ts'
 import { type AuditedRequest, type AuditedResponse, createEntries, type Entries, type EntryOptions } from './entry.ts'
 import { createHasher, type Hasher } from './hash.ts'
-import { type AuditSink, type DiskRoom, reasonOf } from './line-sink.ts'
+import { type AuditSink, type AuditDiskSpace, reasonOf } from './line-sink.ts'
 
 /** A change in the state of an audit device. `error` is the error that the device raised. */
 export type AuditEvent =
@@ -57,7 +57,7 @@ export interface AuditDeviceStatus {
   /** When the current outage began, in Unix milliseconds. `undefined` while the device is healthy. */
   readonly failingSince: number | undefined
   /** The space on the disk that the device writes to. `undefined` if it does not write to a disk. */
-  readonly disk: DiskRoom | undefined
+  readonly disk: AuditDiskSpace | undefined
 }
 
 export class AuditBroker {

@@ -12,7 +12,7 @@ import { createDiscardDevice, createStdoutDevice, type WriteText } from './speci
 import { createSyslogDevice } from './syslog-device.ts'
 
 /** The resources that the server provides to its audit devices. */
-export interface DeviceSurroundings {
+export interface AuditDeviceContext {
   /**
    * Writes to standard output. `undefined` if stdout is used for something else, in which case a stdout device cannot
    * be enabled.
@@ -22,7 +22,7 @@ export interface DeviceSurroundings {
 }
 
 /** Creates the device for `target`. @throws {AuditWriteError} if this server cannot provide such a device. */
-export function createDevice(target: DeviceTarget, { stdout, reserves }: DeviceSurroundings): AuditSink {
+export function createDevice(target: DeviceTarget, { stdout, reserves }: AuditDeviceContext): AuditSink {
   switch (target.kind) {
     case 'file':
       return createFileDevice({

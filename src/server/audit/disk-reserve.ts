@@ -8,7 +8,7 @@
  */
 import { freeBytes } from '../storage/index.ts'
 import { type Ballast, BALLAST_NAME, ballastFile, createBallast } from './ballast.ts'
-import { type DiskRoom, reasonOf } from './line-sink.ts'
+import { type AuditDiskSpace, reasonOf } from './line-sink.ts'
 
 /** A message for the server's operator. */
 export interface Notice {
@@ -38,7 +38,7 @@ export interface DiskReserve {
    * @throws the last error from `work`.
    */
   giveWay<T>(work: () => T): T
-  room(): DiskRoom
+  room(): AuditDiskSpace
   close(): void
   /** Deletes the ballast file. Called when no audit log uses the folder anymore. */
   remove(): void
@@ -133,12 +133,16 @@ export function createDiskReserve(
         try {
           return work()
         } catch (error) {
-          if (!isNoRoom(error) || !release()) throw error
+          if (!isDiskFull(error) || !release()) throw error
         }
       }
     },
     room() {
-      return { free: quietly(() => free(folder)), reserve: bytes, held: quietly(() => ballast?.held()) }
+      return {
+        free: undefinedOnError(() => free(folder)),
+        reserve: bytes,
+        held: undefinedOnError(() => ballast?.held()),
+      }
     },
     close: () => ballast?.close(),
     remove() {
@@ -187,14 +191,14 @@ export function holdInFiles(random: (bytes: number) => Buffer): NonNullable<Disk
   return (folder, bytes) => createBallast(ballastFile(folder, random), bytes)
 }
 
-const NO_ROOM: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT'])
+const DISK_FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT'])
 
-function isNoRoom(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && NO_ROOM.has(error.code)
+function isDiskFull(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && DISK_FULL_CODES.has(error.code)
 }
 
 /** Returns `undefined` instead of throwing, so that a status display omits a value that is unavailable. */
-function quietly<T>(ask: () => T | undefined): T | undefined {
+function undefinedOnError<T>(ask: () => T | undefined): T | undefined {
   try {
     return ask()
   } catch {

@@ -6,7 +6,7 @@
 import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
 import type { AuthBlock, Operation, TokenEntry, WrapInfo } from '../logical/index.ts'
-import { CLEAR, type Hasher } from './hash.ts'
+import { PLAINTEXT_HASHER, type Hasher } from './hash.ts'
 
 /** The information available about a request when its audit line is written. */
 export interface AuditedRequest {
@@ -67,7 +67,7 @@ export interface EntryOptions {
  */
 export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const { prefix } = options
-  const hasher = options.logRaw ? CLEAR : deviceHasher
+  const hasher = options.logRaw ? PLAINTEXT_HASHER : deviceHasher
   const callers = new WeakMap<TokenEntry, string>()
   const mounts = new WeakMap<AuditedMount, string>()
   const grants = new WeakMap<readonly string[], string>()
@@ -76,7 +76,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const accessor = (value: string) => (options.hmacAccessor ? hasher.text(value) : value)
 
   function callerMembers(request: AuditedRequest, caller: TokenEntry): string {
-    return remembered(callers, caller, () =>
+    return getOrBuild(callers, caller, () =>
       members(
         member('client_token', text(hasher.text(request.clientToken))),
         optional('accessor', caller.accessor, accessor),
@@ -94,7 +94,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   }
 
   function grantMember(grantedBy: readonly string[]): string {
-    return remembered(grants, grantedBy, () => {
+    return getOrBuild(grants, grantedBy, () => {
       const policies = grantedBy.map((name) => ({ name, namespace_id: 'root', type: name === 'root' ? '' : 'acl' }))
       return member('policy_results', JSON.stringify({ allowed: true, granting_policies: policies }))
     })
@@ -111,7 +111,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   }
 
   function mountMembers(mount: AuditedMount): string {
-    return remembered(mounts, mount, () =>
+    return getOrBuild(mounts, mount, () =>
       members(
         member('mount_point', text(mount.path)),
         member('mount_type', text(mount.type)),
@@ -146,7 +146,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
 
   /** Returns the `auth` and `request` members, which are the same in the request line and the response line. */
   function subject(request: AuditedRequest): string {
-    return remembered(subjects, request, () => members(authMember(request), requestMember(request)))
+    return getOrBuild(subjects, request, () => members(authMember(request), requestMember(request)))
   }
 
   function responseMember(request: AuditedRequest, { data, auth, warnings, wrapInfo }: AuditedResponse): string {
@@ -292,7 +292,7 @@ function text(value: string): string {
   return JSON.stringify(value)
 }
 
-function remembered<K extends object>(kept: WeakMap<K, string>, key: K, make: () => string): string {
+function getOrBuild<K extends object>(kept: WeakMap<K, string>, key: K, make: () => string): string {
   const known = kept.get(key)
   if (known !== undefined) return known
   const made = make()

@@ -23,28 +23,28 @@ export interface Hasher {
 }
 
 /** A hasher that leaves values in plaintext, for a device with `log_raw`. */
-export const CLEAR: Hasher = { text: (value) => value, json: stringifyJson, prepare: () => undefined }
+export const PLAINTEXT_HASHER: Hasher = { text: (value) => value, json: stringifyJson, prepare: () => undefined }
 
 /**
  * The number of hashes to cache for short strings, which repeat often (times, names, ""). The limit is a count rather
  * than a size, because every cached string is short.
  */
-const REMEMBERED = 4096
-const MAX_REMEMBERED_LENGTH = 64
+const HASH_CACHE_SIZE = 4096
+const MAX_CACHED_LENGTH = 64
 
 /** The number of values from which a member counts as large. Hashing this many takes a millisecond or two. */
-const LONG = 500
-/** The approximate length, in characters, of a JSON document that contains `LONG` values. */
-const LONG_TEXT = 16_384
+const LARGE_VALUE_COUNT = 500
+/** The approximate length, in characters, of a JSON document that contains `LARGE_VALUE_COUNT` values. */
+const LARGE_TEXT_LENGTH = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
-  const short = new QuickLRU<string, string>({ maxSize: REMEMBERED })
+  const short = new QuickLRU<string, string>({ maxSize: HASH_CACHE_SIZE })
   // Caches hashed JSON for the lifetime of its source object. This is safe for documents from the engines' caches,
   // which are immutable, and for large members that `prepare` hashed, which are not modified afterwards.
   const known = new WeakMap<object, string>()
 
   function text(value: string): string {
-    if (value.length > MAX_REMEMBERED_LENGTH) return hmac(value)
+    if (value.length > MAX_CACHED_LENGTH) return hmac(value)
     const known = short.get(value)
     if (known !== undefined) return known
     const hashed = hmac(value)
@@ -87,7 +87,9 @@ export function createHasher(salt: Buffer): Hasher {
   }
 
   function isLong(value: JsonValue): boolean {
-    return typeof value === 'object' && value !== null && !known.has(value) && leftOf(LONG, value) <= 0
+    return (
+      typeof value === 'object' && value !== null && !known.has(value) && remainingBudget(LARGE_VALUE_COUNT, value) <= 0
+    )
   }
 
   async function prepareAll(long: readonly JsonValue[]): Promise<void> {
@@ -100,7 +102,7 @@ export function createHasher(salt: Buffer): Hasher {
         if (!isArray) out += `${JSON.stringify(name)}:`
         out += isContainer(member) ? await container(member) : once(member)
         hashed += 1
-        if (hashed % LONG === 0) await turn()
+        if (hashed % LARGE_VALUE_COUNT === 0) await turn()
       }
       return isArray ? `[${out}]` : `{${out}}`
     }
@@ -123,16 +125,16 @@ function isContainer(value: JsonValue): value is JsonObject | JsonValue[] {
 }
 
 /** Returns `left` minus the number of values in `value`. Stops counting once the result reaches zero. */
-function leftOf(left: number, value: JsonValue): number {
-  if (value instanceof RawJson) return value.text.length > LONG_TEXT ? 0 : left - 1
+function remainingBudget(left: number, value: JsonValue): number {
+  if (value instanceof RawJson) return value.text.length > LARGE_TEXT_LENGTH ? 0 : left - 1
   if (!isContainer(value)) return left - 1
   if (Array.isArray(value)) {
     if (value.length >= left) return 0
-    return value.reduce(leftOf, left)
+    return value.reduce(remainingBudget, left)
   }
   let rest = left
   for (const name in value) {
-    rest = leftOf(rest, value[name] ?? null)
+    rest = remainingBudget(rest, value[name] ?? null)
     if (rest <= 0) break
   }
   return rest

@@ -5,7 +5,7 @@
  * or syslog).
  */
 export { AuditBroker, type AuditDeviceStatus, type AuditEvent } from './broker.ts'
-export { createDevice, type DeviceSurroundings } from './device.ts'
+export { createDevice, type AuditDeviceContext } from './device.ts'
 export { type DeviceSettings, readDeviceSettings } from './device-settings.ts'
 export { BALLAST_NAME, createDiskReserves, holdInFiles, type Notice } from './disk-reserve.ts'
 export type { AuditedRequest, AuditedResponse } from './entry.ts'

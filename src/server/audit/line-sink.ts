@@ -14,11 +14,11 @@ export interface AuditSink {
   /** Writes any pending lines and closes the device. */
   close(): void
   /** Returns the space on the disk that the device writes to. Absent if it does not write to a disk. */
-  disk?(): DiskRoom | undefined
+  disk?(): AuditDiskSpace | undefined
 }
 
 /** Disk space figures, in bytes. */
-export interface DiskRoom {
+export interface AuditDiskSpace {
   /** The space available to a non-root process. `undefined` if the system does not report it. */
   readonly free: number | undefined
   /** The space that should remain free. */
@@ -48,7 +48,7 @@ export interface LineDevice {
   reopen(): void
   close(): void
   /** See `AuditSink.disk`. */
-  readonly disk?: () => DiskRoom | undefined
+  readonly disk?: () => AuditDiskSpace | undefined
 }
 
 export interface WaitingLine {

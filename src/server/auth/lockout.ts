@@ -19,11 +19,11 @@ interface Failures {
   readonly last: number
 }
 
-const NAMES = 100_000
+const MAX_TRACKED_NAMES = 100_000
 
 export class Lockout {
   /** Uses `maxSize` with a size of 1 per entry, because `max` would preallocate every slot at startup. */
-  readonly #failures = new LRUCache<string, Failures>({ maxSize: NAMES, sizeCalculation: () => 1 })
+  readonly #failures = new LRUCache<string, Failures>({ maxSize: MAX_TRACKED_NAMES, sizeCalculation: () => 1 })
 
   /** In all methods of this class, `now` is in Unix milliseconds. */
   isLocked(of: LoginName, config: UserLockoutConfig, now: number): boolean {

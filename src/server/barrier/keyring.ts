@@ -50,11 +50,11 @@ const TERM_BYTES = 4 + 8 + 8 + KEY_BYTES
 /** Maximum number of encryptions per key. It is safely below 2^32, beyond which random nonces risk colliding. */
 export const MAX_ENCRYPTIONS = 3_865_470_566
 
-const ROTATION: Rotation = { enabled: true, maxOperations: MAX_ENCRYPTIONS, interval: 0 }
+const DEFAULT_KEY_ROTATION: Rotation = { enabled: true, maxOperations: MAX_ENCRYPTIONS, interval: 0 }
 
 export function newKeyring(random: (bytes: number) => Buffer, now: number): Keyring {
   return {
-    rotation: ROTATION,
+    rotation: DEFAULT_KEY_ROTATION,
     nameMacKey: random(KEY_BYTES),
     nameKey: random(KEY_BYTES),
     terms: [{ term: 1, installed: now, reserved: 0, key: random(KEY_BYTES) }],
@@ -133,7 +133,7 @@ export function decodeKeyring(bytes: Buffer): Keyring | undefined {
   const [first, ...rest] = terms
   if (first === undefined) return undefined
   return {
-    rotation: format === FORMAT ? decodeRotation(bytes) : ROTATION,
+    rotation: format === FORMAT ? decodeRotation(bytes) : DEFAULT_KEY_ROTATION,
     nameMacKey: copyKey(bytes, 1),
     nameKey: copyKey(bytes, 1 + KEY_BYTES),
     terms: [first, ...rest],

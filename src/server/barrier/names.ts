@@ -23,9 +23,9 @@ const IV_BYTES = 16
  * Size of each name cache, which holds between this many and twice as many recent names. An exact, size-weighted LRU
  * cache took a sixth of the server's time when many entries were each used once.
  */
-const REMEMBERED = 8192
+const NAME_CACHE_SIZE = 8192
 /** Maximum length of a cached path, in characters. Longer paths are rare and are encrypted on every use. */
-const MAX_REMEMBERED_LENGTH = 256
+const MAX_CACHED_PATH_LENGTH = 256
 
 export class Names {
   readonly #macKey: Buffer
@@ -49,7 +49,7 @@ export class Names {
     const folder = slash === -1 ? ROOT : this.storedKey(path.slice(0, slash))
     const name = path.slice(slash + 1)
     const stored = `${folder}/${this.#encrypt(path, name)}`
-    if (path.length <= MAX_REMEMBERED_LENGTH) this.#stored.set(path, stored)
+    if (path.length <= MAX_CACHED_PATH_LENGTH) this.#stored.set(path, stored)
     return stored
   }
 
@@ -59,12 +59,12 @@ export class Names {
   }
 
   /**
-   * Decrypts one page of a listing. `before` is the number of names on earlier pages. Only the first `REMEMBERED` names
+   * Decrypts one page of a listing. `before` is the number of names on earlier pages. Only the first `NAME_CACHE_SIZE` names
    * are cached, so that a long listing does not evict everything else.
    * @throws {BarrierError} `barrier-corrupt` if a name does not belong under this prefix.
    */
   clearNames(prefix: string, storedPrefix: string, names: readonly string[], before: number): string[] {
-    return names.map((name, index) => this.#clearName(prefix, storedPrefix, name, before + index < REMEMBERED))
+    return names.map((name, index) => this.#clearName(prefix, storedPrefix, name, before + index < NAME_CACHE_SIZE))
   }
 
   /**
@@ -81,7 +81,7 @@ export class Names {
     const segment = isFolder ? name.slice(0, -1) : name
     const stored = storedPrefix + segment
     const clear = this.#clear.get(stored) ?? this.#decrypt(prefix, segment)
-    if (remember && stored.length <= 2 * MAX_REMEMBERED_LENGTH) this.#clear.set(stored, clear)
+    if (remember && stored.length <= 2 * MAX_CACHED_PATH_LENGTH) this.#clear.set(stored, clear)
     return isFolder ? `${clear}/` : clear
   }
 
@@ -130,5 +130,5 @@ function addTo(block: Buffer, value: number): void {
 }
 
 function newCache(): QuickLRU<string, string> {
-  return new QuickLRU({ maxSize: REMEMBERED })
+  return new QuickLRU({ maxSize: NAME_CACHE_SIZE })
 }

@@ -3,7 +3,7 @@
  *
  * This runs for every request, so it only keeps a reference to the exchange and builds summaries on demand.
  */
-import type { AnswerCount, RequestUnderWay } from '../engines/system/index.ts'
+import type { ResponseCount, InFlightRequest } from '../engines/system/index.ts'
 import { Durations, type DurationSummary } from '../logical/durations.ts'
 import type { Exchange } from './exchange.ts'
 
@@ -44,7 +44,7 @@ export class Activity {
     return { requests: this.#requestTimes.summary(now), logins: this.#loginTimes.summary(now) }
   }
 
-  underWay(): readonly RequestUnderWay[] {
+  underWay(): readonly InFlightRequest[] {
     return Array.from(this.#underWay, ({ id, time, request }) => ({
       id,
       start: time,
@@ -56,7 +56,7 @@ export class Activity {
   }
 
   /** Returns the response counts in a stable order. */
-  answers(): readonly AnswerCount[] {
+  answers(): readonly ResponseCount[] {
     return [...this.#answers.keys()].sort().flatMap((operation) =>
       // The array is sparse, so this yields only the status classes that occurred.
       Object.entries(this.#answers.get(operation) ?? []).map(([kind, count]) => ({

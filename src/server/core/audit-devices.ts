@@ -20,14 +20,14 @@ import {
   createDevice,
   createDiskReserves,
   type DeviceSettings,
-  type DeviceSurroundings,
+  type AuditDeviceContext,
   holdInFiles,
   readDeviceSettings,
 } from '../audit/index.ts'
 import type { AuditDeviceView, AuditPort } from '../engines/system/index.ts'
 import { invalidRequest } from '../logical/index.ts'
 import type { Storage } from '../storage/index.ts'
-import { Turns } from '../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../base/concurrency/index.ts'
 import type { Report } from './events.ts'
 
 /** Stored at `core/audit` as `{"version":1,"devices":[StoredDevice, ...]}`. The salt is hex-encoded. */
@@ -37,9 +37,9 @@ interface StoredDevice extends AuditDeviceView {
 const TABLE_KEY = 'audit'
 
 /** The host process's resources and limits for audit devices. */
-export interface AuditPlace {
+export interface AuditEnvironment {
   /** Standard output, for `file_path=stdout`. If omitted, stdout devices are unavailable. */
-  readonly stdout?: DeviceSurroundings['stdout']
+  readonly stdout?: AuditDeviceContext['stdout']
   /**
    * Folders that must not contain audit files even if they are inside an audit folder, such as the store's folder.
    * Default: none.
@@ -60,7 +60,7 @@ export interface AuditDevicesOptions {
   readonly broker: AuditBroker
   /** Absolute paths of the allowed audit folders. If empty, no file device can be enabled. */
   readonly folders: readonly string[]
-  readonly place: AuditPlace
+  readonly place: AuditEnvironment
   readonly random: (bytes: number) => Buffer
   readonly now: () => number
   readonly report: Report
@@ -98,10 +98,10 @@ export function createAuditDevices({
     report: (notice) => report({ kind: 'audit-notice', ...notice }),
     hold: holdReserve ? holdInFiles(random) : undefined,
   })
-  const surroundings: DeviceSurroundings = { stdout, reserves }
+  const surroundings: AuditDeviceContext = { stdout, reserves }
   const devices = new Map<string, StoredDevice>()
   // The table is stored as one document, so changes are serialized.
-  const turns = new Turns()
+  const turns = new KeyedMutex()
 
   /**
    * Registers a device with the broker and opens it.
@@ -168,7 +168,9 @@ export function createAuditDevices({
     reports() {
       return broker.status().flatMap((status): AuditDeviceReport[] => {
         const device = devices.get(status.path)
-        return device === undefined ? [] : [{ ...status, type: device.type, place: shownPlace(device, folders) }]
+        return device === undefined
+          ? []
+          : [{ ...status, type: device.type, place: describeAuditDestination(device, folders) }]
       })
     },
     close: () => reserves.close(),
@@ -235,7 +237,7 @@ export function createAuditDevices({
 }
 
 /** Describes where a device writes, based on its options. */
-function shownPlace({ type, options }: AuditDeviceView, folders: readonly string[]): string {
+function describeAuditDestination({ type, options }: AuditDeviceView, folders: readonly string[]): string {
   const { file_path: path = options['path'] ?? '', address = '', socket_type: kind = 'tcp' } = options
   switch (type) {
     case 'file':

@@ -13,7 +13,7 @@ export interface Content {
   readonly batches: AsyncIterable<readonly Write[]>
 }
 
-const ITS_OWN = ['sys/token/', 'core/share-backup']
+const NOT_COPIED_PREFIXES = ['sys/token/', 'core/share-backup']
 /** Number of entries to encrypt per commit. */
 const BATCH = 500
 
@@ -32,7 +32,7 @@ async function* batchesOf(barrier: Barrier): AsyncGenerator<readonly Write[]> {
   const all = barrier.view('')
   let batch: Write[] = []
   for await (const key of keysInSlices((folder) => listInSlices(all, folder))) {
-    const value = ITS_OWN.some((own) => key.startsWith(own)) ? undefined : all.get(key)
+    const value = NOT_COPIED_PREFIXES.some((own) => key.startsWith(own)) ? undefined : all.get(key)
     if (value === undefined) continue
     batch.push({ kind: 'put', key, value })
     if (batch.length < BATCH) continue

@@ -13,7 +13,7 @@ import type { UserLockoutSettings } from '../logical/user-lockout.ts'
 import { createSeal } from '../seal/index.ts'
 import { type PhysicalStorage, stageStorage } from '../storage/index.ts'
 import { Activity } from './activity.ts'
-import type { AuditDeviceReport, AuditPlace } from './audit-devices.ts'
+import type { AuditDeviceReport, AuditEnvironment } from './audit-devices.ts'
 import { createSteadyClock } from './clock.ts'
 import { type Content, contentOf, fill } from './content.ts'
 import type { Report } from './events.ts'
@@ -25,7 +25,7 @@ import type { CoreReply, CoreRequest } from './request.ts'
 import { openSession, type Session } from './session.ts'
 import { createSnapshots } from './snapshots.ts'
 import { isStatusPath, type StatusHost, statusReply } from './status.ts'
-import type { About } from './system-host.ts'
+import type { EmbeddedServerInfo } from './system-host.ts'
 
 export interface CoreOptions {
   readonly storage: PhysicalStorage
@@ -37,7 +37,7 @@ export interface CoreOptions {
   /** Absolute paths of the folders where audit files are allowed. Default: none. */
   readonly auditFolders?: readonly string[]
   /** This process's resources and limits for audit devices. */
-  readonly auditPlace?: AuditPlace
+  readonly auditPlace?: AuditEnvironment
   /** Token TTLs to use when neither the mount nor the request sets them. Default: 768 hours each, as in Vault. */
   readonly leaseTtl?: LeaseTtl
   /** The startup configuration, for `sys/config/state/sanitized`. Must not contain secrets. */
@@ -109,7 +109,7 @@ const elapsed = (): number => performance.now()
 export function createCore(options: CoreOptions): Core {
   const { storage, random = systemRandom, report = () => undefined } = options
   const { now = createSteadyClock(Date.now, elapsed), leaseTtl = SYSTEM_LEASE_TTL } = options
-  const about: About = {
+  const about: EmbeddedServerInfo = {
     started: now(),
     version: options.version ?? '',
     storageType: options.storageType,

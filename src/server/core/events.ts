@@ -7,7 +7,7 @@
  * whose message may contain anything, so it must be filtered through `terminal/error-reason.ts`.
  */
 import type { AuditEvent, Notice } from '../audit/index.ts'
-import type { LoginFlaw } from '../logical/index.ts'
+import type { LoginFailureReason } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'
 
 /** The reason that a request was rejected before it reached the API. */
@@ -60,7 +60,7 @@ export type ServerEvent =
   | { readonly kind: 'audit-opened'; readonly path: string; readonly type: string }
   /** An audit condition that needs the operator's attention, although entries are still being written. */
   | ({ readonly kind: 'audit-notice' } & Notice)
-  | ({ readonly kind: 'login-refused'; readonly mount: string } & LoginFlaw)
+  | ({ readonly kind: 'login-refused'; readonly mount: string } & LoginFailureReason)
   /** A name was locked out after repeated failed logins. `role` is empty if the auth method has no roles. */
   | { readonly kind: 'login-locked'; readonly mount: string; readonly role: string; readonly seconds: number }
   | { readonly kind: 'tokens-expired'; readonly count: number }

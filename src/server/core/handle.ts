@@ -31,7 +31,7 @@ function asksForHelp({ method, query }: CoreRequest): boolean {
   return method === 'GET' && help !== undefined && help !== ''
 }
 
-interface Surroundings {
+interface RequestHandlingContext {
   /** The request's arrival time, in Unix milliseconds. */
   readonly time: number
   /** A monotonic clock, in milliseconds. */
@@ -44,7 +44,7 @@ interface Surroundings {
 export async function handleUnsealed(
   request: CoreRequest,
   session: Session,
-  { time, elapsed, activity, report }: Surroundings,
+  { time, elapsed, activity, report }: RequestHandlingContext,
 ): Promise<CoreReply> {
   const refused = refuseEarly(request)
   if (refused !== undefined) return refused

@@ -1,4 +1,4 @@
-export type { AuditPlace } from './audit-devices.ts'
+export type { AuditEnvironment } from './audit-devices.ts'
 export { type Core, createCore, type InitializeOptions } from './core.ts'
 export type { Flaw, MalformedRequest, Report, ServerEvent } from './events.ts'
 export { systemLeaseTtl } from './lease-ttl.ts'

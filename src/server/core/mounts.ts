@@ -8,7 +8,7 @@ import { invalidRequest, LogicalError } from '../logical/index.ts'
 import type { Backend } from '../logical/index.ts'
 import { INHERIT, type MountConfig } from '../engines/system/index.ts'
 import type { Storage } from '../storage/index.ts'
-import { Turns } from '../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../base/concurrency/index.ts'
 import type { Report } from './events.ts'
 
 export type MountClass = 'secret' | 'auth' | 'system'
@@ -76,7 +76,7 @@ export class MountTable {
   readonly #options: MountTableOptions
   readonly #mounts = new Map<string, Mounted>()
   /** The table is stored as one document, so changes are serialized. */
-  readonly #turns = new Turns()
+  readonly #turns = new KeyedMutex()
   /** Paths of the built-in mounts that have been tuned. */
   readonly #tuned = new Set<string>()
   #longest = 0

@@ -34,7 +34,7 @@ interface Refused {
 }
 
 /** The checks that can reject a request. Their only side effect is to consume a use of a limited-use token. */
-export const JUDGE: readonly Step[] = [
+export const REQUEST_CHECKS: readonly Step[] = [
   { name: 'find-mount', run: findMount },
   { name: 'limit-rate', run: limitRate },
   { name: 'check-wrapping-token', run: checkWrappingToken },
@@ -49,7 +49,7 @@ export const JUDGE: readonly Step[] = [
 
 /** Runs one request. Errors that a client can cause are returned as a `refused` outcome, never thrown. */
 export async function runPipeline(exchange: Exchange, session: Session): Promise<Outcome | Refused> {
-  const refusal = await judge(exchange, session)
+  const refusal = await runRequestChecks(exchange, session)
   const outcome = await execute(exchange, session, refusal)
   await retireSpentToken(exchange, session)
   return outcome
@@ -78,9 +78,9 @@ async function execute(exchange: Exchange, session: Session, refusal: Refused | 
   return outcome
 }
 
-async function judge(exchange: Exchange, session: Session): Promise<Refused | undefined> {
+async function runRequestChecks(exchange: Exchange, session: Session): Promise<Refused | undefined> {
   try {
-    for (const { run } of JUDGE) {
+    for (const { run } of REQUEST_CHECKS) {
       const done = run(exchange, session)
       if (done !== undefined) await done
     }

@@ -39,12 +39,12 @@ import { type Storage, keysInSlices, listInSlices } from '../storage/index.ts'
 import { base62, SERVICE_TOKEN_LENGTH, TokenStore, WrappingTokens } from '../token/index.ts'
 import type { JsonObject } from '../../base/json/index.ts'
 import type { Activity } from './activity.ts'
-import { type AuditDevices, type AuditPlace, createAuditDevices } from './audit-devices.ts'
+import { type AuditDevices, type AuditEnvironment, createAuditDevices } from './audit-devices.ts'
 import type { Report } from './events.ts'
 import { createFacts, type InstalledVersion, noteVersion } from './facts.ts'
 import { Occupancy } from './occupancy.ts'
 import { openSetting, type Setting } from './setting.ts'
-import { type About, createSystemHost, keysPort } from './system-host.ts'
+import { type EmbeddedServerInfo, createSystemHost, keysPort } from './system-host.ts'
 import { effectiveLeaseTtl, type LeaseTtl } from './lease-ttl.ts'
 import { type MountEntry, MountTable } from './mounts.ts'
 
@@ -84,14 +84,14 @@ export interface SessionOptions {
   /** Whether to temporarily lock out users after repeated failed logins. */
   readonly userLockout: boolean
   readonly userLockoutSettings: UserLockoutSettings
-  readonly auditPlace: AuditPlace
+  readonly auditPlace: AuditEnvironment
   readonly report: Report
   /** The system-wide lease TTLs. */
   readonly leaseTtl: LeaseTtl
   readonly activity: Activity
   /** The startup configuration, for `sys/config/state/sanitized`. */
   readonly configState: JsonObject
-  readonly about: About
+  readonly about: EmbeddedServerInfo
   /** Controls the host program's log levels, if it has a log. */
   readonly loggers?: LoggersPort | undefined
   /** Seals the server that this session belongs to. */
@@ -235,7 +235,7 @@ function leaseTtlOf({ config }: MountEntry, system: LeaseTtl): LeaseTtl {
   return effectiveLeaseTtl({ default: config.defaultLeaseTtl, max: config.maxLeaseTtl }, system)
 }
 
-interface BackendSurroundings extends Omit<SessionOptions, 'leaseTtl'> {
+interface BackendDependencies extends Omit<SessionOptions, 'leaseTtl'> {
   readonly tokens: TokenStore
   /** Returns the mount's effective lease TTLs, in seconds. */
   readonly leaseTtl: () => LeaseTtl
@@ -245,7 +245,7 @@ interface BackendSurroundings extends Omit<SessionOptions, 'leaseTtl'> {
 function createBackend(
   entry: MountEntry,
   storage: Storage,
-  { now, random, tokens, leaseTtl }: BackendSurroundings,
+  { now, random, tokens, leaseTtl }: BackendDependencies,
 ): Backend | undefined {
   if (entry.class === 'secret' && entry.type === 'kv') {
     const version = entry.options?.['version']

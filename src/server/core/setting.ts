@@ -4,7 +4,7 @@
  * Invariant: a change takes effect only after it is stored. Changes are serialized.
  */
 import type { Storage } from '../storage/index.ts'
-import { Turns } from '../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../base/concurrency/index.ts'
 
 export interface Setting<T> {
   get(): T
@@ -14,7 +14,7 @@ export interface Setting<T> {
 
 /** Opens the setting stored at `key` as `{"version":1,"value":…}`. Uses `initial` until a value is stored. */
 export function openSetting<T>(storage: Storage, key: string, initial: T): Setting<T> {
-  const turns = new Turns()
+  const turns = new KeyedMutex()
   const bytes = storage.get(key)
   let value =
     bytes === undefined ? initial : (JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly value: T }).value

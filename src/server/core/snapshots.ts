@@ -117,7 +117,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
         storeId: seal.status().storeId,
         now,
       }
-      return withReasons(writeSnapshot(source))
+      return withClientErrors(writeSnapshot(source))
     },
     async restore(upload, force) {
       if (restoring) throw invalidRequest('another snapshot is being restored: wait for it to finish')
@@ -137,7 +137,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
 /**
  * Converts expected failures during a save (the server was sealed, or too many saves are running) into client errors.
  */
-async function* withReasons(chunks: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* withClientErrors(chunks: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
   try {
     yield* chunks
   } catch (error) {

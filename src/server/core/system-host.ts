@@ -48,19 +48,19 @@ interface SystemParts {
 }
 
 /** Server-level settings and operations that the system backend can use. */
-interface ServerPowers {
+interface ServerControls {
   /** The system-wide lease TTLs. */
   readonly leaseTtl: LeaseTtl
   readonly seal: () => Promise<void>
   readonly snapshots: SnapshotsPort
   readonly random: (bytes: number) => Buffer
   readonly facts: FactsPort
-  readonly about: About
+  readonly about: EmbeddedServerInfo
   readonly loggers: LoggersPort | undefined
 }
 
 /** Server information that stays the same across seal and unseal. */
-export interface About {
+export interface EmbeddedServerInfo {
   /** The server's start time, in Unix milliseconds. */
   readonly started: number
   /** The host program's version, or empty if none was provided. */
@@ -74,7 +74,7 @@ export function createSystemHost(
   parts: SystemParts,
   audit: AuditDevices,
   keys: KeysPort,
-  { leaseTtl, seal, snapshots, random, facts, about, loggers }: ServerPowers,
+  { leaseTtl, seal, snapshots, random, facts, about, loggers }: ServerControls,
 ): SystemHost {
   const { mounts, tokens, wrapping, rateLimits, config, now } = parts
   const acl = (token: TokenEntry): Acl => aclOf(token, parts)

@@ -13,7 +13,7 @@ import type { Readable } from 'node:stream'
 import type { Core, CoreReply, Flaw } from '../core/index.ts'
 import type { ByteStream } from '../logical/index.ts'
 import { type BodyBudget, ClientGone, decodeBody, readBody } from './body.ts'
-import { judgeOrigin } from './cors.ts'
+import { checkCorsOrigin } from './cors.ts'
 import type { FaultSource } from './fault.ts'
 import { type Source, sourceOf } from './forwarded.ts'
 import type { Listener } from './listener.ts'
@@ -60,15 +60,15 @@ export interface Answer {
 }
 
 /** Handles one request and returns its response. Rejects only if the client disconnects or on a bug. */
-export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRules): Promise<Answer> {
+export async function respondTo(core: Core, incoming: Incoming, rules: ListenerRules): Promise<Answer> {
   const { listener, faults } = rules
   const source = remoteOf(incoming, listener)
   if (source.kind === 'refused') {
-    note('source', 400, incoming, rules)
+    reportMalformedRequest('source', 400, incoming, rules)
     return answerOf(refusal(400, source.text), listener)
   }
   const { method, url, headers } = incoming
-  const cross = judgeOrigin(core.cors, {
+  const cross = checkCorsOrigin(core.cors, {
     method,
     origin: headers.origin,
     requestedMethod: headers['access-control-request-method'],
@@ -84,7 +84,7 @@ export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRu
     openMetrics: listener.kind === 'tcp' && listener.openMetrics === true,
   })
   if (head.kind === 'refused') {
-    if (head.flaw !== undefined) note(head.flaw, head.reply.status, incoming, rules)
+    if (head.flaw !== undefined) reportMalformedRequest(head.flaw, head.reply.status, incoming, rules)
     return answerOf(head.reply, listener, extra)
   }
   const { request, body: kind } = head
@@ -96,7 +96,7 @@ export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRu
   }
   if (kind === 'none') {
     const reply = core.handle(request)
-    return answerOf(reply instanceof Promise ? await inTime(reply, listener) : reply, listener, extra)
+    return answerOf(reply instanceof Promise ? await withRequestTimeout(reply, listener) : reply, listener, extra)
   }
   if (kind === 'upload') {
     // The listener limits how long the upload may take to arrive. Processing it has no timeout, because it can be very
@@ -111,20 +111,25 @@ export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRu
   const bytes = await readBody(incoming.body, headers['content-length'], maxBytes, incoming.budget)
   const body = decodeBody(bytes, request.contentType)
   if (body.kind === 'refused') {
-    note('body', body.status, incoming, rules)
+    reportMalformedRequest('body', body.status, incoming, rules)
     const tooMuch = body.status === 413 || body.status === 429
     return { ...answerOf(refusal(body.status, body.text), listener, extra), abandon: tooMuch }
   }
   const reply = core.handle(body.kind === 'none' ? request : { ...request, body: body.data })
-  return answerOf(reply instanceof Promise ? await inTime(reply, listener) : reply, listener, extra)
+  return answerOf(reply instanceof Promise ? await withRequestTimeout(reply, listener) : reply, listener, extra)
 }
 
-function note(flaw: Flaw, status: number, { peerAddress }: Incoming, { noteMalformed }: ListenerRules): void {
+function reportMalformedRequest(
+  flaw: Flaw,
+  status: number,
+  { peerAddress }: Incoming,
+  { noteMalformed }: ListenerRules,
+): void {
   noteMalformed({ flaw, status, code: '', address: peerAddress })
 }
 
 const NO_STORE: readonly string[] = ['Cache-Control', 'no-store']
-const ONLY_TLS: readonly string[] = ['Strict-Transport-Security', 'max-age=31536000; includeSubDomains']
+const HSTS_HEADER: readonly string[] = ['Strict-Transport-Security', 'max-age=31536000; includeSubDomains']
 
 export function answerOf(
   { status, body, stream, contentType = 'application/json', headers = [] }: CoreReply,
@@ -140,7 +145,7 @@ export function answerOf(
       ...(body === undefined ? [] : ['Content-Type', contentType]),
       ...(stream === undefined ? [] : ['Content-Type', stream.contentType]),
       ...NO_STORE,
-      ...(secure ? ONLY_TLS : []),
+      ...(secure ? HSTS_HEADER : []),
       ...extra,
       ...headers,
     ],
@@ -157,7 +162,7 @@ function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Sourc
  * Waits for the core's reply, or returns 504 after the request timeout. The request may still complete, so the status
  * must be one that clients do not retry automatically (Airflow retries 500, 502 and 503).
  */
-async function inTime(
+async function withRequestTimeout(
   answer: Promise<CoreReply>,
   { requestTimeoutMs = REQUEST_TIMEOUT_MS }: Listener,
 ): Promise<CoreReply> {

@@ -10,7 +10,11 @@ export type Body =
 
 const TOO_LARGE: Body = { kind: 'refused', status: 413, text: 'http: request body too large' }
 
-const CROWDED: Body = { kind: 'refused', status: 429, text: 'too many concurrent request bodies on this connection' }
+const OVER_BUDGET: Body = {
+  kind: 'refused',
+  status: 429,
+  text: 'too many concurrent request bodies on this connection',
+}
 
 /** How many more bytes of incoming request bodies a connection may buffer. */
 export interface BodyBudget {
@@ -77,7 +81,7 @@ export class ClientGone extends Error {
  */
 export function decodeBody(bytes: Buffer | 'too-large' | 'crowded', contentType: string): Body {
   if (bytes === 'too-large') return TOO_LARGE
-  if (bytes === 'crowded') return CROWDED
+  if (bytes === 'crowded') return OVER_BUDGET
   if (bytes.length === 0) return { kind: 'none' }
   if (!isUtf8(bytes)) return { kind: 'refused', status: 400, text: 'error parsing JSON' }
   const text = bytes.toString('utf8')

@@ -22,7 +22,7 @@ const METHODS = ['DELETE', 'GET', 'OPTIONS', 'POST', 'PUT', 'LIST']
 const PASS: CorsVerdict = { kind: 'pass', headers: [] }
 const MAX_AGE_SECONDS = 300
 
-export function judgeOrigin(cors: CorsConfig | undefined, request: CrossOriginRequest): CorsVerdict {
+export function checkCorsOrigin(cors: CorsConfig | undefined, request: CrossOriginRequest): CorsVerdict {
   const { method, origin, requestedMethod } = request
   if (cors === undefined || origin === undefined || origin === '') return PASS
   if (!allows(cors, origin)) return { kind: 'answer', reply: refusal(403, 'origin not allowed'), headers: [] }

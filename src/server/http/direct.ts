@@ -27,19 +27,19 @@ export interface DirectOptions {
 }
 
 /** Returns a function that handles in-process requests. The function never rejects. */
-export function answerDirectly(
+export function createDirectHandler(
   core: Core,
   { maxBodyBytes, onInternalError }: DirectOptions,
 ): (request: DirectRequest) => Promise<DirectAnswer> {
   const answer = async ({ method, path, headers, body }: DirectRequest): Promise<DirectAnswer> => {
     const head = readHead({ method, url: path, headers, ...SELF })
-    if (head.kind === 'refused') return inText(head.reply)
+    if (head.kind === 'refused') return toDirectResponse(head.reply)
     const { request, body: kind } = head
-    if (kind !== 'document' || body === undefined) return inText(await core.handle(request))
+    if (kind !== 'document' || body === undefined) return toDirectResponse(await core.handle(request))
     const bytes = Buffer.from(body)
     const decoded = decodeBody(bytes.length > maxBodyBytes ? 'too-large' : bytes, request.contentType)
-    if (decoded.kind === 'refused') return inText(refusal(decoded.status, decoded.text))
-    return inText(await core.handle(decoded.kind === 'none' ? request : { ...request, body: decoded.data }))
+    if (decoded.kind === 'refused') return toDirectResponse(refusal(decoded.status, decoded.text))
+    return toDirectResponse(await core.handle(decoded.kind === 'none' ? request : { ...request, body: decoded.data }))
   }
   return async (request) => {
     try {
@@ -56,7 +56,7 @@ export const INTERNAL_ERROR = '{"errors":["internal error"]}\n'
 /** The remote address that the audit log shows for in-process requests. Port 0 means that no socket was used. */
 const SELF = { remoteAddress: '127.0.0.1', remotePort: 0, openMetrics: false } as const
 
-function inText(reply: CoreReply): DirectAnswer {
+function toDirectResponse(reply: CoreReply): DirectAnswer {
   // The stream has not been read yet, so it has no resources to release.
   const { status, body } =
     reply.stream === undefined ? reply : refusal(400, 'this endpoint is only available over HTTP')

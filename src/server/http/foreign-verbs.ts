@@ -21,7 +21,7 @@ import { Duplex } from 'node:stream'
 
 export type ForeignVerb = 'LIST' | 'SCAN' | 'HELP'
 
-interface Disguise {
+interface VerbSubstitution {
   readonly verb: ForeignVerb
   /** The verb and its trailing space, as sent on the wire. */
   readonly start: Buffer
@@ -32,16 +32,16 @@ interface Disguise {
   readonly taken: number
 }
 
-const disguise = (verb: ForeignVerb, standIn: string, taken: number): Disguise => ({
+const verbSubstitution = (verb: ForeignVerb, standIn: string, taken: number): VerbSubstitution => ({
   verb,
   start: Buffer.from(`${verb} `),
   standIn: Buffer.from(`${standIn} `),
   taken,
 })
-const DISGUISES: readonly Disguise[] = [
-  disguise('LIST', 'SEARCH', 2),
-  disguise('SCAN', 'SOURCE', 1),
-  disguise('HELP', 'REPORT', 2),
+const VERB_SUBSTITUTIONS: readonly VerbSubstitution[] = [
+  verbSubstitution('LIST', 'SEARCH', 2),
+  verbSubstitution('SCAN', 'SOURCE', 1),
+  verbSubstitution('HELP', 'REPORT', 2),
 ]
 
 interface ParseError extends Error {
@@ -195,10 +195,10 @@ export function acceptForeignVerbs(
       refuseInTurn(error, socket)
       return
     }
-    const theirs = beside(own.get(socket) ?? [], listenersOf(socket))
+    const theirs = listenersExcept(own.get(socket) ?? [], listenersOf(socket))
     if (socket instanceof TakenConnection) socket.stopReading()
     else
-      letGo(
+      detachListeners(
         socket as Socket,
         theirs.filter(([name]) => READING.has(name)),
       )
@@ -206,7 +206,7 @@ export function acceptForeignVerbs(
     const connection = new TakenConnection(wire, found.verb, found.first)
     const resumeWhenIdle = (): void => {
       if ((inProgress.get(socket)?.size ?? 0) > 0) return
-      waiting.set(socket, NOTHING)
+      waiting.set(socket, NOOP)
       // Deferred so that the handover never runs inside the parser's own callback.
       setImmediate(() => handOver(socket, theirs, connection, () => server.emit(event, connection)))
     }
@@ -219,7 +219,7 @@ export function acceptForeignVerbs(
  * The `waiting` callback for a connection that has been replaced. It must not be a closure: the first connection lives
  * as long as the socket, so a closure would keep every later connection in memory through the map.
  */
-const NOTHING = (): void => undefined
+const NOOP = (): void => undefined
 
 /**
  * If the rejected request line starts with a foreign verb, returns that verb and the data from that line on, rewritten
@@ -227,7 +227,7 @@ const NOTHING = (): void => undefined
  */
 function foreignRequest({ rawPacket, bytesParsed }: ParseError): { verb: ForeignVerb; first: Buffer } | undefined {
   if (rawPacket === undefined || bytesParsed === undefined) return undefined
-  for (const { verb, start, standIn, taken } of DISGUISES) {
+  for (const { verb, start, standIn, taken } of VERB_SUBSTITUTIONS) {
     const from = bytesParsed - taken
     const behind = from + start.length
     if (from >= 0 && rawPacket.subarray(from, behind).equals(start))
@@ -244,7 +244,7 @@ function handOver(before: Duplex, theirs: Listeners, connection: TakenConnection
     return
   }
   if (before instanceof TakenConnection) before.retire()
-  else letGo(wire, theirs)
+  else detachListeners(wire, theirs)
   wire.setTimeout(0)
   serveAgain()
 }
@@ -253,7 +253,7 @@ function handOver(before: Duplex, theirs: Listeners, connection: TakenConnection
  * Detaches the first parser from the socket. Removes the server's listeners and calls its `close` listeners, so that
  * Node releases the parser.
  */
-function letGo(wire: Socket, theirs: Listeners): void {
+function detachListeners(wire: Socket, theirs: Listeners): void {
   for (const [event, listeners] of theirs) {
     for (const listener of listeners) {
       wire.off(event, listener)
@@ -272,7 +272,7 @@ function listenersOf(socket: Duplex): Listeners {
 }
 
 /** Returns the listeners in `all` that are not in `own`, so that the TLS layer's listeners stay attached. */
-function beside(own: Listeners, all: Listeners): Listeners {
+function listenersExcept(own: Listeners, all: Listeners): Listeners {
   return all.map(([event, listeners], index) => {
     const kept = own[index]?.[1] ?? []
     return [event, listeners.filter((listener) => !kept.includes(listener))] as const

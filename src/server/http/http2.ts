@@ -23,11 +23,11 @@ import {
 import type { Server as SecureServer } from 'node:https'
 import type { Duplex } from 'node:stream'
 import type { Core } from '../core/index.ts'
-import { type Answer, answerOf, answerTo, type ListenerRules, MAX_BODY_BYTES } from './answer.ts'
+import { type Answer, answerOf, respondTo, type ListenerRules, MAX_BODY_BYTES } from './answer.ts'
 import { type BodyBudget, ClientGone } from './body.ts'
 import { INTERNAL_ERROR } from './direct.ts'
 import { IDLE_TIMEOUT_MS, REQUEST_TIMEOUT_MS } from './open.ts'
-import { Patience } from './patience.ts'
+import { BurstLimiter } from './burst-limiter.ts'
 import { refusal, refusalFor } from './request.ts'
 import { sendStream } from './stream.ts'
 
@@ -42,7 +42,7 @@ const MAX_HEADER_BYTES = 64 * 1024
 const RESETS = { atOnce: 200, eachSecond: 20 }
 
 /** Node's error codes for frames that nghttp2 rejects. */
-const OF_FRAMES = /^ERR_HTTP2_(?:ERROR|TOO_MANY_INVALID_FRAMES)$/
+const FRAMING_ERROR_CODES = /^ERR_HTTP2_(?:ERROR|TOO_MANY_INVALID_FRAMES)$/
 
 const { NGHTTP2_CANCEL, NGHTTP2_ENHANCE_YOUR_CALM, NGHTTP2_NO_ERROR, NGHTTP2_REFUSED_STREAM } = constants
 
@@ -52,7 +52,7 @@ export interface Http2Options {
   readonly report: (error: unknown, where: string) => void
 }
 
-export interface Http2Side {
+export interface Http2Handle {
   /** Closes all sessions, giving requests in progress up to `withinMs` to finish. */
   close(withinMs: number): void
 }
@@ -61,7 +61,7 @@ export interface Http2Side {
 interface Connection {
   readonly session: ServerHttp2Session
   readonly budget: BodyBudget
-  readonly resetLimiter: Patience
+  readonly resetLimiter: BurstLimiter
   readonly peerAddress: string
   readonly peerPort: number
   inProgress: number
@@ -70,7 +70,7 @@ interface Connection {
 /**
  * Takes over the connections of `server` that negotiated `h2`. The server continues to handle all other connections.
  */
-export function speakHttp2(server: SecureServer, options: Http2Options): Http2Side {
+export function enableHttp2(server: SecureServer, options: Http2Options): Http2Handle {
   const { rules } = options
   const { listener } = rules
   const sessions = new Set<ServerHttp2Session>()
@@ -91,14 +91,14 @@ export function speakHttp2(server: SecureServer, options: Http2Options): Http2Si
     const connection: Connection = {
       session,
       budget: { left: Math.max(2 * MAX_BODY_BYTES, listener.maxBodyBytes ?? 0) },
-      resetLimiter: new Patience(RESETS, Date.now()),
+      resetLimiter: new BurstLimiter(RESETS, Date.now()),
       peerAddress: session.socket.remoteAddress ?? '',
       peerPort: session.socket.remotePort ?? 0,
       inProgress: 0,
     }
     session.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
       // Report only framing errors, not socket errors or errors that the peer reports about itself.
-      if (OF_FRAMES.test(code))
+      if (FRAMING_ERROR_CODES.test(code))
         rules.noteMalformed({ flaw: 'framing', status: 0, code, address: connection.peerAddress })
     })
     session.setTimeout(listener.idleTimeoutMs ?? IDLE_TIMEOUT_MS)
@@ -134,7 +134,7 @@ function accept(
   // Stream errors are caused by the peer, so ignore them. The outcome of the request is reported through its response.
   stream.on('error', () => undefined)
   const strike = (): void => {
-    if (!connection.resetLimiter.strike(Date.now())) endUncalm(connection, options.rules)
+    if (!connection.resetLimiter.strike(Date.now())) closeAbusiveSession(connection, options.rules)
   }
   // The client reset the stream before handling began.
   if (stream.destroyed || stream.closed) {
@@ -155,7 +155,7 @@ function accept(
   })
 }
 
-function endUncalm({ session, peerAddress }: Connection, { noteMalformed }: ListenerRules): void {
+function closeAbusiveSession({ session, peerAddress }: Connection, { noteMalformed }: ListenerRules): void {
   if (session.destroyed) return
   noteMalformed({ flaw: 'resets', status: 0, code: '', address: peerAddress })
   session.destroy(new Error('too many resets on one connection'), NGHTTP2_ENHANCE_YOUR_CALM)
@@ -177,11 +177,11 @@ async function serve(
   let answer: Answer
   try {
     answer = await Promise.race([
-      lateBody(stream, withinMs, () => {
+      onBodyTimeout(stream, withinMs, () => {
         rules.noteMalformed({ flaw: 'late', status: 408, code: '', address: peerAddress })
         return answerOf(refusal(408, undefined), listener)
       }),
-      answerTo(
+      respondTo(
         core,
         {
           method,
@@ -208,7 +208,7 @@ async function serve(
   try {
     const begin = (): void => stream.respond({ ...byName(answer.headers), ':status': answer.status })
     await sendStream(stream, answer.stream, { begin, stallMs: withinMs })
-    await over(stream, withinMs)
+    await waitForStreamClose(stream, withinMs)
   } catch (error) {
     const clientError = refusalFor(error)
     if (clientError === undefined) report(error, method)
@@ -218,7 +218,7 @@ async function serve(
 }
 
 /** Resolves with the given response if the body does not arrive within `withinMs`. Otherwise never resolves. */
-function lateBody(stream: ServerHttp2Stream, withinMs: number, answer: () => Answer): Promise<Answer> {
+function onBodyTimeout(stream: ServerHttp2Stream, withinMs: number, answer: () => Answer): Promise<Answer> {
   return new Promise((resolve) => {
     if (stream.endAfterHeaders) return
     const timer = setTimeout(() => resolve(answer()), withinMs)
@@ -232,7 +232,7 @@ function lateBody(stream: ServerHttp2Stream, withinMs: number, answer: () => Ans
  * response in time.
  */
 function send(stream: ServerHttp2Stream, { status, headers, body }: Answer, withinMs: number): Promise<void> {
-  const done = over(stream, withinMs)
+  const done = waitForStreamClose(stream, withinMs)
   // Close the stream without reading the rest of the request.
   stream.once('finish', () => {
     if (!stream.endAfterHeaders && !stream.readableEnded) stream.close(NGHTTP2_NO_ERROR)
@@ -245,7 +245,7 @@ function send(stream: ServerHttp2Stream, { status, headers, body }: Answer, with
 }
 
 /** Resolves when the stream closes. Cancels the stream if it is still open after `withinMs`. */
-function over(stream: ServerHttp2Stream, withinMs: number): Promise<void> {
+function waitForStreamClose(stream: ServerHttp2Stream, withinMs: number): Promise<void> {
   return new Promise((resolve) => {
     if (stream.closed) {
       resolve()

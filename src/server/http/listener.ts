@@ -61,7 +61,7 @@ export type Listener = TcpListener | UnixListener
 export class ListenError extends CodedError<'listen-port-taken' | 'listen-refused' | 'listen-tls'> {}
 
 /** Formats a listener's address: `127.0.0.1:8200`, `[::1]:8200` or a socket path. */
-export function placeOf(listener: Listener): string {
+export function listenerAddressOf(listener: Listener): string {
   if (listener.kind === 'unix') return listener.path
   return `${listener.host.includes(':') ? `[${listener.host}]` : listener.host}:${listener.port}`
 }

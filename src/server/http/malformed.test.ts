@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import type { MalformedRequest } from '../core/index.ts'
-import { tellingSome } from './malformed.ts'
+import { rateLimitedReporter } from './malformed.ts'
 
 it('tells twenty at once and then one a second, with the count of the others', () => {
   const told: MalformedRequest[] = []
   const clock = { now: 0 }
-  const note = tellingSome(
+  const note = rateLimitedReporter(
     (request) => told.push(request),
     () => clock.now,
   )

@@ -6,18 +6,18 @@
  * ones are counted.
  */
 import type { MalformedRequest } from '../core/index.ts'
-import { Patience } from './patience.ts'
+import { BurstLimiter } from './burst-limiter.ts'
 
 export type NoteMalformed = (request: Omit<MalformedRequest, 'untold'>) => void
 
-const TOLD = { atOnce: 20, eachSecond: 1 }
+const REPORT_RATE_LIMIT = { atOnce: 20, eachSecond: 1 }
 
 /**
  * Wraps `tell` in a rate limit. Each report includes the number suppressed since the previous one. `now` returns Unix
  * milliseconds.
  */
-export function tellingSome(tell: (request: MalformedRequest) => void, now: () => number): NoteMalformed {
-  const limiter = new Patience(TOLD, now())
+export function rateLimitedReporter(tell: (request: MalformedRequest) => void, now: () => number): NoteMalformed {
+  const limiter = new BurstLimiter(REPORT_RATE_LIMIT, now())
   let untold = 0
   return (request) => {
     if (limiter.strike(now())) {

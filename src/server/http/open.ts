@@ -12,7 +12,7 @@ import { createSecureContext } from 'node:tls'
 import {
   ListenError,
   type Listener,
-  placeOf,
+  listenerAddressOf,
   type TcpListener,
   type TlsSettings,
   type UnixListener,
@@ -39,15 +39,15 @@ export function createHttpServer(listener: Listener): Server {
   }
   if (listener.kind === 'unix' || listener.tls === undefined) return createServer(options)
   const { tls } = listener
-  return withPair(listener, () => createSecureServer({ ...options, ...secureOptions(tls) }))
+  return withKeyPairErrors(listener, () => createSecureServer({ ...options, ...secureOptions(tls) }))
 }
 
 /**
  * Replaces the certificate, key and client CA for new connections. Open connections are not affected.
  * @throws {ListenError} if the new settings cannot be used, in which case the server keeps the old ones
  */
-export function renewPair(server: SecureServer, listener: TcpListener, tls: TlsSettings): void {
-  withPair(listener, () => {
+export function renewTlsKeyPair(server: SecureServer, listener: TcpListener, tls: TlsSettings): void {
+  withKeyPairErrors(listener, () => {
     const { cert, key, ...rest } = secureOptions(tls)
     // Validate first, because `setSecureContext` discards the old certificate and key before it checks the new ones.
     createSecureContext({ ...rest, cert, key })
@@ -55,14 +55,14 @@ export function renewPair(server: SecureServer, listener: TcpListener, tls: TlsS
   })
 }
 
-function withPair<T>(listener: Listener, use: () => T): T {
+function withKeyPairErrors<T>(listener: Listener, use: () => T): T {
   try {
     return use()
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause)
     throw new ListenError(
       'listen-tls',
-      `cannot use the certificate and key for ${placeOf(listener)} (${reason}): both must be in PEM format, match each other and have no passphrase`,
+      `cannot use the certificate and key for ${listenerAddressOf(listener)} (${reason}): both must be in PEM format, match each other and have no passphrase`,
       { cause },
     )
   }
@@ -84,7 +84,7 @@ function secureOptions(tls: TlsSettings) {
 
 /** @throws {ListenError} */
 export async function bind(server: Server, listener: Listener): Promise<void> {
-  const place = placeOf(listener)
+  const place = listenerAddressOf(listener)
   try {
     if (listener.kind === 'tcp') await listening(server, { host: listener.host, port: listener.port })
     else await bindSocketFile(server, listener)
@@ -92,7 +92,7 @@ export async function bind(server: Server, listener: Listener): Promise<void> {
     if (cause instanceof ListenError) throw cause
     const { code, message } = cause as NodeJS.ErrnoException
     throw code === 'EADDRINUSE'
-      ? new ListenError('listen-port-taken', takenText(listener), { cause })
+      ? new ListenError('listen-port-taken', addressInUseMessage(listener), { cause })
       : new ListenError(
           'listen-refused',
           `cannot listen on ${place} (${code ?? message}): choose another address or port`,
@@ -101,8 +101,8 @@ export async function bind(server: Server, listener: Listener): Promise<void> {
   }
 }
 
-function takenText(listener: Listener): string {
-  const place = placeOf(listener)
+function addressInUseMessage(listener: Listener): string {
+  const place = listenerAddressOf(listener)
   return listener.kind === 'tcp'
     ? `${place} is in use by another process: stop that process, or choose another port with --port`
     : `${place} already exists and is not a stale socket: remove it, stop the server that uses it, or choose another path`
@@ -112,7 +112,7 @@ async function bindSocketFile(server: Server, { path, mode = 0o600, uid, gid }: 
   try {
     await listening(server, { path })
   } catch (error) {
-    if (!(await isLeftBehind(error, path))) throw error
+    if (!(await isStaleSocket(error, path))) throw error
     unlinkSync(path)
     await listening(server, { path })
   }
@@ -135,7 +135,7 @@ function listening(server: Server, where: { host: string; port: number } | { pat
   })
 }
 
-async function isLeftBehind(error: unknown, path: string): Promise<boolean> {
+async function isStaleSocket(error: unknown, path: string): Promise<boolean> {
   if (!(error instanceof Error && 'code' in error && error.code === 'EADDRINUSE')) return false
   if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() !== true) return false
   return new Promise((resolve) => {

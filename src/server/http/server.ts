@@ -8,15 +8,15 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { Server as SecureServer } from 'node:https'
 import type { Duplex } from 'node:stream'
 import type { Core, MalformedRequest } from '../core/index.ts'
-import { type Answer, answerOf, answerTo, type ListenerRules } from './answer.ts'
+import { type Answer, answerOf, respondTo, type ListenerRules } from './answer.ts'
 import { ClientGone } from './body.ts'
 import { INTERNAL_ERROR } from './direct.ts'
 import type { FaultSource } from './fault.ts'
 import { acceptForeignVerbs, takeForeignVerb } from './foreign-verbs.ts'
-import { type Http2Side, speakHttp2 } from './http2.ts'
-import { ListenError, type Listener, placeOf, type TcpListener, type TlsSettings } from './listener.ts'
-import { type NoteMalformed, tellingSome } from './malformed.ts'
-import { bind, createHttpServer, renewPair, REQUEST_TIMEOUT_MS } from './open.ts'
+import { type Http2Handle, enableHttp2 } from './http2.ts'
+import { ListenError, type Listener, listenerAddressOf, type TcpListener, type TlsSettings } from './listener.ts'
+import { type NoteMalformed, rateLimitedReporter } from './malformed.ts'
+import { bind, createHttpServer, renewTlsKeyPair, REQUEST_TIMEOUT_MS } from './open.ts'
 import { NO_ERRORS, refusalFor } from './request.ts'
 import { sendStream } from './stream.ts'
 
@@ -39,7 +39,7 @@ export interface HttpOptions {
   readonly testOnlyFaults?: FaultSource
 }
 
-export interface HttpFront {
+export interface HttpLayer {
   /** One address per listener: `http://127.0.0.1:8200`, `https://[::1]:8200`, `unix:///run/plenum.sock`. */
   readonly addresses: readonly string[]
   /**
@@ -72,12 +72,12 @@ interface Rules extends ListenerRules {
  * Opens all listeners.
  * @throws {ListenError} if any listener cannot be opened, in which case none is left open
  */
-export async function listen(core: Core, options: HttpOptions): Promise<HttpFront> {
+export async function listen(core: Core, options: HttpOptions): Promise<HttpLayer> {
   const report = options.onInternalError ?? (() => undefined)
-  const noteMalformed = tellingSome(options.onMalformed ?? (() => undefined), Date.now)
+  const noteMalformed = rateLimitedReporter(options.onMalformed ?? (() => undefined), Date.now)
   const stop: Stop = { begun: false }
   const servers: Server[] = []
-  const http2Handles: Http2Side[] = []
+  const http2Handles: Http2Handle[] = []
   /**
    * The latest request on each connection. Pipelined requests are chained after it, because Node would otherwise run
    * them concurrently and out of order.
@@ -106,7 +106,7 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpFron
           })
         answering.set(message.socket, before === undefined ? answer() : before.then(answer))
       })
-      if (server instanceof SecureServer) http2Handles.push(speakHttp2(server, { core, rules, report }))
+      if (server instanceof SecureServer) http2Handles.push(enableHttp2(server, { core, rules, report }))
       acceptForeignVerbs(server, secure ? 'secureConnection' : 'connection', (error, socket) =>
         refuseUnparsable(error, socket, noteMalformed),
       )
@@ -121,7 +121,7 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpFron
   const renewTls = (fresh: readonly Listener[]): TlsRenewal[] =>
     options.listeners.flatMap((listener, index): TlsRenewal[] => {
       const server = servers[index]
-      const next = fresh.find((one) => placeOf(one) === placeOf(listener))
+      const next = fresh.find((one) => listenerAddressOf(one) === listenerAddressOf(listener))
       if (!(server instanceof SecureServer) || listener.kind === 'unix') return []
       if (next === undefined || next.kind === 'unix' || next.tls === undefined) return []
       return [renewOne(server, listener, next.tls, addresses[index] ?? '')]
@@ -131,7 +131,7 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpFron
 
 function renewOne(server: SecureServer, listener: TcpListener, tls: TlsSettings, address: string): TlsRenewal {
   try {
-    renewPair(server, listener, tls)
+    renewTlsKeyPair(server, listener, tls)
     return { kind: 'renewed', address }
   } catch (error) {
     if (!(error instanceof ListenError)) throw error
@@ -143,7 +143,7 @@ function addressOf(server: Server, listener: Listener): string {
   if (listener.kind === 'unix') return `unix://${listener.path}`
   const bound = server.address()
   const port = typeof bound === 'object' && bound !== null ? bound.port : listener.port
-  return `${listener.tls === undefined ? 'http' : 'https'}://${placeOf({ ...listener, port })}`
+  return `${listener.tls === undefined ? 'http' : 'https'}://${listenerAddressOf({ ...listener, port })}`
 }
 
 function stopServer(server: Server, withinMs: number): Promise<void> {
@@ -160,7 +160,7 @@ function stopServer(server: Server, withinMs: number): Promise<void> {
 
 async function serve(core: Core, message: IncomingMessage, response: ServerResponse, rules: Rules): Promise<void> {
   const { socket } = message
-  const answer = await answerTo(
+  const answer = await respondTo(
     core,
     {
       method: takeForeignVerb(socket) ?? message.method ?? '',

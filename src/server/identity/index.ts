@@ -15,7 +15,7 @@
  */
 import { createHash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import { Turns } from '../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../base/concurrency/index.ts'
 import type { LoginName } from '../logical/index.ts'
 import type { Storage, Write } from '../storage/index.ts'
 
@@ -28,7 +28,7 @@ export interface EntitiesOptions {
 }
 
 /** The maximum number of entities and login names to cache in memory. */
-const CACHED = 10_000
+const MAX_CACHED_ENTITIES = 10_000
 const ALIAS_VERSION = 1
 const ENTITY_VERSION = 2
 
@@ -52,9 +52,9 @@ export interface EntityAlias {
 
 export class Entities {
   readonly #options: EntitiesOptions
-  readonly #entities = new LRUCache<string, Entity>({ max: CACHED })
-  readonly #known = new LRUCache<string, string>({ max: CACHED })
-  readonly #turns = new Turns()
+  readonly #entities = new LRUCache<string, Entity>({ max: MAX_CACHED_ENTITIES })
+  readonly #known = new LRUCache<string, string>({ max: MAX_CACHED_ENTITIES })
+  readonly #turns = new KeyedMutex()
 
   constructor(options: EntitiesOptions) {
     this.#options = options
@@ -84,7 +84,7 @@ export class Entities {
     const entity: Entity = {
       id,
       name,
-      metadata: NOTHING,
+      metadata: NO_METADATA,
       // Omit aliases whose mount has been removed.
       aliases: (aliases ?? this.#aliasesOf(id)).filter((alias) => this.#find(aliasKey(alias)) === id).map(showAlias),
       groups: [],
@@ -159,15 +159,15 @@ function put(key: string, record: object): Write {
   return { kind: 'put', key, value: Buffer.from(JSON.stringify(record)) }
 }
 
-const NOTHING: Readonly<Record<string, string>> = Object.freeze(Object.create(null) as Record<string, string>)
+const NO_METADATA: Readonly<Record<string, string>> = Object.freeze(Object.create(null) as Record<string, string>)
 
 function showAlias(alias: LoginName): EntityAlias {
   return {
     mountAccessor: alias.accessor,
     id: aliasId(alias),
     name: alias.alias,
-    metadata: NOTHING,
-    customMetadata: NOTHING,
+    metadata: NO_METADATA,
+    customMetadata: NO_METADATA,
   }
 }
 

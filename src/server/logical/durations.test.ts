@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { Durations, HALF_MS } from './durations.ts'
+import { Durations, HALF_WINDOW_MS } from './durations.ts'
 
 function noted(times: readonly number[], at = 0): Durations {
   const durations = new Durations()
@@ -42,15 +42,15 @@ describe('durations', () => {
 
   it('lately is the last ten to twenty seconds; what is counted and summed stays', () => {
     const durations = noted([100], 0)
-    durations.note(10, HALF_MS)
-    expect(durations.summary(HALF_MS).lately).toMatchObject({ count: 2, least: 10, most: 100 })
-    durations.note(1, 2 * HALF_MS)
-    expect(durations.summary(2 * HALF_MS)).toMatchObject({
+    durations.note(10, HALF_WINDOW_MS)
+    expect(durations.summary(HALF_WINDOW_MS).lately).toMatchObject({ count: 2, least: 10, most: 100 })
+    durations.note(1, 2 * HALF_WINDOW_MS)
+    expect(durations.summary(2 * HALF_WINDOW_MS)).toMatchObject({
       count: 3,
       sum: 111,
       lately: { count: 2, sum: 11, most: 10 },
     })
-    const later = durations.summary(9 * HALF_MS)
+    const later = durations.summary(9 * HALF_WINDOW_MS)
     expect(later).toMatchObject({ count: 3, sum: 111, lately: { count: 0, most: 0 } })
     expect(later.lately.quantile(0.5)).toBeNaN()
   })

@@ -25,13 +25,13 @@ export interface DurationSummary {
 }
 
 /** Half the length of the recent window, in ms. */
-export const HALF_MS = 10_000
+export const HALF_WINDOW_MS = 10_000
 const GROWTH = Math.log(1.05)
 /** The histogram's lower bound, in ms. Shorter durations go into the first bucket. */
 const SHORTEST = 0.001
 const BUCKETS = Math.ceil(Math.log(1e9) / GROWTH)
 
-class Half {
+class HalfWindow {
   began = 0
   count = 0
   sum = 0
@@ -54,8 +54,8 @@ class Half {
 export class Durations {
   #count = 0
   #sum = 0
-  #now = new Half()
-  #before = new Half()
+  #now = new HalfWindow()
+  #before = new HalfWindow()
 
   /**
    * Records an operation that took `ms` and finished at `at`. Both are in ms and must come from the same monotonic
@@ -78,7 +78,7 @@ export class Durations {
   summary(at: number): DurationSummary {
     this.#turn(at)
     const halves = [this.#before, this.#now]
-    const total = (of: (half: Half) => number): number => halves.reduce((sum, half) => sum + of(half), 0)
+    const total = (of: (half: HalfWindow) => number): number => halves.reduce((sum, half) => sum + of(half), 0)
     const count = total((half) => half.count)
     const sum = total((half) => half.sum)
     const mean = count === 0 ? 0 : sum / count
@@ -105,11 +105,11 @@ export class Durations {
 
   #turn(at: number): void {
     const passed = at - this.#now.began
-    if (passed < HALF_MS) return
+    if (passed < HALF_WINDOW_MS) return
     const next = this.#before
     this.#before = this.#now
     this.#now = next
-    if (passed >= 2 * HALF_MS) this.#before.begin(at)
+    if (passed >= 2 * HALF_WINDOW_MS) this.#before.begin(at)
     next.begin(at)
   }
 }

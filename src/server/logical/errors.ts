@@ -20,7 +20,7 @@ const STATUS = {
 export type LogicalErrorCode = keyof typeof STATUS
 
 /** Why a login failed. Reported to the server's operator, never to the client. */
-export interface LoginFlaw {
+export interface LoginFailureReason {
   /** The name of an existing role. */
   readonly role: string
   /** What was wrong with the secret ID. `unknown` means never issued, destroyed or out of uses. */
@@ -30,13 +30,13 @@ export interface LoginFlaw {
 export class LogicalError extends Error {
   readonly code: LogicalErrorCode
   readonly channel: 'bare' | 'wrapped'
-  readonly flaw: LoginFlaw | undefined
+  readonly flaw: LoginFailureReason | undefined
 
   constructor(
     code: LogicalErrorCode,
     text: string,
     channel: 'bare' | 'wrapped',
-    options?: { readonly cause?: unknown; readonly flaw?: LoginFlaw | undefined },
+    options?: { readonly cause?: unknown; readonly flaw?: LoginFailureReason | undefined },
   ) {
     super(text, options)
     this.code = code
@@ -76,7 +76,7 @@ export function upgrading(): LogicalError {
  * Creates a 400 error for a login with wrong credentials. Unlike `invalidRequest`, it counts towards the user's
  * lockout.
  */
-export function invalidCredentials(text: string, flaw?: LoginFlaw): LogicalError {
+export function invalidCredentials(text: string, flaw?: LoginFailureReason): LogicalError {
   return new LogicalError('invalid-credentials', text, 'bare', { flaw })
 }
 export function permissionDenied(): LogicalError {

@@ -5,7 +5,7 @@ export {
   invalidCredentials,
   invalidRequest,
   LogicalError,
-  type LoginFlaw,
+  type LoginFailureReason,
   permissionDenied,
   unsupportedOperation,
   unsupportedPath,
@@ -27,6 +27,6 @@ export type {
   TokenEntry,
   WrapInfo,
 } from './logical.ts'
-export { declaredNames, parameterWarnings, warned } from './parameter-warnings.ts'
+export { declaredNames, parameterWarnings, appendWarnings } from './parameter-warnings.ts'
 export { pathTemplates } from './path-templates.ts'
 export { isKeyPath, NAME, type PathParameters, type Route, router } from './routes.ts'

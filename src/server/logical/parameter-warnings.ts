@@ -8,7 +8,7 @@ import { type Description, PAGE_FIELDS } from './declared-fields.ts'
 import type { LogicalRequest, LogicalResponse } from './logical.ts'
 import { isGiven } from './fields.ts'
 
-const NOTHING: readonly string[] = []
+const NO_WARNINGS: readonly string[] = []
 
 /** Returns the declared field names, or `undefined` if the path accepts any name without a warning. */
 export function declaredNames({ fields, arbitrary }: Description): ReadonlySet<string> | undefined {
@@ -26,15 +26,15 @@ export function parameterWarnings(
 ): readonly string[] {
   const names = Object.keys(data)
   // Fast path: most requests have no fields.
-  if (names.length === 0) return NOTHING
+  if (names.length === 0) return NO_WARNINGS
   // The pipeline itself reads and sets the pagination fields of a list (`pagination_limit`).
   const isPage = (name: string): boolean =>
     (operation === 'list' || operation === 'scan') && Object.hasOwn(PAGE_FIELDS, name)
   const ignored = names.filter((name) => !declared.has(name) && !isPage(name))
   const replaced = Object.keys(captured).filter((name) => captured[name] !== undefined && isGiven(data, name))
   return [
-    ...told('Endpoint ignored these unrecognized parameters', ignored),
-    ...told(
+    ...warningAbout('Endpoint ignored these unrecognized parameters', ignored),
+    ...warningAbout(
       "Endpoint replaced the value of these parameters with the values captured from the endpoint's path",
       replaced,
     ),
@@ -42,7 +42,7 @@ export function parameterWarnings(
 }
 
 /** Appends warnings to a response, if that kind of response can include warnings. */
-export function warned(
+export function appendWarnings(
   response: LogicalResponse | Promise<LogicalResponse>,
   warnings: readonly string[],
 ): LogicalResponse | Promise<LogicalResponse> {
@@ -54,11 +54,11 @@ export function warned(
 }
 
 function withWarnings(response: LogicalResponse, warnings: readonly string[]): LogicalResponse {
-  if (!hasPlace(response)) return response
+  if (!canIncludeWarnings(response)) return response
   return { ...response, warnings: [...(response.warnings ?? []), ...warnings] } as LogicalResponse
 }
 
-function hasPlace(response: LogicalResponse): boolean {
+function canIncludeWarnings(response: LogicalResponse): boolean {
   switch (response.kind) {
     case 'none':
       return response.warnings !== undefined && response.warnings.length > 0
@@ -79,6 +79,6 @@ function hasPlace(response: LogicalResponse): boolean {
   }
 }
 
-function told(what: string, names: string[]): string[] {
+function warningAbout(what: string, names: string[]): string[] {
   return names.length === 0 ? [] : [`${what}: [${names.sort().join(' ')}]`]
 }

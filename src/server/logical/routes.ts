@@ -5,7 +5,7 @@
 import type { Description } from './declared-fields.ts'
 import { unsupportedOperation, unsupportedPath } from './errors.ts'
 import type { Handle, LogicalRequest, LogicalResponse, Operation } from './logical.ts'
-import { declaredNames, parameterWarnings, warned } from './parameter-warnings.ts'
+import { declaredNames, parameterWarnings, appendWarnings } from './parameter-warnings.ts'
 
 /** The named groups of the route pattern. As in Vault, they override body fields with the same name. */
 export type PathParameters = Readonly<Record<string, string>>
@@ -44,7 +44,7 @@ export function router(routes: readonly Route[]): Handle {
       if (handler === undefined) throw unsupportedOperation()
       const parameters = match.groups ?? {}
       const warnings = declared === undefined ? [] : parameterWarnings(request, declared, parameters)
-      return warned(handler(request, parameters), warnings)
+      return appendWarnings(handler(request, parameters), warnings)
     }
     throw unsupportedPath()
   }

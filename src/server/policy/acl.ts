@@ -17,7 +17,7 @@
 import type { JsonObject } from '../../base/json/json.ts'
 import type { Operation } from '../logical/logical.ts'
 import { type MergedRule, mergePolicies } from './merge.ts'
-import { judgeParameters } from './parameters.ts'
+import { checkParameterRules } from './parameters.ts'
 import { comparePrecedence, formatPattern, matchesSegments, reachesBelow, type SegmentsPattern } from './pattern.ts'
 import { CAPABILITIES, type Capability, type ParameterRules, type Policy } from './policy.ts'
 import { PrefixTable } from './prefix-table.ts'
@@ -140,7 +140,7 @@ const DENIED: Readonly<Record<DenyReason, Denied>> = {
 }
 
 /** Whether parameter rules apply to each operation. List, scan and delete requests have no data to check. */
-const JUDGES_DATA: Readonly<Record<Exclude<AccessOperation, 'help'>, boolean>> = {
+const CHECKS_PARAMETERS: Readonly<Record<Exclude<AccessOperation, 'help'>, boolean>> = {
   create: true,
   read: true,
   update: true,
@@ -204,7 +204,7 @@ class RuleAcl implements Acl {
     if (rule === undefined) return DENIED['no-matching-rule']
     const decision = rule.decisions[operation]
     if (!decision.allowed || rule.conditions === undefined) return decision
-    const reason = refusal(rule.conditions, request, JUDGES_DATA[operation])
+    const reason = conditionDenyReason(rule.conditions, request, CHECKS_PARAMETERS[operation])
     return reason === undefined ? decision : DENIED[reason]
   }
 
@@ -309,13 +309,17 @@ function conditionsOf(merged: MergedRule): Conditions | undefined {
  * Returns the reason why a request fails a rule's conditions, if any. If merged rules leave the minimum wrapping TTL
  * above the maximum, every request is denied.
  */
-function refusal(conditions: Conditions, request: AccessRequest, judgesData: boolean): DenyReason | undefined {
+function conditionDenyReason(
+  conditions: Conditions,
+  request: AccessRequest,
+  judgesData: boolean,
+): DenyReason | undefined {
   const { minWrappingTtl, maxWrappingTtl } = conditions
   const ttl = request.wrapTtlSeconds ?? 0
   if (maxWrappingTtl > 0 && (ttl <= 0 || ttl > maxWrappingTtl)) return 'wrapping-ttl'
   if (minWrappingTtl > 0 && ttl < minWrappingTtl) return 'wrapping-ttl'
   if (!judgesData) return undefined
-  const verdict = judgeParameters(conditions.parameters, request.data)
+  const verdict = checkParameterRules(conditions.parameters, request.data)
   return verdict === 'allowed' ? undefined : verdict
 }
 

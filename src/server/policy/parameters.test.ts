@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
-import { judgeParameters, type ParameterVerdict } from './parameters.ts'
+import { checkParameterRules, type ParameterVerdict } from './parameters.ts'
 import { parsePolicy } from './parse.ts'
 import { ruleText } from './rules.helper.ts'
 
 function judge(conditions: string, data: JsonObject | undefined): ParameterVerdict {
   const [rule] = parsePolicy('p', ruleText('a', ['update'], conditions)).rules
   if (rule === undefined) throw new Error('no rule')
-  return judgeParameters(rule.parameters, data)
+  return checkParameterRules(rule.parameters, data)
 }
 
 const allowed = (values: string, value: JsonValue) => judge(`allowed_parameters = { k = ${values} }`, { k: value })

@@ -16,7 +16,7 @@ export type ParameterVerdict = 'allowed' | 'parameter-missing' | 'parameter-deni
 
 const ANY_NAME = '*'
 
-export function judgeParameters(rules: ParameterRules, data: JsonObject | undefined): ParameterVerdict {
+export function checkParameterRules(rules: ParameterRules, data: JsonObject | undefined): ParameterVerdict {
   for (const name of rules.required) {
     if (data === undefined || !Object.hasOwn(data, name)) return 'parameter-missing'
   }

@@ -24,7 +24,7 @@ const MAX_CHARACTERS = 1000
 const MAX_RULES = 100
 /** The maximum policy length, in characters. It is limited because every password request parses the policy. */
 const MAX_POLICY_LENGTH = 64 * 1024
-const DRAWS = 50
+const MAX_RANDOM_ATTEMPTS = 50
 
 /** Thrown for an invalid password policy. The message is meant for the policy's author. */
 export class PasswordPolicyError extends Error {
@@ -59,12 +59,12 @@ export function parsePasswordPolicy(text: string): PasswordPolicy {
 
 /** Generates a password that satisfies the policy. `random` returns the requested number of random bytes. */
 export function generatePassword({ length, rules }: PasswordPolicy, random: (bytes: number) => Uint8Array): string {
-  const draw = drawing(random)
+  const draw = createRandomPicker(random)
   const all = unionOf(rules)
   const needs = rules.map(({ charset, minChars }) => ({ charset: new Set(charset), minChars }))
   const meets = (password: readonly string[]): boolean =>
     needs.every(({ charset, minChars }) => password.filter((character) => charset.has(character)).length >= minChars)
-  for (let tried = 0; tried < DRAWS; tried += 1) {
+  for (let tried = 0; tried < MAX_RANDOM_ATTEMPTS; tried += 1) {
     const password = Array.from({ length }, () => draw(all))
     if (meets(password)) return password.join('')
   }
@@ -82,7 +82,7 @@ export function generatePassword({ length, rules }: PasswordPolicy, random: (byt
 }
 
 /** Returns a function that picks a uniformly random element from a list of at most 65,536 elements. */
-function drawing(random: (bytes: number) => Uint8Array): <T>(from: readonly T[]) => T {
+function createRandomPicker(random: (bytes: number) => Uint8Array): <T>(from: readonly T[]) => T {
   let bytes: Uint8Array = new Uint8Array(0)
   let at = 0
   const next = (): number => {

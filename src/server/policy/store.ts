@@ -48,9 +48,9 @@ const PREFIX = 'acl/'
 /** The maximum length of an encoded policy name, so that the key fits in every storage backend. */
 const MAX_NAME_BYTES = 256
 /** The cache size for parsed policies, and for compiled ACLs of callers without an entity. */
-const MAX_KEPT = 1000
+const MAX_CACHED_POLICIES = 1000
 /** The ACL cache size per entity. An entity uses only a few sets of policies. */
-const MAX_KEPT_PER_SUBJECT = 16
+const MAX_CACHED_PER_SUBJECT = 16
 
 const FIXED: ReadonlyMap<string, StoredPolicy> = new Map([
   [ROOT_POLICY, { name: ROOT_POLICY, text: '' }],
@@ -60,15 +60,15 @@ const FIXED: ReadonlyMap<string, StoredPolicy> = new Map([
 /** The cache marker for a missing policy. A token may refer to a policy that does not exist. */
 const NO_POLICY = 'none'
 
-const NOBODY = (): undefined => undefined
+const NO_SUBJECT = (): undefined => undefined
 
 type CompiledAcls = LRUCache<string, Acl>
 
 export class PolicyStore {
   readonly #storage: Storage
   readonly #now: () => number
-  readonly #parsed = new LRUCache<string, Policy | typeof NO_POLICY>({ max: MAX_KEPT })
-  readonly #withoutSubject: CompiledAcls = new LRUCache({ max: MAX_KEPT })
+  readonly #parsed = new LRUCache<string, Policy | typeof NO_POLICY>({ max: MAX_CACHED_POLICIES })
+  readonly #withoutSubject: CompiledAcls = new LRUCache({ max: MAX_CACHED_POLICIES })
   #bySubject = new WeakMap<TemplateSubject, CompiledAcls>()
   #generation = 0
 
@@ -140,7 +140,7 @@ export class PolicyStore {
    * @throws {RootPolicyError} if `root` is combined with other policies
    * @throws {StoredPolicyError} if one of the policies cannot be read
    */
-  acl(names: readonly string[], subject: () => TemplateSubject | undefined = NOBODY): Acl {
+  acl(names: readonly string[], subject: () => TemplateSubject | undefined = NO_SUBJECT): Acl {
     const key = cacheKey(names)
     const plain = this.#compiled(this.#withoutSubject, names, key, undefined)
     if (!plain.templated) return plain
@@ -160,7 +160,7 @@ export class PolicyStore {
   #compiledFor(subject: TemplateSubject): CompiledAcls {
     const present = this.#bySubject.get(subject)
     if (present !== undefined) return present
-    const created: CompiledAcls = new LRUCache({ max: MAX_KEPT_PER_SUBJECT })
+    const created: CompiledAcls = new LRUCache({ max: MAX_CACHED_PER_SUBJECT })
     this.#bySubject.set(subject, created)
     return created
   }

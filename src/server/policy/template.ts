@@ -83,7 +83,7 @@ function unbalanced(): TemplateError {
   return new TemplateError('failed to validate policy templating: unbalanced templating characters')
 }
 
-const NOBODY: Selector = () => undefined
+const UNRESOLVED_SELECTOR: Selector = () => undefined
 
 function parseSelector(text: string): Selector {
   const entity = after(text, 'identity.entity.')
@@ -92,16 +92,16 @@ function parseSelector(text: string): Selector {
   if (byId !== undefined) return groupSelector(byId, (group) => group.id)
   const byName = after(text, 'identity.groups.names.')
   if (byName !== undefined) return groupSelector(byName, (group) => group.name)
-  return NOBODY
+  return UNRESOLVED_SELECTOR
 }
 
 function entitySelector(text: string): Selector {
   if (text === 'id') return (subject) => subject.id
   if (text === 'name') return (subject) => subject.name
   const key = after(text, 'metadata.')
-  if (key !== undefined) return (subject) => lookUp(subject.metadata, key)
+  if (key !== undefined) return (subject) => ownValueOf(subject.metadata, key)
   const alias = after(text, 'aliases.')
-  return alias === undefined ? NOBODY : aliasSelector(alias)
+  return alias === undefined ? UNRESOLVED_SELECTOR : aliasSelector(alias)
 }
 
 function aliasSelector(text: string): Selector {
@@ -128,7 +128,7 @@ function fieldReader<T extends { readonly id: string; readonly name: string }>(
   if (text === 'name') return (thing) => thing.name
   for (const [prefix, read] of maps) {
     const key = after(text, prefix)
-    if (key !== undefined) return (thing) => lookUp(read(thing), key)
+    if (key !== undefined) return (thing) => ownValueOf(read(thing), key)
   }
   return () => undefined
 }
@@ -143,7 +143,7 @@ function firstOf<T>(
 }
 
 /** Reads own keys only, so that `constructor` is an ordinary metadata key (S55). */
-function lookUp(map: Readonly<Record<string, string>>, key: string): string | undefined {
+function ownValueOf(map: Readonly<Record<string, string>>, key: string): string | undefined {
   return Object.hasOwn(map, key) ? map[key] : undefined
 }
 

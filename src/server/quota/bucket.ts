@@ -20,7 +20,7 @@ interface Bucket {
   blockedUntil: number
 }
 
-export interface Taken {
+export interface LimiterResult {
   readonly allowed: boolean
   /** The number of requests that the client can still make right now. */
   readonly remaining: number
@@ -50,7 +50,7 @@ export class Limiter {
   }
 
   /** Counts one request. `now` is in Unix milliseconds. */
-  take(client: string, now: number): Taken {
+  take(client: string, now: number): LimiterResult {
     const bucket = this.#refilled(client, now)
     if (now < bucket.blockedUntil) return refused((bucket.blockedUntil - now) / 1000)
     if (bucket.tokens >= 1) {
@@ -85,6 +85,6 @@ export class Limiter {
   }
 }
 
-function refused(seconds: number): Taken {
+function refused(seconds: number): LimiterResult {
   return { allowed: false, remaining: 0, waitSeconds: Math.max(1, Math.ceil(seconds)) }
 }

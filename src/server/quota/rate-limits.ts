@@ -8,7 +8,7 @@
  * The rules are stored as one document. Counters are kept in memory, and are reset when the server is unsealed or their
  * rule is rewritten. Vault's per-role login limits are not supported.
  */
-import { Turns } from '../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../base/concurrency/index.ts'
 import { invalidRequest } from '../logical/index.ts'
 import type { Storage } from '../storage/index.ts'
 import { type Limit, Limiter } from './bucket.ts'
@@ -52,7 +52,7 @@ interface Counted {
 
 /** The storage key of the document, relative to the storage view. */
 const KEY = 'rate-limits'
-const NOTHING: Document = {
+const EMPTY_RATE_LIMITS: Document = {
   version: 1,
   rules: [],
   config: { exemptPaths: [], auditRefusals: false, responseHeaders: false },
@@ -61,8 +61,8 @@ const UNLIMITED: Verdict = { kind: 'unlimited' }
 
 export class RateLimits {
   readonly #storage: Storage
-  readonly #turns = new Turns()
-  #document = NOTHING
+  readonly #turns = new KeyedMutex()
+  #document = EMPTY_RATE_LIMITS
   #counted: readonly Counted[] = []
 
   constructor(storage: Storage) {

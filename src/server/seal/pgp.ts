@@ -111,7 +111,7 @@ export async function encryptShares(
   }
 }
 
-interface Reading {
+interface PgpKeyContext {
   /** How error messages refer to this key. */
   readonly which: string
   readonly prefix: string
@@ -119,7 +119,7 @@ interface Reading {
   readonly date: Date
 }
 
-async function readKey(text: string, { which, prefix, openPgp, date }: Reading): Promise<OpenPgpKey> {
+async function readKey(text: string, { which, prefix, openPgp, date }: PgpKeyContext): Promise<OpenPgpKey> {
   const decoding = `${prefix}error decoding given PGP key`
   const parsing = `${prefix}error parsing given PGP key`
   if (text.length > MAX_KEY_LENGTH) throw refusal(decoding, which, `is longer than ${MAX_KEY_LENGTH} characters`)

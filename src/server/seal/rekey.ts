@@ -123,7 +123,7 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
       required: seal.status().threshold,
       verificationRequired: attempt?.verify ?? false,
       verificationNonce: attempt?.pending?.nonce ?? '',
-      ...delivered(attempt?.pgp),
+      ...pgpStatusOf(attempt?.pgp),
     }
   }
 
@@ -171,12 +171,12 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
       if (verify) {
         current.pending = { nonce: uuid(random), key: keySpace(KEY_BYTES), given: new Quorum() }
         key.copy(current.pending.key)
-        return { kind: 'complete', nonce, keys, verificationNonce: current.pending.nonce, ...delivered(pgp) }
+        return { kind: 'complete', nonce, keys, verificationNonce: current.pending.nonce, ...pgpStatusOf(pgp) }
       }
       // Clear the attempt first, so that only one of two concurrently completed quorums changes the key.
       attempt = undefined
       await seal.changeSealKey(key, { shares, threshold })
-      return { kind: 'complete', nonce, keys, verificationNonce: '', ...delivered(pgp) }
+      return { kind: 'complete', nonce, keys, verificationNonce: '', ...pgpStatusOf(pgp) }
     } catch (error) {
       for (const share of keys) share.fill(0)
       throw error
@@ -245,7 +245,7 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
   }
 }
 
-function delivered(pgp: PgpDelivery | undefined): Pick<RekeyStatus, 'pgpFingerprints' | 'backup'> {
+function pgpStatusOf(pgp: PgpDelivery | undefined): Pick<RekeyStatus, 'pgpFingerprints' | 'backup'> {
   return {
     pgpFingerprints: pgp?.recipients.map(({ fingerprint }) => fingerprint),
     backup: pgp?.backup ?? false,

@@ -59,11 +59,13 @@ export interface RootGenerationOptions {
 }
 
 /** How the token is protected in the response. */
-type Cover = { readonly kind: 'otp'; readonly otp: Buffer } | { readonly kind: 'pgp'; readonly recipient: PgpRecipient }
+type TokenProtection =
+  | { readonly kind: 'otp'; readonly otp: Buffer }
+  | { readonly kind: 'pgp'; readonly recipient: PgpRecipient }
 
 interface Attempt {
   readonly nonce: string
-  readonly cover: Cover
+  readonly cover: TokenProtection
   readonly given: Quorum
 }
 
@@ -82,7 +84,7 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
     }
   }
 
-  function begin(cover: Cover): RootGenerationStatus {
+  function begin(cover: TokenProtection): RootGenerationStatus {
     if (attempt !== undefined) throw invalidRequest('root generation already in progress')
     attempt = { nonce: uuid(random), cover, given: new Quorum() }
     return status()
@@ -142,7 +144,7 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
   }
 }
 
-async function encode(token: string, cover: Cover): Promise<string> {
+async function encode(token: string, cover: TokenProtection): Promise<string> {
   const bytes = Buffer.from(token)
   if (cover.kind === 'pgp') return (await cover.recipient.encrypt(bytes)).toString('base64')
   const { otp } = cover
@@ -151,7 +153,7 @@ async function encode(token: string, cover: Cover): Promise<string> {
   return bytes.toString('base64').replace(/=+$/, '')
 }
 
-function forget(cover: Cover): void {
+function forget(cover: TokenProtection): void {
   if (cover.kind === 'otp') cover.otp.fill(0)
 }
 

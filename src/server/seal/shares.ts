@@ -18,7 +18,7 @@ export async function splitKey(
   if (shares === 1) return [keyCopy(key)]
   const plain = plainCopy(key)
   try {
-    return (await split(plain, shares, threshold)).map(takeOver)
+    return (await split(plain, shares, threshold)).map(asBuffer)
   } finally {
     plain.fill(0)
   }
@@ -30,7 +30,7 @@ export async function combineShares(shares: readonly Buffer[]): Promise<Buffer |
   if (shares.length === 1 && only !== undefined) return keyCopy(only)
   const plain = shares.map(plainCopy)
   try {
-    return takeOver(await combine(plain))
+    return asBuffer(await combine(plain))
   } catch {
     // The shares differ in length or include a duplicate.
     return undefined
@@ -45,7 +45,7 @@ function plainCopy(key: Buffer): Uint8Array {
 }
 
 /** Wraps the bytes in a Buffer without copying them. */
-function takeOver(bytes: Uint8Array): Buffer {
+function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 

@@ -25,7 +25,7 @@ export interface Archive {
 /** The size limit for every file except `state.bin`, and for the trailing zeros. */
 const MAX_SMALL_FILE_SIZE = 64 * 1024
 /** The batch size for passing on entries. The store syncs to disk once per batch. */
-const LOT_BYTES = 4 * 1024 * 1024
+const READ_BATCH_BYTES = 4 * 1024 * 1024
 
 /**
  * Reads a snapshot and passes all entries to `add`, in order. Errors from `chunks` and `add` propagate unchanged.
@@ -72,7 +72,7 @@ async function readState(
     hash.update(piece)
     lot.push(...records.read(piece))
     bytes += piece.length
-    if (bytes < LOT_BYTES || lot.length === 0) continue
+    if (bytes < READ_BATCH_BYTES || lot.length === 0) continue
     await add(lot)
     lot = []
     bytes = 0

@@ -17,7 +17,7 @@ export interface ContentSum {
 }
 
 export const SUM_KEY: Buffer = Buffer.from([0])
-export const NOTHING: ContentSum = { count: 0, sum: 0 }
+export const EMPTY_CONTENT_SUM: ContentSum = { count: 0, sum: 0 }
 
 const FORMAT = 1
 const BYTES = 13

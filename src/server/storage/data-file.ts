@@ -17,7 +17,14 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { StoreError } from './errors.ts'
-import { type ContentSum, decodeContentSum, entryDigest, isSumKey, NOTHING, withEntry } from './content-sum.ts'
+import {
+  type ContentSum,
+  decodeContentSum,
+  entryDigest,
+  isSumKey,
+  EMPTY_CONTENT_SUM,
+  withEntry,
+} from './content-sum.ts'
 
 const MAGIC = 0xbeefc0de
 const DATA_VERSION = 2
@@ -31,7 +38,7 @@ const BIG_VALUE = 0x01
 /** The remaining entry flags, which a store never uses. */
 const OTHER_FLAGS = 0xfffe
 const NO_ROOT = 0xffff_ffff_ffff_ffffn
-const DEEPEST = 32
+const MAX_TREE_DEPTH = 32
 /** The maximum file size. A header that claims more is treated as damaged. */
 const MAX_BYTES = 2 ** 40
 
@@ -56,13 +63,13 @@ export interface DataFile {
 }
 
 /** Called for each entry, in key order. The callback may keep the buffers. */
-export type TellEntry = (key: Buffer, value: Buffer) => void
+export type StoreEntryCallback = (key: Buffer, value: Buffer) => void
 
 /**
  * Validates a data file and passes each entry to `tell`. The entries can be trusted only if the whole check succeeds.
  * @throws {StoreError}
  */
-export function checkDataFile(path: string, tell: TellEntry = () => undefined): DataFile {
+export function checkDataFile(path: string, tell: StoreEntryCallback = () => undefined): DataFile {
   const file = openSync(path, 'r')
   try {
     const pages = new Pages(file, path, tell)
@@ -76,15 +83,15 @@ export function checkDataFile(path: string, tell: TellEntry = () => undefined): 
 
 class Pages {
   readonly newest: Meta
-  found: ContentSum = NOTHING
+  found: ContentSum = EMPTY_CONTENT_SUM
   written: ContentSum | undefined
   readonly #file: number
   readonly #path: string
   readonly #bytes: number
   readonly #seen: Uint8Array
-  readonly #tell: TellEntry
+  readonly #tell: StoreEntryCallback
 
-  constructor(file: number, path: string, tell: TellEntry) {
+  constructor(file: number, path: string, tell: StoreEntryCallback) {
     this.#file = file
     this.#path = path
     this.#tell = tell
@@ -105,7 +112,7 @@ class Pages {
   follow(which: 'free' | 'main'): void {
     const { root, depth } = this.newest[which]
     if (root === NO_ROOT) return
-    if (depth < 1 || depth > DEEPEST) throw this.#corrupt('its header is invalid')
+    if (depth < 1 || depth > MAX_TREE_DEPTH) throw this.#corrupt('its header is invalid')
     this.#follow({ page: Number(root), below: depth - 1, which, from: undefined, to: undefined })
   }
 

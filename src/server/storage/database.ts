@@ -41,7 +41,7 @@ export function prepare(write: Write): Prepared {
 }
 
 /** Writes one transaction and resolves once it is synced to disk. `sum` is the content checksum after the writes. */
-export async function writeTogether(database: Database, writes: readonly Prepared[], sum: Buffer): Promise<unknown> {
+export async function writeTransaction(database: Database, writes: readonly Prepared[], sum: Buffer): Promise<unknown> {
   return database.batch(() => {
     void database.put(SUM_KEY, sum)
     for (const { key, value } of writes) {
@@ -56,7 +56,7 @@ export async function writeTogether(database: Database, writes: readonly Prepare
  * Runs a read and reports any failure as corruption. The file was validated when it was opened, so it must have been
  * damaged since.
  */
-export function reading<T>(folder: string, read: () => T): T {
+export function readOrFailCorrupt<T>(folder: string, read: () => T): T {
   try {
     return read()
   } catch (cause) {
@@ -73,13 +73,13 @@ const NO_SPACE: ReadonlySet<unknown> = new Set([
   28 /* ENOSPC */, 122 /* EDQUOT */, 27 /* EFBIG */, -30792 /* MDB_MAP_FULL */,
 ])
 /** If less than this is free, a partial write is attributed to a full disk. */
-const NEARLY_NOTHING = 4 * 1024 * 1024
+const DISK_FULL_THRESHOLD = 4 * 1024 * 1024
 
 /** Converts a failed write into a `StoreError`. lmdb provides the real cause as a promise on its error. */
 export async function writeFailure(error: unknown, folder: string): Promise<StoreError> {
   const cause = await reasonOf(error)
   const code = typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined
-  if (NO_SPACE.has(code) || (code === INPUT_OUTPUT_ERROR && freeBytes(folder) < NEARLY_NOTHING)) {
+  if (NO_SPACE.has(code) || (code === INPUT_OUTPUT_ERROR && freeBytes(folder) < DISK_FULL_THRESHOLD)) {
     return new StoreError(
       'store-full',
       `no space left for the store ${folder}, so nothing was written: free up some space`,

@@ -25,7 +25,7 @@ export class StorageClosedError extends Error {
   }
 }
 
-export function replaced(): StoreError {
+export function storeReplacedError(): StoreError {
   return new StoreError(
     'store-replaced',
     'the store was replaced or closed during the operation: unseal the server and try again',

@@ -19,17 +19,17 @@
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseRecord } from '../../base/json/index.ts'
-import { checkDataFile, type DataFile, type TellEntry } from './data-file.ts'
+import { checkDataFile, type DataFile, type StoreEntryCallback } from './data-file.ts'
 import { StoreError, systemCode } from './errors.ts'
 import { freeBytes, makePrivateFile, makePrivateFolder, replaceFile } from './files.ts'
-import { type ContentSum, NOTHING } from './content-sum.ts'
+import { type ContentSum, EMPTY_CONTENT_SUM } from './content-sum.ts'
 import { acquireLock, isLocked, type Lock } from './lock.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 const FORMAT = 'plenum-store'
 const VERSION = 3
 /** The first store version that has a content checksum. */
-const SUMMED = 3
+const FIRST_CHECKSUM_VERSION = 3
 const OLDEST = 1
 export { OLDEST as OLDEST_STORE_VERSION, VERSION as STORE_VERSION }
 const FORMAT_FILE = 'store.json'
@@ -48,7 +48,7 @@ const COPIES = 2
  * Checks that the disk has space for `bytes` more bytes, plus a safety margin.
  * @throws {StoreError} `store-full` if it does not
  */
-export function requireRoom(folder: string, bytes: number): void {
+export function requireDiskSpace(folder: string, bytes: number): void {
   if (freeBytes(folder) < RESERVE + COPIES * bytes) throw full(folder)
 }
 
@@ -81,7 +81,7 @@ export function openStoreFolder(folder: string): StoreFolder {
 function open(folder: string): StoreFolder {
   refuseForeign(folder)
   makePrivateFolder(folder)
-  requireRoom(folder, 0)
+  requireDiskSpace(folder, 0)
   const lock = acquireLock(join(folder, LOCK_FILE))
   try {
     return prepare(folder, lock)
@@ -100,7 +100,7 @@ function prepare(folder: string, lock: Lock): StoreFolder {
   const file = checkData(folder, format)
   const isSummed = hasSum(format)
   return {
-    missingSum: isSummed ? undefined : (file?.found ?? NOTHING),
+    missingSum: isSummed ? undefined : (file?.found ?? EMPTY_CONTENT_SUM),
     opened() {
       for (const name of [DATA_FILE, 'lock.mdb', FORMAT_FILE]) makePrivateFile(join(folder, name))
       if (isNew || version < VERSION || isDamageAccepted) replaceFile(join(folder, FORMAT_FILE), formatText('present'))
@@ -118,7 +118,7 @@ export function isInUse(folder: string): boolean {
  * Validates a store that is not open and passes every entry to `tell`. Does not modify the store.
  * @throws {StoreError}
  */
-export function readStoreFolder(folder: string, tell: TellEntry): void {
+export function readStoreFolder(folder: string, tell: StoreEntryCallback): void {
   try {
     refuseForeign(folder)
     checkData(folder, readFormat(folder), tell)
@@ -129,7 +129,7 @@ export function readStoreFolder(folder: string, tell: TellEntry): void {
 }
 
 /** Validates the data file. Returns `undefined` if the store has no data yet. @throws {StoreError} */
-function checkData(folder: string, format: Format, tell?: TellEntry): DataFile | undefined {
+function checkData(folder: string, format: Format, tell?: StoreEntryCallback): DataFile | undefined {
   const data = join(folder, DATA_FILE)
   const bytes = sizeOf(data)
   const file = bytes > 0 ? checkDataFile(data, tell) : undefined
@@ -142,7 +142,7 @@ function checkData(folder: string, format: Format, tell?: TellEntry): DataFile |
 }
 
 function hasSum({ isNew, version, isDamageAccepted }: Format): boolean {
-  return !isNew && version >= SUMMED && !isDamageAccepted
+  return !isNew && version >= FIRST_CHECKSUM_VERSION && !isDamageAccepted
 }
 
 function compareSums(folder: string, { found, written }: DataFile): void {

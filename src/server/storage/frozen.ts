@@ -5,8 +5,8 @@
  * LMDB cannot reuse pages that the transaction might read, so the file grows with every write while the view is open.
  * Close it promptly.
  */
-import { type Database, FIRST_KEY, reading } from './database.ts'
-import { replaced } from './errors.ts'
+import { type Database, FIRST_KEY, readOrFailCorrupt } from './database.ts'
+import { storeReplacedError } from './errors.ts'
 import { type FrozenStore, inBatches, type StoredEntry } from './physical.ts'
 
 export function freezeDatabase(database: Database, folder: string, onClose: () => void): FrozenStore {
@@ -15,8 +15,8 @@ export function freezeDatabase(database: Database, folder: string, onClose: () =
 
   /** Returns the next batch of entries after the given key. */
   function batchBehind(after: string | undefined): readonly StoredEntry[] {
-    if (!isOpen) throw replaced()
-    return reading(folder, () => {
+    if (!isOpen) throw storeReplacedError()
+    return readOrFailCorrupt(folder, () => {
       const start = after === undefined ? { start: FIRST_KEY } : { start: Buffer.from(after), exclusiveStart: true }
       const [batch = []] = inBatches(entriesOf(database.getRange({ ...start, transaction })))
       return batch

@@ -19,12 +19,12 @@ import {
   openDatabase,
   type Prepared,
   prepare,
-  reading,
+  readOrFailCorrupt,
   writeFailure,
-  writeTogether,
+  writeTransaction,
 } from './database.ts'
-import { replaced, StorageClosedError } from './errors.ts'
-import { openStoreFolder, requireRoom, type StoreFolder, unreadable } from './folder.ts'
+import { storeReplacedError, StorageClosedError } from './errors.ts'
+import { openStoreFolder, requireDiskSpace, type StoreFolder, unreadable } from './folder.ts'
 import {
   type ContentSum,
   decodeContentSum,
@@ -72,7 +72,7 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
 
   function use(): Database {
     if (closing !== undefined) throw new StorageClosedError()
-    if (database === undefined) throw replaced()
+    if (database === undefined) throw storeReplacedError()
     return database
   }
 
@@ -109,25 +109,25 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     get(key) {
       const from = use()
       checkKey(key)
-      return reading(folder, () => from.get(Buffer.from(key)))
+      return readOrFailCorrupt(folder, () => from.get(Buffer.from(key)))
     },
     list(prefix) {
       const from = use()
       checkPrefix(prefix)
-      return reading(folder, () => namesBelow(from, Buffer.from(prefix)))
+      return readOrFailCorrupt(folder, () => namesBelow(from, Buffer.from(prefix)))
     },
     count(prefix) {
       const from = use()
       checkPrefix(prefix)
-      return reading(folder, () => from.getKeysCount(rangeBelow(Buffer.from(prefix))))
+      return readOrFailCorrupt(folder, () => from.getKeysCount(rangeBelow(Buffer.from(prefix))))
     },
     *pieces(prefix, most) {
       const from = use()
       checkPrefix(prefix)
       const names = walkNames(from, Buffer.from(prefix))
       for (;;) {
-        if (use() !== from) throw replaced()
-        const piece = reading(folder, () => names(most))
+        if (use() !== from) throw storeReplacedError()
+        const piece = readOrFailCorrupt(folder, () => names(most))
         if (piece.length > 0) yield piece
         if (piece.length < most) return
       }
@@ -138,7 +138,7 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
       const prepared = writes.map(prepare)
       if (prepared.length === 0) return
       const bytes = prepared.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
-      requireRoom(folder, pendingBytes + bytes)
+      requireDiskSpace(folder, pendingBytes + bytes)
       pendingBytes += bytes
       const done = group(prepared)
       pendingWrites.add(done)
@@ -186,7 +186,7 @@ function groupCommits(database: Database): (writes: readonly Prepared[]) => Prom
   let isWriting = false
 
   async function write(writes: readonly Prepared[]): Promise<unknown> {
-    return writeTogether(database, writes, encodeContentSum(sumAfter(database, writes)))
+    return writeTransaction(database, writes, encodeContentSum(sumAfter(database, writes)))
   }
 
   /** Writes all queued commits. Never rejects: each failure goes to the callers whose commits it affects. */
@@ -255,7 +255,7 @@ function walkNames(database: Database, prefix: Buffer): (most: number) => string
         const slash = key.indexOf(SLASH, prefix.length)
         names.push(key.toString('utf8', prefix.length, slash === -1 ? undefined : slash + 1))
         if (slash === -1 && names.length < most) continue
-        start = slash === -1 ? Buffer.concat([key, NUL]) : behind(key.subarray(0, slash + 1))
+        start = slash === -1 ? Buffer.concat([key, NUL]) : prefixUpperBound(key.subarray(0, slash + 1))
         break
       }
     }
@@ -265,11 +265,11 @@ function walkNames(database: Database, prefix: Buffer): (most: number) => string
 
 /** Returns the range of all keys that start with `prefix`. */
 function rangeBelow(prefix: Buffer): { readonly start: Buffer; readonly end?: Buffer } {
-  return prefix.length === 0 ? { start: FIRST_KEY } : { start: prefix, end: behind(prefix) }
+  return prefix.length === 0 ? { start: FIRST_KEY } : { start: prefix, end: prefixUpperBound(prefix) }
 }
 
 /** Returns the first key after all keys that start with `prefix`, which must end in a slash. */
-function behind(prefix: Buffer): Buffer {
+function prefixUpperBound(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix)
   end[end.length - 1] = SLASH + 1
   return end

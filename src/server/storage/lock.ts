@@ -24,11 +24,11 @@ export interface Lock {
 
 /** @throws {StoreError} `store-locked` if a running process holds the lock */
 export function acquireLock(path: string): Lock {
-  const mine = JSON.stringify({ pid: process.pid, started: lookAt(process.pid)?.started ?? '' })
+  const mine = JSON.stringify({ pid: process.pid, started: readProcessStatus(process.pid)?.started ?? '' })
   take(path, mine, path)
   return {
     release() {
-      if (readLock(path) === mine) removeIfThere(path)
+      if (readLock(path) === mine) unlinkIfExists(path)
     },
   }
 }
@@ -54,7 +54,7 @@ function take(path: string, mine: string, shown: string): void {
       if (readLock(path) === mine) return
     }
   } finally {
-    removeIfThere(draft)
+    unlinkIfExists(draft)
   }
 }
 
@@ -67,7 +67,7 @@ function replace(path: string, dead: string, draft: string, mine: string, shown:
     renameSync(draft, path)
     flush(dirname(path), 'folder')
   } finally {
-    removeIfThere(right)
+    unlinkIfExists(right)
   }
 }
 
@@ -93,11 +93,11 @@ function isAlive(pid: number, started: string): boolean {
     // Any error other than ESRCH (no such process) means that the process exists.
     if (systemCode(error) === 'ESRCH') return false
   }
-  const now = lookAt(pid)
+  const now = readProcessStatus(pid)
   return now === undefined || (!now.ended && (started === '' || now.started === started))
 }
 
-interface Sight {
+interface ProcessStatus {
   /** The boot ID and the process start time. */
   readonly started: string
   /**
@@ -108,14 +108,14 @@ interface Sight {
 }
 
 /** Reads a process's start time and state from /proc. Returns `undefined` if they are unavailable. */
-function lookAt(pid: number): Sight | undefined {
-  const stat = readIfThere(`/proc/${pid}/stat`)
+function readProcessStatus(pid: number): ProcessStatus | undefined {
+  const stat = readFileIfExists(`/proc/${pid}/stat`)
   // Field 2 is the command name in parentheses and may contain any character. The state is field 3 and the start time
   // is field 22.
   const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ')
   const start = fields?.[19]
   if (start === undefined) return undefined
-  const boot = readIfThere('/proc/sys/kernel/random/boot_id')?.trim() ?? ''
+  const boot = readFileIfExists('/proc/sys/kernel/random/boot_id')?.trim() ?? ''
   return { started: `${boot}:${start}`, ended: fields?.[0] === 'Z' }
 }
 
@@ -144,10 +144,10 @@ function linkNew(draft: string, path: string): boolean {
 }
 
 function readLock(path: string): string | undefined {
-  return readIfThere(path)
+  return readFileIfExists(path)
 }
 
-function readIfThere(path: string): string | undefined {
+function readFileIfExists(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch (error) {
@@ -158,7 +158,7 @@ function readIfThere(path: string): string | undefined {
   }
 }
 
-function removeIfThere(path: string): void {
+function unlinkIfExists(path: string): void {
   try {
     unlinkSync(path)
   } catch (error) {

@@ -4,7 +4,7 @@
  * It maintains both a flat map and a folder tree, so `get` is a single lookup and `list` only visits the requested
  * folder.
  */
-import { replaced, StorageClosedError } from './errors.ts'
+import { storeReplacedError, StorageClosedError } from './errors.ts'
 import { type FrozenStore, inBatches, type PhysicalStorage, type Replacement, type StoredEntry } from './physical.ts'
 import { checkKey, checkPrefix, compareKeys, sortKeys, type Write } from './storage.ts'
 
@@ -112,7 +112,7 @@ function frozenIn(stored: readonly StoredEntry[], isThere: () => boolean): Froze
   return {
     *batches() {
       for (const batch of inBatches(held)) {
-        if (!isThere()) throw replaced()
+        if (!isThere()) throw storeReplacedError()
         yield batch
       }
     },

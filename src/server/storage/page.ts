@@ -10,7 +10,7 @@ export interface Page {
 /** Lists the names directly under a folder, in the order of `Storage.list`. */
 type List = (folder: string) => readonly string[]
 /** An asynchronous `List`, such as `listInSlices`. */
-type UnhurriedList = (folder: string) => Promise<readonly string[]>
+type AsyncList = (folder: string) => Promise<readonly string[]>
 
 /** Returns one page of a sorted list of names. */
 export function pageOf(names: readonly string[], { after, limit }: Page): string[] {
@@ -19,7 +19,7 @@ export function pageOf(names: readonly string[], { after, limit }: Page): string
 }
 
 /** Returns one page of all keys under a folder, relative to the folder and in byte order. */
-export async function scanPage(list: UnhurriedList, folder: string, { after, limit }: Page): Promise<string[]> {
+export async function scanPage(list: AsyncList, folder: string, { after, limit }: Page): Promise<string[]> {
   const keys: string[] = []
   for await (const key of keysInSlices(list, folder, after)) {
     keys.push(key)
@@ -32,7 +32,7 @@ export async function scanPage(list: UnhurriedList, folder: string, { after, lim
  * Yields all keys under a folder that sort after `after`, relative to the folder and in byte order. Subfolders are
  * listed lazily, and are skipped if they sort entirely before `after`.
  */
-export async function* keysInSlices(list: UnhurriedList, folder = '', after = '', within = ''): AsyncGenerator<string> {
+export async function* keysInSlices(list: AsyncList, folder = '', after = '', within = ''): AsyncGenerator<string> {
   for (const name of await list(folder + within)) {
     const key = within + name
     const isBehind = compareKeys(key, after) > 0

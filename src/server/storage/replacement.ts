@@ -9,22 +9,22 @@
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { flush } from '../../base/system/flush.ts'
-import { encodeContentSum, entryDigest, NOTHING, withEntry } from './content-sum.ts'
-import { openDatabase, prepare, reading, writeFailure, writeTogether } from './database.ts'
-import { replaced } from './errors.ts'
+import { encodeContentSum, entryDigest, EMPTY_CONTENT_SUM, withEntry } from './content-sum.ts'
+import { openDatabase, prepare, readOrFailCorrupt, writeFailure, writeTransaction } from './database.ts'
+import { storeReplacedError } from './errors.ts'
 import { makePrivateFolder } from './files.ts'
-import { removeReplacement, replacementOf, requireRoom, unreadable } from './folder.ts'
+import { removeReplacement, replacementOf, requireDiskSpace, unreadable } from './folder.ts'
 import type { Replacement } from './physical.ts'
 
 /** Starts a replacement. `exchange` must close the store's database, call `swap`, and then reopen the database. */
 export function prepareReplacement(folder: string, exchange: (swap: () => void) => Promise<void>): Replacement {
   const place = replacementOf(folder)
-  requireRoom(folder, 0)
+  requireDiskSpace(folder, 0)
   const database = openNew()
   let isOpen = true
   let adding: Promise<unknown> = Promise.resolve()
   let installing: Promise<unknown> = Promise.resolve()
-  let sum = NOTHING
+  let sum = EMPTY_CONTENT_SUM
 
   function openNew() {
     try {
@@ -66,9 +66,9 @@ export function prepareReplacement(folder: string, exchange: (swap: () => void) 
 
   return {
     async add(entries) {
-      if (!isOpen) throw replaced()
+      if (!isOpen) throw storeReplacedError()
       const prepared = entries.map(({ key, value }) => prepare({ kind: 'put', key, value }))
-      requireRoom(
+      requireDiskSpace(
         folder,
         prepared.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0),
       )
@@ -76,15 +76,15 @@ export function prepareReplacement(folder: string, exchange: (swap: () => void) 
         for (const { key, value } of prepared) {
           if (value !== undefined) sum = withEntry(sum, entryDigest(key, value))
         }
-        adding = writeTogether(database, prepared, encodeContentSum(sum))
+        adding = writeTransaction(database, prepared, encodeContentSum(sum))
         await adding
       } catch (error) {
         throw await writeFailure(error, folder)
       }
     },
-    get: (key) => reading(place, () => database.get(Buffer.from(key))),
+    get: (key) => readOrFailCorrupt(place, () => database.get(Buffer.from(key))),
     async install() {
-      if (!isOpen) throw replaced()
+      if (!isOpen) throw storeReplacedError()
       const done = install()
       installing = done
       await done

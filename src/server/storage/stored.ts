@@ -14,20 +14,20 @@ import type { StoredEntry } from './physical.ts'
  * @throws {StoreError}
  */
 export async function readStored(folder: string): Promise<readonly StoredEntry[]> {
-  if (isInUse(folder)) return readBeside(folder)
+  if (isInUse(folder)) return readWhileInUse(folder)
   const entries: StoredEntry[] = []
   try {
     readStoreFolder(folder, (key, value) => entries.push({ key: key.toString('utf8'), value }))
     return entries
   } catch (error) {
     // Another process opened the store during the read, so the error is due to concurrent changes rather than damage.
-    if (isInUse(folder)) return readBeside(folder)
+    if (isInUse(folder)) return readWhileInUse(folder)
     throw error
   }
 }
 
-async function readBeside(folder: string): Promise<readonly StoredEntry[]> {
-  const database = openBeside(folder)
+async function readWhileInUse(folder: string): Promise<readonly StoredEntry[]> {
+  const database = openDatabaseReadOnly(folder)
   const frozen = freezeDatabase(database, folder, () => undefined)
   try {
     return [...frozen.batches()].flat()
@@ -37,7 +37,7 @@ async function readBeside(folder: string): Promise<readonly StoredEntry[]> {
   }
 }
 
-function openBeside(folder: string): ReturnType<typeof openDatabase> {
+function openDatabaseReadOnly(folder: string): ReturnType<typeof openDatabase> {
   try {
     return openDatabase(folder, { readOnly: true })
   } catch (error) {

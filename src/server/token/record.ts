@@ -33,7 +33,7 @@ export interface TokenCipher {
 }
 
 /** The prefix for cubbyholes, with one subfolder for each token that stores data. */
-export const KEPT = 'cubbyhole/'
+export const CUBBYHOLE_PREFIX = 'cubbyhole/'
 const VERSION = 1
 const BATCH_CONTEXT = 'batch-token'
 const EMPTY = Buffer.alloc(0)
@@ -75,8 +75,8 @@ export function accessorKey(name: string): string {
 export function childrenPrefix(parent: string): string {
   return `parent/${parent}/`
 }
-export function keptPrefix(id: string): string {
-  return `${KEPT}${id}/`
+export function cubbyholePrefixOf(id: string): string {
+  return `${CUBBYHOLE_PREFIX}${id}/`
 }
 export function revokingKey(id: string): string {
   return `revoking/${id}`

@@ -18,7 +18,7 @@ import {
   decodeRecord,
   expiryKey,
   insertWrites,
-  keptPrefix,
+  cubbyholePrefixOf,
   markWrite,
   putRecord,
   recordKey,
@@ -27,7 +27,7 @@ import {
 import type { Salt } from './salt.ts'
 
 /** The maximum number of decoded tokens to cache. */
-const CACHED = 10_000
+const MAX_CACHED_TOKENS = 10_000
 /**
  * The number of tokens removed per commit in a large removal. Each commit takes a few milliseconds, and other requests
  * run in between.
@@ -37,7 +37,7 @@ const CHUNK = 50
 export class TokenRecords {
   readonly #storage: Storage
   readonly #salt: Salt
-  readonly #cache = new LRUCache<string, TokenEntry>({ max: CACHED })
+  readonly #cache = new LRUCache<string, TokenEntry>({ max: MAX_CACHED_TOKENS })
 
   constructor(storage: Storage, salt: Salt) {
     this.#storage = storage
@@ -147,7 +147,7 @@ export class TokenRecords {
 
   /** Returns the writes that empty a token's cubbyhole. */
   keptRemoval(id: string): Write[] {
-    const prefix = keptPrefix(id)
+    const prefix = cubbyholePrefixOf(id)
     const keys = keysBelow((folder) => this.#storage.list(prefix + folder))
     return Array.from(keys, (key) => ({ kind: 'delete', key: prefix + key }))
   }

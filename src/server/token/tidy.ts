@@ -6,7 +6,7 @@
  */
 import type { Storage, Write } from '../storage/storage.ts'
 import { namesInSlices } from '../storage/in-slices.ts'
-import { accessorKey, childrenPrefix, KEPT } from './record.ts'
+import { accessorKey, childrenPrefix, CUBBYHOLE_PREFIX } from './record.ts'
 import type { TokenRecords } from './records.ts'
 
 export async function tidyTokens(storage: Storage, records: TokenRecords): Promise<void> {
@@ -25,7 +25,7 @@ export async function tidyTokens(storage: Storage, records: TokenRecords): Promi
       if (records.read(child) === undefined) gone.push({ kind: 'delete', key: childrenPrefix(parent) + child })
     }
   }
-  for await (const folder of namesInSlices(storage, KEPT)) {
+  for await (const folder of namesInSlices(storage, CUBBYHOLE_PREFIX)) {
     const id = folder.slice(0, -1)
     if (records.read(id) === undefined) gone.push(...records.keptRemoval(id))
   }

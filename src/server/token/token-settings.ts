@@ -95,7 +95,7 @@ export function readTokenSettings(
     noDefaultPolicy: boolField(data, 'token_no_default_policy') ?? current.noDefaultPolicy,
     type,
   }
-  checkTogether(settings)
+  checkSettingsCombination(settings)
   const pointless = typeText === 'default-service' || typeText === 'default-batch'
   return { settings, warnings: pointless ? [`${typeText} has no useful meaning; adjusting to ${type}`] : [] }
 }
@@ -115,7 +115,7 @@ export function showTokenSettings(settings: TokenSettings): JsonObject {
   }
 }
 
-function checkTogether({ ttl, maxTtl, type, numUses, period }: TokenSettings): void {
+function checkSettingsCombination({ ttl, maxTtl, type, numUses, period }: TokenSettings): void {
   if (maxTtl > 0 && ttl > maxTtl) throw invalidRequest("'token_ttl' cannot be greater than 'token_max_ttl'")
   if (type !== 'batch') return
   const refused = "'token_type' cannot be 'batch' or 'default_batch' when set to generate"

@@ -26,7 +26,7 @@ import { planRenewal, type Renewal, type RenewalTerms } from './renewal.ts'
 import { Salt } from './salt.ts'
 import { tidyTokens } from './tidy.ts'
 import { BATCH_PREFIX, newAccessor, newServiceToken } from './token-text.ts'
-import { Turns } from '../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../base/concurrency/index.ts'
 
 export interface IssuedToken {
   /** The token in plaintext. It cannot be retrieved again later. */
@@ -51,7 +51,7 @@ export class TokenStore {
   readonly #options: TokenStoreOptions
   readonly #records: TokenRecords
   readonly #expiry: ExpiryIndex
-  readonly #turns = new Turns()
+  readonly #turns = new KeyedMutex()
   /**
    * The IDs of tokens being revoked, which are invalid immediately. The value says whether their descendants are
    * revoked too.

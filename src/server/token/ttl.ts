@@ -46,7 +46,7 @@ function periodicTtl({ period, mount, explicitMaxTtl, issuedAt, now }: TtlReques
   const capped = Math.min(period, mount.max)
   const warnings = period > mount.max ? [exceeded('period', period, 'period', mount.max)] : []
   const seconds = explicitMaxTtl > 0 ? Math.min(capped, secondsUntil(issuedAt + explicitMaxTtl * 1000, now)) : capped
-  return alive(seconds, warnings)
+  return requirePositiveTtl(seconds, warnings)
 }
 
 function limitedTtl(request: TtlRequest): Ttl {
@@ -57,14 +57,14 @@ function limitedTtl(request: TtlRequest): Ttl {
   )
   const wanted = request.increment > 0 ? request.increment : request.backendTtl > 0 ? request.backendTtl : mount.default
   const left = secondsUntil(issuedAt + max * 1000, now)
-  if (wanted <= left) return alive(wanted, [])
+  if (wanted <= left) return requirePositiveTtl(wanted, [])
   // Warn about the cap only if a specific TTL was requested.
   const asked = request.increment > 0 || request.backendTtl > 0
-  return alive(left, asked ? [exceeded('TTL', wanted, 'TTL', left)] : [])
+  return requirePositiveTtl(left, asked ? [exceeded('TTL', wanted, 'TTL', left)] : [])
 }
 
 /** Rejects a TTL below one second, because it would make clients renew in a tight loop. */
-function alive(seconds: number, warnings: readonly string[]): Ttl {
+function requirePositiveTtl(seconds: number, warnings: readonly string[]): Ttl {
   if (seconds < 1) throw invalidRequest('past the max TTL, cannot renew')
   return { seconds, warnings }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readHelm } from '../read/helm/index.ts'
-import { reached, reachOf } from './backend-reach.ts'
+import { reachableEntries, reachOf } from './backend-reach.ts'
 
 const vault = { mount: 'kv', connections: 'c', variables: 'v' }
 const stored = new Map(['connection:a', 'variable:b'].map((key) => [key, sensitive({})]))
@@ -19,7 +19,7 @@ function found(values: string, teams?: 'apart'): string {
     { kind: 'variable', id: 'b', path: `v/${team}b`, copies: teams && ['v/shared/b'] },
   ]
   const { backendArguments = [] } = readHelm([{ path: '/v.yaml', shown: 'v.yaml', bytes: Buffer.from(values) }])
-  return [...reached(stored, { vault, teams, entries }, backendArguments.map(reachOf)).keys()].join(' ')
+  return [...reachableEntries(stored, { vault, teams, entries }, backendArguments.map(reachOf)).keys()].join(' ')
 }
 
 it.each([

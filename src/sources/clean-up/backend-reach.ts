@@ -19,7 +19,7 @@ export type Kwargs = Readonly<Record<string, unknown>>
 export type Reach = Kwargs | 'own' | 'unknown'
 
 /** Checks whether a path or command refers to a file that Plenum writes for Airflow. */
-export function namesOwnFile(text: string): boolean {
+export function refersToPlenumFile(text: string): boolean {
   return ['/.plenum/credentials/', '/run/plenum/', '/run/plenum-team/'].some((sign) => text.includes(sign))
 }
 
@@ -30,7 +30,7 @@ export function kwargsIn(text: string): Kwargs | undefined {
 
 export function reachOf({ from, text }: Pick<BackendArguments, 'from' | 'text'>): Reach {
   if (from === 'value') return kwargsIn(text.reveal() || '{}') ?? 'unknown'
-  const isOwn = from === 'command' ? namesOwnFile(text.reveal()) : text.reveal() === OLD_SECRET
+  const isOwn = from === 'command' ? refersToPlenumFile(text.reveal()) : text.reveal() === OLD_SECRET
   return isOwn ? 'own' : 'unknown'
 }
 
@@ -38,7 +38,11 @@ export function reachOf({ from, text }: Pick<BackendArguments, 'from' | 'text'>)
  * Checks whether the backend connects to one of `addresses` or to Plenum's agent. `defaultAddress` is the value of
  * VAULT_ADDR.
  */
-export function asksServer(reach: Reach, addresses: readonly string[], defaultAddress: string | undefined): boolean {
+export function connectsToServer(
+  reach: Reach,
+  addresses: readonly string[],
+  defaultAddress: string | undefined,
+): boolean {
   if (typeof reach === 'string') return reach === 'own'
   const bare = (address: unknown): string => String(address).replace(/\/+$/, '')
   return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? defaultAddress))
@@ -57,7 +61,7 @@ export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKi
  * process is not expected to find every entry, so an entry also counts if the process reads the hub's folders and any
  * process in `all` finds the entry.
  */
-export function reached(
+export function reachableEntries(
   stored: Store,
   { vault, teams, entries }: Pick<Hub, 'vault' | 'teams' | 'entries'>,
   own: readonly Reach[],

@@ -49,7 +49,7 @@ export function editCompose(
     else for (const item of items.flatMap((one) => sameNamed(found, one))) toRemove.set(item, target)
   }
   kept.push(...keepAnchors(found, toRemove))
-  const notes = takeAnchors(found, toRemove, lineOf)
+  const notes = removeUnusedAnchors(found, toRemove, lineOf)
   // Removing an entry can make the blank lines after it part of a preceding block scalar. Falling back to a replacement
   // comment prevents that.
   const modes: readonly TextMode[] = hasComments ? [mode, 'comment'] : ['remove']
@@ -88,7 +88,7 @@ function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target
     for (const [item, { name }] of toRemove) {
       const own = anchors.filter(({ host }) => host === item)
       const isTaken = uses.some(
-        ({ offset, anchor }) => anchor !== undefined && own.includes(anchor) && !isGoing(toRemove, offset),
+        ({ offset, anchor }) => anchor !== undefined && own.includes(anchor) && !isBeingRemoved(toRemove, offset),
       )
       if (!isTaken) continue
       toRemove.delete(item)
@@ -102,12 +102,16 @@ function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target
  * Adds to `toRemove` each anchored value in an `x-…` block that would become unused. Returns a note for each anchored
  * value that remains.
  */
-function takeAnchors({ uses }: ComposeItems, toRemove: Map<Item, Target>, lineOf: (at: number) => number): string[] {
+function removeUnusedAnchors(
+  { uses }: ComposeItems,
+  toRemove: Map<Item, Target>,
+  lineOf: (at: number) => number,
+): string[] {
   const notes: string[] = []
   for (const [{ name, alias }, target] of toRemove) {
     const anchor = alias?.anchor
     if (anchor === undefined || (anchor.host !== undefined && toRemove.has(anchor.host))) continue
-    const isLast = uses.every((use) => use.anchor !== anchor || isGoing(toRemove, use.offset))
+    const isLast = uses.every((use) => use.anchor !== anchor || isBeingRemoved(toRemove, use.offset))
     const { host } = anchor
     if (isLast && host?.isExtension === true && (host.isAlone || host.flowStart !== undefined))
       toRemove.set(host, target)
@@ -119,7 +123,7 @@ function takeAnchors({ uses }: ComposeItems, toRemove: Map<Item, Target>, lineOf
   return notes
 }
 
-function isGoing(toRemove: ReadonlyMap<Item, Target>, offset: number): boolean {
+function isBeingRemoved(toRemove: ReadonlyMap<Item, Target>, offset: number): boolean {
   return [...toRemove.keys()].some(({ start, end }) => offset >= start && offset < end)
 }
 

@@ -9,7 +9,7 @@ import { composeItems } from './compose-items.ts'
 /**
  * Returns the names of the variables that a compose file reads without `${…}`. Returns an empty list for invalid YAML.
  */
-export function namesTaken(text: string): readonly string[] {
+export function passthroughNames(text: string): readonly string[] {
   return (composeItems(text)?.items ?? []).flatMap(({ name, form, value, alias }) => {
     if (value === undefined) return alias === undefined ? [name] : []
     return form === 'map' && name === 'environment' ? [value.reveal()] : []

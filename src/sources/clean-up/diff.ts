@@ -5,7 +5,7 @@ import type { TextEdit } from './text-edit.ts'
  * Returns a diff in which values appear as `…`. `shown` is the file's display name, and `text` is its content before
  * the edits.
  */
-export function hiddenDiff(shown: string, text: string, edits: readonly TextEdit[]): string {
+export function redactedDiff(shown: string, text: string, edits: readonly TextEdit[]): string {
   const lines = [`--- ${shown}`, `+++ ${shown}`]
   let drift = 0
   for (const { start, minus, plus, text: put } of [...edits].sort((a, b) => a.start - b.start || a.end - b.end)) {

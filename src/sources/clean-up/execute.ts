@@ -30,7 +30,7 @@ export interface FinishPorts {
 }
 
 /** A change that was not made, with the reason in `text`. */
-export interface Unsettled {
+export interface SkippedChange {
   /** The affected row, file or variable, such as `connection x`, `.env` or `.env: DB_PASSWORD`. */
   readonly where: string
   readonly text: string
@@ -43,7 +43,7 @@ export interface FinishOutcome {
   /** The number of rows that this run changed. `files` lists the display names of the changed files. */
   readonly rows: number
   readonly files: readonly string[]
-  readonly left: readonly Unsettled[]
+  readonly left: readonly SkippedChange[]
 }
 
 /**
@@ -72,7 +72,7 @@ export async function continueFinish(id: string, ports: FinishPorts): Promise<Fi
     index = { ...index, ...change }
     version = await advanceUndo(ports.store, index, version)
   }
-  const left: Unsettled[] = []
+  const left: SkippedChange[] = []
   let rows = 0
   if (record.rows.length > 0 && !index.steps.includes(ROWS)) {
     rows = await changeRows(record, ports, left)
@@ -95,7 +95,11 @@ export async function continueFinish(id: string, ports: FinishPorts): Promise<Fi
 
 const ROWS = 'rows'
 
-async function changeRows(record: UndoRecord, { database, signal }: FinishPorts, left: Unsettled[]): Promise<number> {
+async function changeRows(
+  record: UndoRecord,
+  { database, signal }: FinishPorts,
+  left: SkippedChange[],
+): Promise<number> {
   if (database === undefined) throw noDatabase(record)
   const index = new RowIndex(await readAllRows(database, signal))
   const changes = record.rows.flatMap(({ id, change }) => {

@@ -26,7 +26,7 @@ export interface FinishInput {
   readonly key: FingerprintKey
   readonly texts?: FinishTexts | undefined
   readonly rows?: FinishRows | undefined
-  readonly readers: Readers
+  readonly readers: ValueConsumers
 }
 
 export interface FinishTexts {
@@ -60,24 +60,24 @@ export interface FileEdit {
   readonly notes: readonly string[]
 }
 
-export type LeftReason = 'not-proven' | 'changed' | 'gone' | 'kept' | 'still-read'
+export type SkippedLocationReason = 'not-proven' | 'changed' | 'gone' | 'kept' | 'still-read'
 
 /**
  * A source location that is not cleaned up. The reasons `gone` and `still-read` need no action. All other reasons need
  * the user's attention.
  */
-export interface LeftPlace {
+export interface SkippedLocation {
   readonly kind: ImportedEntry['kind']
   readonly id: string
   /** The name of the variable that is still in use, if the reason is `still-read`. */
   readonly name?: string
   readonly where: string
-  readonly reason: LeftReason
+  readonly reason: SkippedLocationReason
   readonly text: string
 }
 
 /** A location that Plenum does not edit, with instructions for cleaning it up manually. */
-export interface ByHand {
+export interface ManualStep {
   readonly where: readonly string[]
   readonly ids: readonly string[]
   readonly text: string
@@ -86,12 +86,12 @@ export interface ByHand {
 export interface FinishPlan {
   readonly rows: readonly RowEdit[]
   readonly files: readonly FileEdit[]
-  readonly byHand: readonly ByHand[]
-  readonly left: readonly LeftPlace[]
+  readonly byHand: readonly ManualStep[]
+  readonly left: readonly SkippedLocation[]
 }
 
 /** A source location of an entry that was verified to be in Vault, with the entry's Vault path. */
-export interface ProvenPlace {
+export interface VerifiedLocation {
   readonly entry: ImportedEntry
   readonly origin: Origin
   readonly path: string
@@ -107,7 +107,9 @@ export class ImportedValues {
 
   constructor(readings: readonly Reading[], key: FingerprintKey) {
     this.#key = key
-    this.#byPlace = new Map(readings.flatMap(({ found }) => found.map((one) => [placeKey(one.origin), this.of(one)])))
+    this.#byPlace = new Map(
+      readings.flatMap(({ found }) => found.map((one) => [locationKey(one.origin), this.of(one)])),
+    )
   }
 
   of(found: FoundEntry): Fingerprint {
@@ -115,7 +117,7 @@ export class ImportedValues {
   }
 
   at(origin: Origin): Fingerprint | undefined {
-    return this.#byPlace.get(placeKey(origin))
+    return this.#byPlace.get(locationKey(origin))
   }
 }
 
@@ -123,20 +125,20 @@ export class ImportedValues {
  * Returns a key that identifies a source location. Returns undefined for an entry from another Vault or from a file
  * that is not edited line by line.
  */
-export function placeKey({ place }: Origin): string | undefined {
+export function locationKey({ place }: Origin): string | undefined {
   if (place.kind === 'lines') return JSON.stringify([place.file, place.line, place.name])
   return place.kind === 'row' ? JSON.stringify([place.table, place.rowId]) : undefined
 }
 
-export function leftPlace(
-  { entry, origin }: Pick<ProvenPlace, 'entry' | 'origin'>,
-  reason: LeftReason,
+export function skippedLocation(
+  { entry, origin }: Pick<VerifiedLocation, 'entry' | 'origin'>,
+  reason: SkippedLocationReason,
   text: string,
-): LeftPlace {
+): SkippedLocation {
   return { kind: entry.kind, id: entry.id, where: origin.where, reason, text }
 }
 
-export interface Readers {
+export interface ValueConsumers {
   /** Code and manifests that may pass the chart's Secrets to pods that they define. */
   readonly podFiles?: readonly CodeFile[]
   /** The services in the available compose files. */

@@ -10,7 +10,7 @@ import { decodeText, type TextFile } from '../read/text-files.ts'
 import { type FingerprintKey, fingerprintKey, sensitive } from '../../base/sensitive/index.ts'
 import { FinishError } from './errors.ts'
 import type { FileAccess } from './file-access.ts'
-import type { FinishInput, Readers } from './finish-plan.ts'
+import type { FinishInput, ValueConsumers } from './finish-plan.ts'
 import type { Columns, DatabaseIdentity, RawRow, RowChange } from '../../airflow/db/index.ts'
 import type { RowReading, RowStore } from './rows.ts'
 
@@ -169,7 +169,7 @@ export function entryFor(one: FoundEntry): ImportedEntry {
 }
 
 /** Says that every program asks Vault for its variables now. */
-export const ALL_MOVED: Readers = { services: [], code: new Map(), moved: ['*'] }
+export const ALL_MOVED: ValueConsumers = { services: [], code: new Map(), moved: ['*'] }
 
 /** The input for a plan in which everything in the files and rows was imported and is proven to be in Vault. */
 export function inputFor(files: MemoryFiles, rows?: MemoryRows, options: Partial<FinishInput> = {}): FinishInput {

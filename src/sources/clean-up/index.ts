@@ -19,9 +19,9 @@ export {
   type FinishPorts,
   isOfDatabase,
   requireSameDatabase,
-  type Unsettled,
+  type SkippedChange,
 } from './execute.ts'
-export { computedNames, lookupOf, lookupsOf, spellingsAsked } from './requested-spellings.ts'
+export { computedNames, lookupOf, lookupsOf, requestedSpellings } from './requested-spellings.ts'
 export {
   type AirflowProcess,
   caselessKey,
@@ -35,19 +35,19 @@ export {
 export { isTest, podFilesIn, readingCode, withoutComments } from './reading-code.ts'
 export { FinishError } from './errors.ts'
 export type { FileAccess } from './file-access.ts'
-export type { ByHand, FileEdit, FinishPlan, FinishRows, LeftPlace } from './finish-plan.ts'
+export type { ManualStep, FileEdit, FinishPlan, FinishRows, SkippedLocation } from './finish-plan.ts'
 export {
-  asksServer,
+  connectsToServer,
   kwargsIn,
-  namesOwnFile,
+  refersToPlenumFile,
   OLD_SECRET,
   type Reach,
-  reached,
+  reachableEntries,
   reachOf,
   readsOnlyHub,
 } from './backend-reach.ts'
 export { filesToEdit, planFinish } from './plan.ts'
-export type { Readers } from './finish-plan.ts'
+export type { ValueConsumers } from './finish-plan.ts'
 export { readAllRows } from './rows.ts'
 export { undoFinish, type UndoOutcome } from './undo.ts'
 export {

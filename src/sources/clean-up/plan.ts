@@ -15,16 +15,16 @@
  */
 import type { ImportedEntry } from '../read/selection.ts'
 import {
-  type ByHand,
+  type ManualStep,
   type FinishInput,
   type FinishPlan,
   type FinishRows,
   ImportedValues,
-  type LeftPlace,
-  leftPlace,
-  type LeftReason,
-  placeKey,
-  type ProvenPlace,
+  type SkippedLocation,
+  skippedLocation,
+  type SkippedLocationReason,
+  locationKey,
+  type VerifiedLocation,
 } from './finish-plan.ts'
 import { editorOf, instruction } from './places.ts'
 import { stillReadOf } from './readers.ts'
@@ -46,14 +46,14 @@ export function filesToEdit(entries: readonly ImportedEntry[]): string[] {
 
 export function planFinish(input: FinishInput): FinishPlan {
   const { texts, rows } = input
-  const { places, left } = goingPlaces(input)
+  const { places, left } = removableLocations(input)
   const imported = new ImportedValues(input.imported, input.key)
   const rowPlan = planRows(places, imported, rows)
   const textPlan = planTexts(places, imported, texts)
   return {
     rows: rowPlan.rows,
     files: textPlan.files,
-    byHand: [...byHandOf(places), ...textPlan.copies],
+    byHand: [...manualStepsOf(places), ...textPlan.copies],
     left: [...left, ...rowPlan.left, ...textPlan.left],
   }
 }
@@ -62,11 +62,11 @@ export function planFinish(input: FinishInput): FinishPlan {
  * Splits the source locations into those that can be cleaned up (the value is in Vault, and the programs that use it
  * read from Vault) and those that must be skipped.
  */
-function goingPlaces({ entries, isProven, pathOf, imported, readers, texts }: FinishInput): {
-  readonly places: readonly ProvenPlace[]
-  readonly left: readonly LeftPlace[]
+function removableLocations({ entries, isProven, pathOf, imported, readers, texts }: FinishInput): {
+  readonly places: readonly VerifiedLocation[]
+  readonly left: readonly SkippedLocation[]
 } {
-  const left: LeftPlace[] = []
+  const left: SkippedLocation[] = []
   // One variable may have been imported as several entries, one for each spelling of its id. The variable is removed
   // only if all of those entries are verified.
   const unproven = new Set<string | undefined>()
@@ -77,22 +77,22 @@ function goingPlaces({ entries, isProven, pathOf, imported, readers, texts }: Fi
       continue
     }
     for (const origin of entry.origins) {
-      unproven.add(placeKey(origin))
-      left.push(leftPlace({ entry, origin }, 'not-proven', NOT_PROVEN))
+      unproven.add(locationKey(origin))
+      left.push(skippedLocation({ entry, origin }, 'not-proven', NOT_VERIFIED))
     }
   }
   unproven.delete(undefined)
   const readBy = stillReadOf(imported, readers, [...(texts?.files.values() ?? []), ...(texts?.readers ?? [])])
   const reported = new Set<string>()
   const places = proven.flatMap((entry) =>
-    entry.origins.flatMap((origin): ProvenPlace[] => {
-      if (unproven.has(placeKey(origin))) return []
+    entry.origins.flatMap((origin): VerifiedLocation[] => {
+      if (unproven.has(locationKey(origin))) return []
       const reader = readBy({ entry, origin })
       if (reader === undefined) return [{ entry, origin, path: pathOf(entry) }]
       // When a `.env` is next to a compose file, two importers find the same location. Report it only once.
-      const key = placeKey(origin) ?? origin.where
+      const key = locationKey(origin) ?? origin.where
       if (!reported.has(key))
-        left.push({ ...leftPlace({ entry, origin }, 'still-read', reader.text), name: reader.name })
+        left.push({ ...skippedLocation({ entry, origin }, 'still-read', reader.text), name: reader.name })
       reported.add(key)
       return []
     }),
@@ -100,21 +100,21 @@ function goingPlaces({ entries, isProven, pathOf, imported, readers, texts }: Fi
   return { places, left }
 }
 
-const NOT_PROVEN = 'could not verify that Vault has the same value'
+const NOT_VERIFIED = 'could not verify that Vault has the same value'
 
 function planRows(
-  places: readonly ProvenPlace[],
+  places: readonly VerifiedLocation[],
   imported: ImportedValues,
   rows: FinishRows | undefined,
-): { readonly rows: readonly RowEdit[]; readonly left: readonly LeftPlace[] } {
-  const left: LeftPlace[] = []
+): { readonly rows: readonly RowEdit[]; readonly left: readonly SkippedLocation[] } {
+  const left: SkippedLocation[] = []
   const index = new RowIndex(rows?.now ?? [])
   const edits = places.flatMap((one): RowEdit[] => {
     const { place } = one.origin
     if (place.kind !== 'row' || rows === undefined) return []
     const row = index.find(place)
-    const leave = (reason: LeftReason, text: string): RowEdit[] => {
-      left.push(leftPlace(one, reason, text))
+    const leave = (reason: SkippedLocationReason, text: string): RowEdit[] => {
+      left.push(skippedLocation(one, reason, text))
       return []
     }
     if (row === undefined) return leave('gone', 'the row no longer exists')
@@ -132,7 +132,7 @@ function planRows(
   return { rows: edits, left }
 }
 
-function byHandOf(places: readonly ProvenPlace[]): ByHand[] {
+function manualStepsOf(places: readonly VerifiedLocation[]): ManualStep[] {
   const groups = new Map<string, { where: Set<string>; ids: Set<string>; text: string }>()
   for (const { entry, origin } of places) {
     const { place } = origin

@@ -4,13 +4,16 @@ import { readCompose, readEnvFiles, readServices } from '../read/index.ts'
 import type { Reading } from '../read/found.ts'
 import type { TextFile } from '../read/text-files.ts'
 import { entryFor, KEY, MemoryFiles } from './hub-before.helper.ts'
-import type { FinishPlan, Readers } from './finish-plan.ts'
+import type { FinishPlan, ValueConsumers } from './finish-plan.ts'
 import { planFinish } from './plan.ts'
 
 const NOWHERE = { get: () => undefined }
 
 /** Plans a clean-up of the `.env` and compose files. `texts` are the files as it would leave them. */
-function clean(contents: Record<string, string>, given: Partial<Readers> = {}): FinishPlan & { texts: string[] } {
+function clean(
+  contents: Record<string, string>,
+  given: Partial<ValueConsumers> = {},
+): FinishPlan & { texts: string[] } {
   const files = new MemoryFiles(contents).asTextFiles()
   const read = (now: ReadonlyMap<string, TextFile>): Reading[] => {
     const disk = { read: (path: string, from = '/') => now.get(resolve(from, path)) }

@@ -10,7 +10,7 @@ import type { ServiceReader } from '../read/compose/services.ts'
 import { matches } from '../read/patterns.ts'
 import type { TextFile } from '../read/text-files.ts'
 import { keyUser, variablesUsedIn } from './other-uses.ts'
-import type { ProvenPlace, Readers } from './finish-plan.ts'
+import type { VerifiedLocation, ValueConsumers } from './finish-plan.ts'
 import { caselessKey } from './lookups.ts'
 import { abridged } from '../../base/text/plural.ts'
 
@@ -22,7 +22,7 @@ export interface StillRead {
 }
 
 /** Describes who still reads the value at a source location. Returns undefined if all of its users read from Vault. */
-export type StillReadOf = (place: Pick<ProvenPlace, 'entry' | 'origin'>) => StillRead | undefined
+export type StillReadOf = (place: Pick<VerifiedLocation, 'entry' | 'origin'>) => StillRead | undefined
 
 /**
  * Builds a function that checks whether a location is still in use. `imported` contains the importer results that the
@@ -30,7 +30,7 @@ export type StillReadOf = (place: Pick<ProvenPlace, 'entry' | 'origin'>) => Stil
  */
 export function stillReadOf(
   imported: readonly Reading[],
-  { services, code, moved, changes = [], podFiles = [] }: Readers,
+  { services, code, moved, changes = [], podFiles = [] }: ValueConsumers,
   files: readonly TextFile[] = [],
 ): StillReadOf {
   const kinds = new Map(imported.flatMap(({ found }) => found.map(({ origin, kind }) => [origin, kind])))

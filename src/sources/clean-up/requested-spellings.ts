@@ -1,10 +1,10 @@
 /** Finds the capitalizations in which code may request an id, because Vault lookups are case-sensitive. Pure. */
 import type { Use } from '../dags/index.ts'
-import { type AskedSpellings, askedSpellings } from '../read/dag-spellings.ts'
+import { type DagSpellings, findDagSpellings } from '../read/dag-spellings.ts'
 import { matchesText } from '../read/patterns.ts'
 import type { AirflowProcess, Lookup } from './lookups.ts'
 
-export interface Asking {
+export interface LookupContext {
   readonly code: readonly { readonly path: string; readonly text: string }[]
   readonly uses: readonly Use[]
   readonly processes: readonly Pick<AirflowProcess, 'environment'>[]
@@ -14,9 +14,9 @@ export interface Asking {
  * Returns the spellings in which code may request each id. Uncertain spellings are included: an extra one only creates
  * an unused entry, but a missing one makes a task fail.
  */
-export function spellingsAsked(defined: readonly Lookup[], { code, uses, processes }: Asking): AskedSpellings {
+export function requestedSpellings(defined: readonly Lookup[], { code, uses, processes }: LookupContext): DagSpellings {
   const ids = defined.map(({ id }) => id)
-  const asked = new Map([...askedSpellings(code, ids)].map(([key, spellings]) => [key, new Map(spellings)]))
+  const asked = new Map([...findDagSpellings(code, ids)].map(([key, spellings]) => [key, new Map(spellings)]))
   const wanted = new Set(ids.map((id) => id.toUpperCase()))
   const add = (id: string, where: string): void => {
     const key = id.toUpperCase()
@@ -48,7 +48,7 @@ export function spellingsAsked(defined: readonly Lookup[], { code, uses, process
 }
 
 /** Returns the environment variables that code may read by a computed name, such as `f"AIRFLOW_CONN_{name}"`. */
-export function computedNames({ code, uses, processes }: Asking): Lookup[] {
+export function computedNames({ code, uses, processes }: LookupContext): Lookup[] {
   const patterns = [
     ...uses.flatMap(({ kind, id, how }) =>
       kind === 'environment' && how !== 'written' && /\*/.test(id) && /[a-z]/i.test(id) ? id : [],
@@ -63,7 +63,7 @@ export function computedNames({ code, uses, processes }: Asking): Lookup[] {
 }
 
 /** Returns a lookup for each requested spelling of each id. An id that is never requested keeps its own spelling. */
-export function lookupsOf(defined: readonly Lookup[], asked: AskedSpellings): Lookup[] {
+export function lookupsOf(defined: readonly Lookup[], asked: DagSpellings): Lookup[] {
   return defined.flatMap(({ kind, id }) =>
     [...(asked.get(id.toUpperCase())?.keys() ?? [id])].map((spelled) => ({ kind, id: spelled })),
   )

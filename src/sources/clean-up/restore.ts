@@ -33,7 +33,7 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests): Re
   const whole = digests.of(current)
   if (whole === file.before) return { text: current, names: [], left: [] }
   const lines = linesOf(current)
-  if (whole === file.after) return { text: putBack(lines, file.hunks), names: namesOf(file.hunks), left: [] }
+  if (whole === file.after) return { text: restoreHunks(lines, file.hunks), names: namesOf(file.hunks), left: [] }
   const found: RecordedHunk[] = []
   const left: Restored['left'][number][] = []
   const setNow = isDotenv(file) ? namesSetIn(current) : new Set<string>()
@@ -53,7 +53,7 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests): Re
       from = place + linesOf(hunk.after).length
     }
   }
-  return { text: putBack(lines, found), names: namesOf(found), left }
+  return { text: restoreHunks(lines, found), names: namesOf(found), left }
 }
 
 /**
@@ -69,10 +69,10 @@ export function cleaned(current: string, file: RecordedFile, digests: Digests): 
     drift += linesOf(hunk.after).length - linesOf(hunk.before).length
     return { ...hunk, line, before: hunk.after, after: hunk.before }
   })
-  return putBack(lines, hunks)
+  return restoreHunks(lines, hunks)
 }
 
-function putBack(lines: readonly string[], hunks: readonly RecordedHunk[]): string {
+function restoreHunks(lines: readonly string[], hunks: readonly RecordedHunk[]): string {
   const all = [...lines]
   for (const { line, before, after } of [...hunks].sort((a, b) => b.line - a.line)) {
     const there = all.slice(line, line + linesOf(after).length)
@@ -95,18 +95,19 @@ function placeOf(
 ): number | 'restored' | undefined {
   const after = linesOf(hunk.after)
   const candidates: number[] = []
-  for (let at = from; at <= lines.length - after.length; at += 1) if (isThere(after, lines, at)) candidates.push(at)
+  for (let at = from; at <= lines.length - after.length; at += 1)
+    if (linesMatchAt(after, lines, at)) candidates.push(at)
   const known = candidates.filter(
     (at) => digests.isAbove(lines, at, hunk.above) && digests.isBelow(lines, at + after.length, hunk.below),
   )
   const [nearest] = known.sort((a, b) => Math.abs(a - expected) - Math.abs(b - expected))
   if (nearest !== undefined) return nearest
   const before = linesOf(hunk.before)
-  if (before.length > 0 && lines.some((_, at) => isThere(before, lines, at))) return 'restored'
+  if (before.length > 0 && lines.some((_, at) => linesMatchAt(before, lines, at))) return 'restored'
   return after.length > 0 && candidates.length === 1 ? candidates[0] : undefined
 }
 
-function isThere(wanted: readonly string[], lines: readonly string[], at: number): boolean {
+function linesMatchAt(wanted: readonly string[], lines: readonly string[], at: number): boolean {
   return wanted.every((line, index) => {
     const there = lines[at + index]
     const isLast = index === wanted.length - 1 && !line.endsWith('\n')

@@ -35,7 +35,7 @@ export async function readAllRows(store: RowStore, signal?: AbortSignal): Promis
 }
 
 /** The action to take for a planned change, given the row's current state. */
-export type RowFate =
+export type RowDecision =
   | { readonly kind: 'change'; readonly change: RowChange }
   /** The row is already in the planned state. */
   | { readonly kind: 'done' }
@@ -58,7 +58,7 @@ export class RowIndex {
   }
 
   /** Decides whether a planned change can be applied. `key` is the conn_id or variable key of the affected row. */
-  fateOf(change: RowChange, key: string): RowFate {
+  fateOf(change: RowChange, key: string): RowDecision {
     const now = this.find(change)?.columns
     if (isSameJson(now, change.after)) return { kind: 'done' }
     if (!isSameJson(now, change.before)) {

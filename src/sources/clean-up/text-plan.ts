@@ -9,18 +9,18 @@ import type { FoundEntry, Part, Reading } from '../read/found.ts'
 import { decodeText, type TextFile } from '../read/text-files.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { editCompose, lineCounter, type PlacedTarget } from './compose-edit.ts'
-import { hiddenDiff } from './diff.ts'
-import { namesTaken } from './compose-names.ts'
+import { redactedDiff } from './diff.ts'
+import { passthroughNames } from './compose-names.ts'
 import { statementsOf } from './dotenv-statements.ts'
 import { editDotenv, type TextRemovals, mentions } from './dotenv-edit.ts'
 import {
-  type ByHand,
+  type ManualStep,
   type FileEdit,
   type FinishTexts,
   type ImportedValues,
-  type LeftPlace,
-  leftPlace,
-  type ProvenPlace,
+  type SkippedLocation,
+  skippedLocation,
+  type VerifiedLocation,
 } from './finish-plan.ts'
 import { type Editor, editorOf } from './places.ts'
 import { withoutComments } from './reading-code.ts'
@@ -29,27 +29,27 @@ import { editValues } from './values-edit.ts'
 
 export interface TextPlan {
   readonly files: readonly FileEdit[]
-  readonly left: readonly LeftPlace[]
+  readonly left: readonly SkippedLocation[]
   /** Other locations in the edited files that still contain a removed value. */
-  readonly copies: readonly ByHand[]
+  readonly copies: readonly ManualStep[]
 }
 
 const NOTHING: TextPlan = { files: [], left: [], copies: [] }
 
 export function planTexts(
-  places: readonly ProvenPlace[],
+  places: readonly VerifiedLocation[],
   imported: ImportedValues,
   texts: FinishTexts | undefined,
 ): TextPlan {
   const editable = places.filter(({ origin }) => editorOf(origin) !== undefined)
   if (texts === undefined || editable.length === 0) return NOTHING
   const now = texts.reread(texts.files)
-  const left: LeftPlace[] = []
+  const left: SkippedLocation[] = []
   const goals = editable.flatMap((place) => goalsOf(place, imported, now, left))
-  const planned = settle(goals, imported, now, texts)
+  const planned = planUntilStable(goals, imported, now, texts)
   if (planned === undefined) {
     const rest = goals.map(({ place }) =>
-      leftPlace(place, 'kept', 'removing the value would change how the rest of the files are interpreted'),
+      skippedLocation(place, 'kept', 'removing the value would change how the rest of the files are interpreted'),
     )
     return { ...NOTHING, left: [...left, ...rest] }
   }
@@ -68,20 +68,25 @@ interface Goal extends PlacedTarget {
   readonly file: string
   readonly editor: Editor
   readonly parts: readonly Part[]
-  readonly place: ProvenPlace
+  readonly place: VerifiedLocation
 }
 
-function goalsOf(place: ProvenPlace, imported: ImportedValues, now: readonly Reading[], left: LeftPlace[]): Goal[] {
+function goalsOf(
+  place: VerifiedLocation,
+  imported: ImportedValues,
+  now: readonly Reading[],
+  left: SkippedLocation[],
+): Goal[] {
   const there = foundIn(now).filter((one) => isSamePlace(one, place))
   const value = imported.at(place.origin)
   const same = there.filter((one) => imported.of(one) === value)
-  if (there.length === 0) left.push(leftPlace(place, 'gone', 'the value is no longer in the file'))
+  if (there.length === 0) left.push(skippedLocation(place, 'gone', 'the value is no longer in the file'))
   else if (same.length === 0)
-    left.push(leftPlace(place, 'changed', 'the value changed after it was imported: import it again'))
+    left.push(skippedLocation(place, 'changed', 'the value changed after it was imported: import it again'))
   return same.flatMap((one) => goalAt(one, place, imported))
 }
 
-function goalAt(found: FoundEntry, place: ProvenPlace, imported: ImportedValues): Goal[] {
+function goalAt(found: FoundEntry, place: VerifiedLocation, imported: ImportedValues): Goal[] {
   const { origin } = found
   const editor = editorOf(origin)
   if (origin.place.kind !== 'lines' || editor === undefined) return []
@@ -89,7 +94,7 @@ function goalAt(found: FoundEntry, place: ProvenPlace, imported: ImportedValues)
   return [{ file, editor, name, line, lastLine, parts, path: place.path, place, identity: identityOf(found, imported) }]
 }
 
-function isSamePlace({ origin }: FoundEntry, place: ProvenPlace): boolean {
+function isSamePlace({ origin }: FoundEntry, place: VerifiedLocation): boolean {
   const [a, b] = [origin.place, place.origin.place]
   return a.kind === 'lines' && b.kind === 'lines' && a.file === b.file && a.name === b.name
 }
@@ -112,7 +117,7 @@ const MAX_ROUNDS = 8
  * Plans the edits, repeating until no more overridden values are exposed. Returns undefined if the edits would change
  * the meaning of anything else.
  */
-function settle(
+function planUntilStable(
   goals: readonly Goal[],
   imported: ImportedValues,
   now: readonly Reading[],
@@ -125,7 +130,7 @@ function settle(
     const files = new Map(texts.files)
     for (const [{ path }, { after }] of planned) files.set(path, after)
     const again = texts.reread(files)
-    const staying = foundIn(now).filter((found) => !isMeant(found, all, identity(found)))
+    const staying = foundIn(now).filter((found) => !isTargeted(found, all, identity(found)))
     const known = new Set([...staying.map(identity), ...keptGoals(planned, all).map((goal) => goal.identity)])
     const surfaced = foundIn(again).filter((found) => !known.has(identity(found)))
     const more = surfaced.flatMap((found) => goalUnder(found, all, planned, imported))
@@ -153,7 +158,7 @@ function identityOf(found: FoundEntry, imported: ImportedValues): string {
   return `${found.kind}:${found.id}:${imported.of(found)}`
 }
 
-function isMeant({ origin: { place } }: FoundEntry, goals: readonly Goal[], identity: string): boolean {
+function isTargeted({ origin: { place } }: FoundEntry, goals: readonly Goal[], identity: string): boolean {
   if (place.kind !== 'lines') return false
   return goals.some((goal) => goal.file === place.file && goal.name === place.name && goal.identity === identity)
 }
@@ -220,7 +225,7 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
 }
 
 function takenBy(file: TextFile): readonly string[] {
-  return isTree(file) ? namesTaken(decodeText(file).text) : []
+  return isTree(file) ? passthroughNames(decodeText(file).text) : []
 }
 
 /** Checks whether the file is YAML or JSON rather than a list of assignments. */
@@ -246,10 +251,10 @@ function keptGoals(planned: PlannedFiles, goals: readonly Goal[]): Goal[] {
   )
 }
 
-function keptPlaces(file: string, { kept }: TextRemovals, goals: readonly Goal[]): LeftPlace[] {
+function keptPlaces(file: string, { kept }: TextRemovals, goals: readonly Goal[]): SkippedLocation[] {
   return kept.flatMap(({ name, text }) => {
     const goal = goals.find((one) => one.file === file && one.name === name)
-    return goal === undefined ? [] : [leftPlace(goal.place, 'kept', text)]
+    return goal === undefined ? [] : [skippedLocation(goal.place, 'kept', text)]
   })
 }
 
@@ -262,7 +267,7 @@ function fileEdit(file: TextFile, { result, hunks, after }: Planned, setters: Re
     after: sensitive(after.bytes),
     hunks: sensitive(hunks),
     names: [...new Set(edits.map(({ name }) => name))],
-    diff: hiddenDiff(file.shown, decodeText(file).text, edits),
+    diff: redactedDiff(file.shown, decodeText(file).text, edits),
     notes: isTree(file) ? [...notes, ...sourcesLeft(values, setters)] : notes,
   }
 }
@@ -299,18 +304,18 @@ function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: Re
 }
 
 /** The minimum length of a value to search for copies of. Shorter values would cause too many false matches. */
-const SHORTEST_COPY = 8
+const MIN_COPY_LENGTH = 8
 
 /**
  * Finds leftover copies of the removed values, such as an old password in a comment or another variable with the same
  * value.
  */
-function copiesOf(planned: PlannedFiles): ByHand[] {
+function copiesOf(planned: PlannedFiles): ManualStep[] {
   const values = [...planned.values()].flatMap(({ result }) => [...result.values])
   return [...planned.values()].flatMap(({ after }) => {
     const { text } = decodeText(after)
     const lineOf = lineCounter(text)
-    return values.flatMap(([name, value]): ByHand[] => {
+    return values.flatMap(([name, value]): ManualStep[] => {
       const at = positionOf(text, value)
       if (at === undefined) return []
       const where = [`${after.shown}:${lineOf(at)}`]
@@ -327,6 +332,6 @@ function copiesOf(planned: PlannedFiles): ByHand[] {
 
 function positionOf(text: string, value: Sensitive<string>): number | undefined {
   const clear = value.reveal()
-  const at = clear.length < SHORTEST_COPY ? -1 : text.indexOf(clear)
+  const at = clear.length < MIN_COPY_LENGTH ? -1 : text.indexOf(clear)
   return at === -1 ? undefined : at
 }

@@ -72,7 +72,7 @@ export type UndoListed =
 
 /** The size of each part in bytes, chosen to stay under 400 kB after base64 encoding and Vault's overhead. */
 const PART_BYTES = 288_000
-const AT_ONCE = 4
+const MAX_CONCURRENCY = 4
 const INDEX = 'index'
 
 /** Returns an id that sorts by time and is unique within a second. `random` must be at least 4 bytes long. */
@@ -94,7 +94,7 @@ export async function writeUndo(
   const parts = Array.from({ length: Math.ceil(bytes.length / PART_BYTES) }, (_, at) =>
     bytes.subarray(at * PART_BYTES, (at + 1) * PART_BYTES).toString('base64'),
   )
-  await mapBounded(parts, AT_ONCE, async (part, at) =>
+  await mapBounded(parts, MAX_CONCURRENCY, async (part, at) =>
     put(store, partPath(store, record.id, at), sensitive({ part }), 0),
   )
   const index: UndoIndex = {
@@ -124,7 +124,7 @@ export async function readUndo(store: UndoStore, id: string, signal?: AbortSigna
   if (read?.kind !== 'found') throw unknown(store, id)
   const index = decodeIndex(read.data.reveal(), id)
   const numbers = Array.from({ length: index.parts }, (_, at) => at)
-  const parts = await mapBounded(numbers, AT_ONCE, async (at) => {
+  const parts = await mapBounded(numbers, MAX_CONCURRENCY, async (at) => {
     const part = await readSecret(client, mount, partPath(store, id, at), { signal })
     const text = part.kind === 'found' ? part.data.reveal()['part'] : undefined
     return typeof text === 'string' ? Buffer.from(text, 'base64') : broken(id)
@@ -148,7 +148,7 @@ export async function listUndo(store: UndoStore, signal?: AbortSignal): Promise<
   const { client, mount } = store
   const keys = await listSecrets(client, mount, undoFolder(store), signal)
   const ids = [...new Set(keys.map((key) => key.replace(/\/$/, '')))].filter(isId).sort().reverse()
-  const listed = await mapBounded(ids, AT_ONCE, async (id): Promise<UndoListed> => {
+  const listed = await mapBounded(ids, MAX_CONCURRENCY, async (id): Promise<UndoListed> => {
     const read = await readSecret(client, mount, indexPath(store, id), { signal })
     return read.kind === 'found'
       ? { kind: 'record', index: decodeIndex(read.data.reveal(), id) }
@@ -171,7 +171,7 @@ export async function forgetUndo(store: UndoStore, id: string, signal?: AbortSig
   const remove = async (key: string): Promise<void> => removeSecret(client, mount, `${undoFolder(store)}/${id}/${key}`)
   await mapBounded(
     keys.filter((key) => key !== INDEX),
-    AT_ONCE,
+    MAX_CONCURRENCY,
     remove,
   )
   if (keys.includes(INDEX)) await remove(INDEX)

@@ -4,7 +4,7 @@
  * An undo is safe to repeat, including after an interruption, because restored content is left alone. The record is
  * marked `undone` once everything is restored. Until then, the undo can be retried.
  */
-import { noDatabase, type FinishPorts, requireSameDatabase, type Unsettled } from './execute.ts'
+import { noDatabase, type FinishPorts, requireSameDatabase, type SkippedChange } from './execute.ts'
 import { FinishError } from './errors.ts'
 import { type FileAccess, isSystemError } from './file-access.ts'
 import { restored } from './restore.ts'
@@ -19,7 +19,7 @@ export interface UndoOutcome {
   /** The rows that this run restored. `files` lists the restored variables by file. */
   readonly rows: readonly { readonly kind: 'connection' | 'variable'; readonly id: string }[]
   readonly files: readonly { readonly shown: string; readonly names: readonly string[] }[]
-  readonly left: readonly Unsettled[]
+  readonly left: readonly SkippedChange[]
 }
 
 /** @throws {FinishError}, or an error from the database or Vault. */
@@ -27,7 +27,7 @@ export async function undoFinish(id: string, ports: FinishPorts): Promise<UndoOu
   const { index, version, record } = await readUndo(ports.store, id, ports.signal)
   if (record.rows.length > 0 && ports.database === undefined) throw noDatabase(record)
   await requireSameDatabase(index, ports)
-  const left: Unsettled[] = []
+  const left: SkippedChange[] = []
   const files: UndoOutcome['files'][number][] = []
   for (const file of record.files) {
     ports.signal?.throwIfAborted()
@@ -44,7 +44,7 @@ function restoreFile(
   file: RecordedFile,
   { digests }: UndoRecord,
   files: FileAccess,
-  left: Unsettled[],
+  left: SkippedChange[],
 ): readonly string[] {
   try {
     const bytes = files.read(file.path)
@@ -56,14 +56,14 @@ function restoreFile(
     }
     return result.names
   } catch (error) {
-    const text = whyNot(error)
+    const text = describeRestoreError(error)
     if (text === undefined) throw error
     left.push({ where: file.shown, text })
     return []
   }
 }
 
-function whyNot(error: unknown): string | undefined {
+function describeRestoreError(error: unknown): string | undefined {
   if (isSystemError(error)) return `cannot read or write the file: ${error.code}`
   const isChanged = error instanceof FinishError && error.code === 'finish-file-changed'
   return isChanged ? 'the file was modified during the undo: run the command again' : undefined
@@ -73,7 +73,7 @@ async function restoreRows(
   record: UndoRecord,
   database: RowStore,
   signal: AbortSignal | undefined,
-  left: Unsettled[],
+  left: SkippedChange[],
 ): Promise<UndoOutcome['rows']> {
   if (record.rows.length === 0) return []
   const now = new RowIndex(await readAllRows(database, signal))

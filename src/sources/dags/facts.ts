@@ -2,7 +2,7 @@
  * Plain data that describes how DAG code uses connections, variables and secrets. It contains names and locations,
  * never values.
  */
-import type { FilePlace } from '../../base/findings/index.ts'
+import type { FilePosition } from '../../base/findings/index.ts'
 
 export interface CodeFile {
   /** The path relative to the project, with `/` separators. */
@@ -18,7 +18,7 @@ export interface TextSpan {
   readonly end: number
 }
 
-export interface Step extends FilePlace {
+export interface Step extends FilePosition {
   /** Whether the code runs every time Airflow parses a DAG file. */
   readonly atParseTime: boolean
 }
@@ -76,5 +76,5 @@ export interface DagFacts {
   readonly leaks: readonly Leak[]
   readonly clients: readonly OwnClient[]
   /** The first syntax error in each invalid file. The rest of such a file is still analyzed as far as possible. */
-  readonly unparsed: readonly FilePlace[]
+  readonly unparsed: readonly FilePosition[]
 }

@@ -20,7 +20,7 @@ export type Importer = (module: string, from: string) => Scope | undefined
 const MAX_STEPS = 300
 const MAX_TEXTS = 50
 
-export function beside({ scope, entered }: Value, it: Expression = UNKNOWN): Value {
+export function inSameScope({ scope, entered }: Value, it: Expression = UNKNOWN): Value {
   return { it, scope, entered }
 }
 
@@ -54,7 +54,7 @@ export class Follower {
 
   follow(value: Value): Value {
     if (value.it.is === 'text' || value.it.is === 'unknown') return value
-    return this.#step(beside(value), () => {
+    return this.#step(inSameScope(value), () => {
       const next = this.#next(value)
       return next === undefined ? value : this.follow(next)
     })
@@ -72,9 +72,9 @@ export class Follower {
       if (it.is === 'import') return it.name === undefined ? it.module : submodule(it.module, it.name)
       if (it.is === 'definition') return it.scope.name
       if (it.is === 'instance') return `${it.scope.name}()`
-      if (it.is === 'call') return `${this.nameOf(beside(found, it.of))}()`
-      if (it.is === 'attribute') return `${this.nameOf(beside(found, it.of))}.${it.name}`
-      if (it.is === 'item' && it.key.is === 'text') return `${this.nameOf(beside(found, it.of))}.${it.key.text}`
+      if (it.is === 'call') return `${this.nameOf(inSameScope(found, it.of))}()`
+      if (it.is === 'attribute') return `${this.nameOf(inSameScope(found, it.of))}.${it.name}`
+      if (it.is === 'item' && it.key.is === 'text') return `${this.nameOf(inSameScope(found, it.of))}.${it.key.text}`
       return '?'
     })
   }
@@ -84,7 +84,7 @@ export class Follower {
     return this.#step(['*'], () => {
       const found = this.follow(value)
       const { it } = found
-      const inner = (one: Expression): string[] => this.textsOf(beside(found, one))
+      const inner = (one: Expression): string[] => this.textsOf(inSameScope(found, one))
       if (it.is === 'text') return [it.text]
       if (it.is === 'either' || it.is === 'list') return it.parts.flatMap(inner)
       if (it.is === 'element') return inner(it.of)
@@ -150,22 +150,22 @@ export class Follower {
       case 'import':
         return it.name === undefined ? undefined : this.#exported(this.imported(it.module, scope.file), it.name, it)
       case 'attribute':
-        return this.#attribute(this.follow(beside(value, it.of)), it.name)
+        return this.#attribute(this.follow(inSameScope(value, it.of)), it.name)
       case 'item': {
         const { key } = it
-        const owner = this.follow(beside(value, it.of))
+        const owner = this.follow(inSameScope(value, it.of))
         if (owner.it.is !== 'dict' || key.is !== 'text') return undefined
-        return beside(owner, owner.it.pairs.findLast(({ name }) => name === key.text)?.value)
+        return inSameScope(owner, owner.it.pairs.findLast(({ name }) => name === key.text)?.value)
       }
       case 'parameter': {
         if (entered?.callee !== scope) return undefined
         const position = scope.parameters.findIndex(({ name }) => name === it.name)
         const given = argument(entered.call, position, it.name)
-        if (given !== undefined) return beside(entered.from, given)
+        if (given !== undefined) return inSameScope(entered.from, given)
         return { it: scope.parameters[position]?.value ?? UNKNOWN, scope: scope.parent ?? scope }
       }
       case 'call': {
-        const callee = this.definitionOf(beside(value, it.of))
+        const callee = this.definitionOf(inSameScope(value, it.of))
         const [only, second] = callee?.returns ?? []
         if (callee === undefined || only === undefined || second !== undefined || this.isTask(callee)) return undefined
         return { it: only.value, scope: callee, entered: { callee, call: it, from: value } }
@@ -223,10 +223,11 @@ export class Follower {
   #attribute(owner: Value, name: string): Value | undefined {
     const { it, scope } = owner
     if (it.is === 'import')
-      return beside(owner, { is: 'import', module: it.name ? submodule(it.module, it.name) : it.module, name })
+      return inSameScope(owner, { is: 'import', module: it.name ? submodule(it.module, it.name) : it.module, name })
     if (it.is === 'call' && it.of.is === 'name' && it.of.name === 'super')
       return scope.parent && this.#inherited(scope.parent, name)
-    const type = it.is === 'instance' ? it.scope : this.definitionOf(it.is === 'call' ? beside(owner, it.of) : owner)
+    const type =
+      it.is === 'instance' ? it.scope : this.definitionOf(it.is === 'call' ? inSameScope(owner, it.of) : owner)
     return type?.kind === 'class' ? this.member(type, name) : undefined
   }
 }

@@ -3,20 +3,20 @@ import { isSecretName } from '../../airflow/detect/index.ts'
 
 const SECRET_WORD =
   /(?:^|_)(?:\w*password|passwd|pass$|pwd|secret|token|api_?key|access_key|private_key|credentials?|webhook|passphrase)(?:_|$)/
-const ONLY_ABOUT =
+const NOT_SECRET_WORD =
   /(?:next|page|continuation|sync|request|idempotency)_token|_(?:usage|limit|var|env|location|project|channel|bucket)$/
 
 /**
  * Checks whether a name suggests a secret. This is stricter than `isSecretName` because there is no value to check:
  * `sheet_key` and `next_token` do not count.
  */
-export function namesSecret(name: string): boolean {
+export function suggestsSecret(name: string): boolean {
   const words = name
     .replaceAll(/([a-z\d])([A-Z])/g, '$1_$2')
     .replaceAll(/\W/g, '_')
     .toLowerCase()
   if (/(?:^|_)(?:dsn|conn(?:ection)?_string)$/.test(words)) return true
-  return SECRET_WORD.test(words) && !ONLY_ABOUT.test(words) && isSecretName(name)
+  return SECRET_WORD.test(words) && !NOT_SECRET_WORD.test(words) && isSecretName(name)
 }
 
 /** Checks whether an argument or key with this name expects a connection id. */
@@ -40,7 +40,7 @@ export function objectOfName(
 }
 
 /** Checks whether hooks fall back to the machine's identity when this connection does not exist. */
-export function fallsBackOnMachine(id: string): boolean {
+export function fallsBackToMachineIdentity(id: string): boolean {
   return id === 'aws_default' || id === 'google_cloud_default' || id === 'kubernetes_default'
 }
 

@@ -8,11 +8,11 @@
  * The type that an argument accepts. `text`: only a string. `texts`: a list or dict of strings. `script`: a string that
  * is often a template or a file name. `any`: any value.
  */
-type Takes = 'text' | 'texts' | 'script' | 'any'
+type ArgumentType = 'text' | 'texts' | 'script' | 'any'
 
 export interface Operator {
   /** Arguments that even old providers render as templates, and that the operator does not inspect before rendering. */
-  readonly fields?: Readonly<Record<string, Takes>>
+  readonly fields?: Readonly<Record<string, ArgumentType>>
   /** Arguments that current providers render as templates but older ones may not. */
   readonly others?: readonly string[]
   /** The operator's `template_ext`: a string with one of these endings is treated as the name of a template file. */

@@ -1,8 +1,8 @@
 /** Converts offsets in a file to line and column numbers. */
 import { LineCounter } from 'yaml'
-import type { FilePlace } from '../../base/findings/index.ts'
+import type { FilePosition } from '../../base/findings/index.ts'
 
-export function placesIn(file: string, text: string): (at: number) => FilePlace {
+export function placesIn(file: string, text: string): (at: number) => FilePosition {
   const lines = new LineCounter()
   lines.addNewLine(0)
   for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) lines.addNewLine(end + 1)

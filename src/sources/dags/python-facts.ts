@@ -3,7 +3,7 @@
  * others. Whether a scope runs at parse time or in a task is determined later, once all files have been read.
  */
 import type { Leak, OwnClient, Use } from './facts.ts'
-import { argument, beside, type Follower, type Value } from './follow.ts'
+import { argument, inSameScope, type Follower, type Value } from './follow.ts'
 import { isId, takesConnection } from './names.ts'
 import { accessesOf, createdBy, lastOf, namedBy, namedIn, type Reference, storeOf } from './references.ts'
 import { type Call, type Expression, type Item, type Module, type Pair, type Scope, UNKNOWN } from './scopes.ts'
@@ -13,7 +13,7 @@ import { isTemplated } from './operators.ts'
 import { mentionsInJinja } from './templates.ts'
 import { wrappedBy } from './wrappers.ts'
 import { append } from '../../base/collections/groups.ts'
-import type { FilePlace } from '../../base/findings/index.ts'
+import type { FilePosition } from '../../base/findings/index.ts'
 
 type InScope<T> = Omit<T, 'atParseTime' | 'dags'> & { readonly scope: string }
 
@@ -31,7 +31,7 @@ export interface PythonFacts {
 const LOGS =
   /^(?:print|(?:pprint\.)?pprint)$|log(?:ger|ging)?(?:\(\))?\.(?:debug|info|warn|warning|error|exception|critical|log)$/i
 
-export function pythonFacts(code: Follower, module: Module, placeOf: (at: number) => FilePlace): PythonFacts {
+export function pythonFacts(code: Follower, module: Module, placeOf: (at: number) => FilePosition): PythonFacts {
   const facts: PythonFacts = { uses: [], leaks: [], clients: [], runs: new Map(), tasks: [], dags: [] }
   const keys = new Map<Expression, string[]>()
   for (const scope of module.scopes) new Gatherer(code, scope, facts, keys, placeOf).gather()
@@ -47,14 +47,14 @@ class Gatherer {
   readonly #facts: PythonFacts
   /** Maps each variable read to the keys that are accessed on its result anywhere in the file. */
   readonly #keys: Map<Expression, string[]>
-  readonly #place: (at: number) => FilePlace & { readonly scope: string }
+  readonly #place: (at: number) => FilePosition & { readonly scope: string }
 
   constructor(
     code: Follower,
     scope: Scope,
     facts: PythonFacts,
     keys: Map<Expression, string[]>,
-    placeOf: (at: number) => FilePlace,
+    placeOf: (at: number) => FilePosition,
   ) {
     this.#code = code
     this.#here = { it: UNKNOWN, scope }
@@ -74,7 +74,7 @@ class Gatherer {
   }
 
   #value(it: Expression | undefined): Value {
-    return beside(this.#here, it)
+    return inSameScope(this.#here, it)
   }
 
   #runs(callee: Scope | undefined, caller: Scope = this.#here.scope): void {
@@ -169,7 +169,7 @@ class Gatherer {
     if (key?.is !== 'text' || !isId(key.text)) return
     const owner = this.#code.follow(this.#value(of))
     const text = owner.it.is === 'call' && this.#code.nameOf(owner) === 'json.loads()' ? owner.it.values[0] : undefined
-    append(this.#keys, text === undefined ? owner.it : this.#code.follow(beside(owner, text)).it, key.text)
+    append(this.#keys, text === undefined ? owner.it : this.#code.follow(inSameScope(owner, text)).it, key.text)
   }
 
   #call(call: Call, name: string): void {

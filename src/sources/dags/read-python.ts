@@ -14,17 +14,17 @@ import { type PythonFacts, pythonFacts } from './python-facts.ts'
 import { type Module, moduleOf } from './scopes.ts'
 import { moduleFinder, type Survey } from './survey.ts'
 import { firstError, syntaxOf } from './syntax.ts'
-import type { FilePlace } from '../../base/findings/index.ts'
+import type { FilePosition } from '../../base/findings/index.ts'
 
 /**
  * In a project with at most this many files, every file is parsed so that all syntax errors are reported, and a second
  * thread is not worth its startup cost.
  */
-const FEW_FILES = 500
+const MAX_SMALL_PROJECT_FILES = 500
 /** The size limit of the cache of parsed imported modules, in source characters. */
-const MAX_KEPT = 16_000_000
+const MAX_CACHED_CHARACTERS = 16_000_000
 
-export interface Share {
+export interface FileBatch {
   readonly files: readonly CodeFile[]
   readonly wanted: readonly string[]
   readonly imported: ReadonlySet<string>
@@ -35,21 +35,21 @@ export async function readPython(
   files: readonly CodeFile[],
   { code, scripts, telling, importers, airflowModules }: Survey,
 ): Promise<Map<string, ReadFile>> {
-  const wanted = [...scripts, ...code].filter((path) => code.size <= FEW_FILES || telling.has(path))
+  const wanted = [...scripts, ...code].filter((path) => code.size <= MAX_SMALL_PROJECT_FILES || telling.has(path))
   const imported = new Set(importers.keys())
   // A worker thread can only load the built JavaScript, not the TypeScript sources.
-  if (wanted.length <= FEW_FILES || availableParallelism() < 2 || import.meta.url.endsWith('.ts'))
-    return readShare({ files, wanted, imported, airflowModules })
+  if (wanted.length <= MAX_SMALL_PROJECT_FILES || availableParallelism() < 2 || import.meta.url.endsWith('.ts'))
+    return readBatch({ files, wanted, imported, airflowModules })
   const half = new Set(wanted.splice(Math.ceil(wanted.length / 2)))
   const texts = files
     .filter(({ path }) => half.has(path) || imported.has(path))
     .map(({ path, text }) => ({ path, text }))
-  const workerData: Share = { files: texts, wanted: [...half], imported, airflowModules }
+  const workerData: FileBatch = { files: texts, wanted: [...half], imported, airflowModules }
   const thread = new Worker(new URL('./read-thread.js', import.meta.url), { workerData, execArgv: [] })
   try {
     const [[second], first] = await Promise.all([
       once(thread, 'message'),
-      readShare({ files, wanted, imported, airflowModules }),
+      readBatch({ files, wanted, imported, airflowModules }),
     ])
     return new Map([...first, ...(second as typeof first)])
   } finally {
@@ -64,10 +64,15 @@ interface Parsed extends Module {
 
 export interface ReadFile extends PythonFacts {
   readonly top: string
-  readonly error: FilePlace | undefined
+  readonly error: FilePosition | undefined
 }
 
-export async function readShare({ files, wanted, imported, airflowModules }: Share): Promise<Map<string, ReadFile>> {
+export async function readBatch({
+  files,
+  wanted,
+  imported,
+  airflowModules,
+}: FileBatch): Promise<Map<string, ReadFile>> {
   const read = new Map<string, ReadFile>()
   if (wanted.length === 0) return read
   const parse = await pythonParser()
@@ -81,7 +86,7 @@ export async function readShare({ files, wanted, imported, airflowModules }: Sha
     return parse(text, (root) => ({ ...moduleOf(path, text, syntaxOf(root, text)), text, errorAt: firstError(root) }))
   }
   const kept = new LRUCache<string, Parsed>({
-    maxSize: MAX_KEPT,
+    maxSize: MAX_CACHED_CHARACTERS,
     sizeCalculation: ({ text }) => text.length + 1,
     memoMethod: parsed,
   })

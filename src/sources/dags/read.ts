@@ -7,7 +7,7 @@ import { placesIn } from './positions.ts'
 import { readPython } from './read-python.ts'
 import { IN_DAG_FOLDER, reachable, survey } from './survey.ts'
 import { isYamlDag, mentionsInJinja, readYamlDag } from './templates.ts'
-import type { FilePlace } from '../../base/findings/index.ts'
+import type { FilePosition } from '../../base/findings/index.ts'
 
 export function isCodeFile(path: string): boolean {
   return /\.(?:py|ya?ml|sql|hql|sh|json|html|j2|jinja2?)$/.test(path)
@@ -42,7 +42,7 @@ export async function readDagCode(given: Iterable<CodeFile>): Promise<DagFacts> 
   }
 }
 
-function readOther(file: CodeFile): { readonly uses: Use[]; readonly error?: FilePlace | undefined } {
+function readOther(file: CodeFile): { readonly uses: Use[]; readonly error?: FilePosition | undefined } {
   const { path } = file
   const isYaml = /\.ya?ml$/.test(path)
   const isTemplate = IN_DAG_FOLDER.test(path) || /(?:^|\/)include\/|\.sql$/.test(path)

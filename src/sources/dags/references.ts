@@ -2,8 +2,8 @@
  * Recognises the calls and subscripts that access a connection, a variable, the environment or another secret store.
  */
 import type { TextSpan, Use } from './facts.ts'
-import { argument, beside, type Follower, type Value } from './follow.ts'
-import { connectionTypeOf, isId, namesSecret, takesConnection } from './names.ts'
+import { argument, inSameScope, type Follower, type Value } from './follow.ts'
+import { connectionTypeOf, isId, suggestsSecret, takesConnection } from './names.ts'
 import type { Call, Expression, Item, Pair } from './scopes.ts'
 
 export type Reference = Pick<Use, 'kind' | 'id' | 'how' | 'by' | 'hasDefault' | 'literal'>
@@ -32,7 +32,7 @@ function idsOf(code: Follower, value: Value): string[] {
  */
 export function accessesOf(code: Follower, here: Value, step: Call | Item, name: string): Reference[] {
   const found = (kind: Use['kind'], how: Use['how'], key?: Expression, hasDefault = false): Reference[] =>
-    idsOf(code, beside(here, key)).map((id) => ({ kind, id, how, by: lastOf(name, 2), hasDefault }))
+    idsOf(code, inSameScope(here, key)).map((id) => ({ kind, id, how, by: lastOf(name, 2), hasDefault }))
   if (step.is === 'item') {
     if (/^(?:(?:os\.)?environ|(?:dotenv\.)?dotenv_values\(\))$/.test(name))
       return found('environment', step.assigned ? 'written' : 'read', step.key)
@@ -45,7 +45,9 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
   if (LOOKUP.test(name)) return found('connection', 'read', key)
   if (/\bVariable\.(?:set|update|delete)$/.test(name))
     return found('variable', 'written', key).map((one) =>
-      namesSecret(one.id) ? { ...one, literal: literalOf(code, beside(here, argument(step, 1, 'value'))) } : one,
+      suggestsSecret(one.id)
+        ? { ...one, literal: literalOf(code, inSameScope(here, argument(step, 1, 'value'))) }
+        : one,
     )
   if (/(?:^|^airflow\..*\.)Connection$/.test(name))
     return found('connection', 'written', key).map((one) => ({
@@ -55,16 +57,16 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
     }))
   if (/^(?:os\.)?(?:putenv|environ\.setdefault)$/.test(name)) return found('environment', 'written', key)
   if (/^(?:os\.)?environ\.update$/.test(name)) {
-    const { it } = code.follow(beside(here, key))
+    const { it } = code.follow(inSameScope(here, key))
     const pairs = it.is === 'dict' ? it.pairs : step.pairs
     return pairs.flatMap(({ name: text }) => found('environment', 'written', { is: 'text', text }))
   }
   if (step.of.is !== 'attribute') return []
-  if (step.of.name === 'get_connection' && inheritsFromHook(code, beside(here, step.of.of)))
+  if (step.of.name === 'get_connection' && inheritsFromHook(code, inSameScope(here, step.of.of)))
     return found('connection', 'read', key)
   if (!OPENS.test(name)) return []
-  const hook = code.follow(beside(here, step.of.of))
-  const named = hook.it.is === 'call' ? namedBy(code, hook, hook.it, code.nameOf(beside(hook, hook.it.of))) : []
+  const hook = code.follow(inSameScope(here, step.of.of))
+  const named = hook.it.is === 'call' ? namedBy(code, hook, hook.it, code.nameOf(inSameScope(hook, hook.it.of))) : []
   return named.length === 0
     ? found('connection', 'read')
     : named.map((one) => ({ ...one, how: 'read', by: lastOf(name, 2) }))
@@ -79,14 +81,14 @@ function literalOf(code: Follower, value: Value, depth = 0): TextSpan | undefine
   const { it, scope } = found
   if (it.is === 'text')
     return it.at === undefined ? undefined : { file: scope.file, start: it.at, end: it.at + it.text.length }
-  const isLookup = it.is === 'call' && ENVIRONMENT.test(code.nameOf(beside(found, it.of)))
+  const isLookup = it.is === 'call' && ENVIRONMENT.test(code.nameOf(inSameScope(found, it.of)))
   const fallback = isLookup ? argument(it, 1, 'default') : it.is === 'either' ? it.parts.at(-1) : undefined
-  return fallback === undefined || depth > 3 ? undefined : literalOf(code, beside(found, fallback), depth + 1)
+  return fallback === undefined || depth > 3 ? undefined : literalOf(code, inSameScope(found, fallback), depth + 1)
 }
 
 function passwordIn(code: Follower, here: Value, pairs: readonly Pair[]): TextSpan | undefined {
   const pair = pairs.find(({ name }) => /^(?:conn_)?(?:password|uri)$/.test(name))
-  return pair && literalOf(code, beside(here, pair.value))
+  return pair && literalOf(code, inSameScope(here, pair.value))
 }
 
 /** Returns the connection that these keyword arguments or dict entries define. */
@@ -107,7 +109,7 @@ function inheritsFromHook(code: Follower, value: Value): boolean {
 export function namedIn(code: Follower, here: Value, pairs: readonly Pair[], by: string): Reference[] {
   return pairs
     .filter(({ name }) => takesConnection(name))
-    .flatMap(({ value }) => idsOf(code, beside(here, value)))
+    .flatMap(({ value }) => idsOf(code, inSameScope(here, value)))
     .flatMap((id) => (id === '*' ? [] : { kind: 'connection', id, how: 'named', by, hasDefault: false }))
 }
 
@@ -121,12 +123,12 @@ export function namedBy(code: Follower, here: Value, call: Call, name: string): 
   if (pairs.some((pair) => takesConnection(pair.name))) return namedIn(code, here, pairs, by)
   const [first] = call.values
   if (by === 'ObjectStoragePath') {
-    const addresses = code.textsOf(beside(here, first))
+    const addresses = code.textsOf(inSameScope(here, first))
     return addresses.flatMap((address) => named({ is: 'text', text: /^\w+:\/\/([\w.-]+)@/.exec(address)?.[1] ?? '' }))
   }
   if (!/(?:Hook|Operator|Sensor)$/.test(by)) return []
   const isHook = by.endsWith('Hook')
-  const own = code.calleeOf(beside(here, call.of))
+  const own = code.calleeOf(inSameScope(here, call.of))
   if (own !== undefined)
     return own.parameters.flatMap((one, index) => {
       const given = call.values[index]
@@ -151,7 +153,7 @@ const CLIENTS: readonly (readonly [RegExp, string])[] = [
 
 /** Returns the name of the secret store that this call creates a client for or logs in to. */
 export function storeOf(code: Follower, here: Value, call: Call, name: string): string | undefined {
-  const first = (): string => code.textsOf(beside(here, argument(call, 0, 'service_name', 'url'))).join(' ')
+  const first = (): string => code.textsOf(inSameScope(here, argument(call, 0, 'service_name', 'url'))).join(' ')
   if (name.endsWith('.client') && first() === 'secretsmanager') return 'AWS Secrets Manager'
   if (/\.(?:post|put)$/.test(name) && /\/v1\/auth\/\S+\/login/.test(first())) return 'Vault'
   return CLIENTS.find(([client]) => client.test(name))?.[1]

@@ -29,8 +29,8 @@ const HAS_DAG = /\bDAG\((?<=^[^#\n"']*)|^[ \t]*@(?:\w+\.)?dag\b|\bimport (?:DAG|
 const HAS_PART = /^class \w+\([^)]*(?:Hook|Operator|Sensor|Trigger|AirflowPlugin)\b|^[ \t]*@task\b/m
 const READS = /\b(?:Variable\.get|Hook\.get_connection|Connection\.get)\(/
 const CREATES = /\b(?:Connection|Variable\.set)\(/
-const KNOWS_AIRFLOW = /(?:import|from) airflow\b/
-const TELLING =
+const IMPORTS_AIRFLOW = /(?:import|from) airflow\b/
+const RELEVANT_KEYWORD =
   /Variable|[Cc]onn|Hook|environ|getenv|dotenv|decouple|BaseSettings|\bvar\b|hvac|consul|[Ss]ecret|password|token|api_key|v1\/auth|kafka_config_id|ObjectStoragePath|providers\.(?!standard)/
 const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\\\r?\n|.)*)/gm
 
@@ -95,9 +95,9 @@ export function survey(files: readonly CodeFile[]): Survey {
   for (const { path, text } of files) {
     const role = roleOf(path, text)
     if (role !== undefined) roles.set(path, role)
-    if (TELLING.test(text)) telling.push(path)
+    if (RELEVANT_KEYWORD.test(text)) telling.push(path)
     importedNames.set(path, importsIn(text))
-    if (!KNOWS_AIRFLOW.test(text) || TEST.test(path) || SETTINGS.test(path)) continue
+    if (!IMPORTS_AIRFLOW.test(text) || TEST.test(path) || SETTINGS.test(path)) continue
     if (READS.test(text)) airflowModules.push(path)
     if (CREATES.test(text)) creators.push(path)
   }
@@ -127,7 +127,7 @@ function roleOf(path: string, text: string): Role | undefined {
   if (isTestFolder) return undefined
   if (HAS_DAG.test(text)) return 'loaded'
   if (TEST.test(path)) return undefined
-  const knowsAirflow = KNOWS_AIRFLOW.test(text)
+  const knowsAirflow = IMPORTS_AIRFLOW.test(text)
   if (!isInFolder) return knowsAirflow && HAS_PART.test(text) ? 'module' : undefined
   // Skip standalone programs that a task launches, possibly in another image.
   const isProgram =

@@ -18,7 +18,7 @@ export interface Syntax {
 }
 
 /** Nodes nested deeper than this are omitted. Python itself rejects more than 200 nested brackets. */
-const DEEPEST = 400
+const MAX_DEPTH = 400
 const NONE: readonly Syntax[] = []
 const LEAVES = new Set(['identifier', 'integer', 'dotted_name', 'relative_import', 'string_content', 'type'])
 const WITH_FIELDS = /^(?:assignment|named_expression|lambda)$|_definition$|default_parameter$|import/
@@ -34,7 +34,7 @@ export function syntaxOf(root: Node, text: string): Syntax {
   const copy = (type: string, field: string | null, depth: number): Syntax => {
     const { startIndex: start, endIndex: end } = cursor
     const isLeaf = type === 'string' ? !/^r?f/i.test(text.slice(start, start + 2)) : LEAVES.has(type)
-    if (isLeaf || depth > DEEPEST || !cursor.gotoFirstChild()) return { type, field, start, end, children: NONE }
+    if (isLeaf || depth > MAX_DEPTH || !cursor.gotoFirstChild()) return { type, field, start, end, children: NONE }
     const children: Syntax[] = []
     const hasFields = WITH_FIELDS.test(type)
     do {

@@ -56,7 +56,7 @@ interface Refusal {
   readonly findings: readonly Finding[]
 }
 
-export type Judgement =
+export type EntryEvaluation =
   | { readonly kind: 'candidate'; readonly candidate: Candidate; readonly findings: readonly Finding[] }
   | Refusal
 
@@ -68,32 +68,32 @@ export type NameClassifier = (
   value: Sensitive<string>,
 ) => { readonly kind: NameClass; readonly because: string }
 
-export interface JudgeOptions extends SelectOptions {
+export interface EvaluateEntryOptions extends SelectOptions {
   readonly assign: Assigner
   readonly classify: NameClassifier
   readonly spell: Speller
 }
 
-export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
+export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions): EntryEvaluation {
   const spellings = spellingsOf(found, options)
-  if (!isAsked([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
-    return leave(found, 'not-asked', 'excluded by --only or --except', undefined)
+  if (!isSelected([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
+    return skipEntry(found, 'not-asked', 'excluded by --only or --except', undefined)
   // Check for placeholders before classifying the name, because a reference such as `op://…` would be classified as
   // configuration.
   const standIn = found.kind === 'name' && options.names === 'none' ? undefined : standInOf(found)
   if (standIn !== undefined) {
     const { text, hint } = notAValue(standIn)
     const findings = [notAValueFinding(standIn, found.environmentName ?? found.id, found.origin.where)]
-    return { ...leave(found, 'refused', text, hint), findings }
+    return { ...skipEntry(found, 'refused', text, hint), findings }
   }
-  const early = found.kind === 'name' ? judgeClass(found, options) : undefined
+  const early = found.kind === 'name' ? checkClass(found, options) : undefined
   if (early !== undefined) return early
   const placed = place(found, spellings, options)
   if (placed.kind === 'left-out') return placed
   const { candidate } = placed
   const declared = candidate.targets.flatMap(({ id }) => options.declared.get(`${candidate.kind}:${id}`) ?? [])
   if (declared.some(({ external }) => !external)) {
-    return leave(
+    return skipEntry(
       found,
       'declared',
       'plenum.yaml already declares a source for this value',
@@ -114,7 +114,7 @@ export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
   }
   const isWanted = declared.length > 0 || options.withDefaults || isNamed(found, options.only)
   if (!isWanted && isUntouchedDefault(found)) {
-    return leave(
+    return skipEntry(
       found,
       'default',
       "one of Airflow's default connections, never edited",
@@ -128,7 +128,7 @@ export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
 /**
  * Checks whether `--only` and `--except` select an entry. `names` lists every name that those options can match it by.
  */
-export function isAsked(
+export function isSelected(
   names: readonly string[],
   kind: FoundEntry['kind'],
   { only, except }: Pick<SelectOptions, 'only' | 'except'>,
@@ -139,7 +139,7 @@ export function isAsked(
 
 type Spellings = ReturnType<Speller>
 
-function spellingsOf(found: FoundEntry, { names, spell }: JudgeOptions): Spellings {
+function spellingsOf(found: FoundEntry, { names, spell }: EvaluateEntryOptions): Spellings {
   if (found.kind === 'connection' || found.kind === 'variable') return spell(found, found.kind)
   return found.kind === 'name' && names === 'variables' ? spell(found, 'variable') : [{ id: found.id }]
 }
@@ -163,24 +163,27 @@ function isNamed({ id, kind }: FoundEntry, only: readonly string[]): boolean {
   return only.some((pattern) => isExact(pattern) && splitPattern(pattern).text === id && matches(pattern, id, kind))
 }
 
-function judgeClass(found: FoundEntry, { names, classes, classify }: JudgeOptions): Judgement | undefined {
+function checkClass(
+  found: FoundEntry,
+  { names, classes, classify }: EvaluateEntryOptions,
+): EntryEvaluation | undefined {
   const { kind, because } = classify(
     found.id,
     found.data.map(({ value }) => (typeof value === 'string' ? value : '')),
   )
-  const text = `${CLASS_WORDS[kind]} (${because})`
+  const text = `${CLASS_LABELS[kind]} (${because})`
   if (names === 'none')
-    return leave(found, 'name-class', text, 'pass --names secrets or --names variables to import it')
-  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `pass --class ${kind} to import it`)
+    return skipEntry(found, 'name-class', text, 'pass --names secrets or --names variables to import it')
+  return classes.includes(kind) ? undefined : skipEntry(found, 'name-class', text, `pass --class ${kind} to import it`)
 }
 
-const CLASS_WORDS = {
+const CLASS_LABELS = {
   secret: 'looks like a secret',
   configuration: 'looks like configuration',
   unknown: 'may or may not be a secret',
 } as const
 
-function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): Judgement {
+function place(found: FoundEntry, spellings: Spellings, options: EvaluateEntryOptions): EntryEvaluation {
   switch (found.kind) {
     case 'connection':
       return checked(found, checkConnectionId(spellings[0].id), entryOf(found, found.kind, spellings, options))
@@ -197,7 +200,7 @@ function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): 
  * Assigns a service secret with the id `<project>/<name>`. The project comes from the id, unless a command-line rule or
  * the map file overrides it.
  */
-function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
+function placeSecret(found: FoundEntry, { assign }: EvaluateEntryOptions): EntryEvaluation {
   const slash = found.id.indexOf('/')
   const own = slash === -1 ? undefined : found.id.slice(0, slash)
   const name = found.id.slice(slash + 1)
@@ -221,7 +224,7 @@ function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
   return checked(found, secretFinding(name), { kind: 'secret', targets, field: undefined, data: found.data, found })
 }
 
-function placeName(found: FoundEntry, spellings: Spellings, options: JudgeOptions): Judgement {
+function placeName(found: FoundEntry, spellings: Spellings, options: EvaluateEntryOptions): EntryEvaluation {
   if (options.names === 'variables')
     return checked(found, checkVariableKey(spellings[0].id), entryOf(found, 'variable', spellings, options))
   const home = homeOf(options.assign(found.id, 'name'))
@@ -234,7 +237,7 @@ function entryOf(
   found: FoundEntry,
   kind: 'connection' | 'variable',
   [first, ...others]: Spellings,
-  { assign, declared }: JudgeOptions,
+  { assign, declared }: EvaluateEntryOptions,
 ): Candidate {
   const name = found.environmentName ?? found.id
   const targetOf = ({ id, because }: Spelling): Target => {
@@ -285,7 +288,7 @@ function secretFinding(name: string): IdFinding | undefined {
   return { severity: 'error', text, hint: 'rename the secret in the source, or skip it with --except' }
 }
 
-function checked(found: FoundEntry, finding: IdFinding | undefined, candidate: Candidate): Judgement {
+function checked(found: FoundEntry, finding: IdFinding | undefined, candidate: Candidate): EntryEvaluation {
   if (candidate.targets[0].id.split('/').includes(PROTO))
     return refuse(found, 'import-id', `${PROTO} is not a valid id`, 'rename the entry in the source')
   if (finding?.severity === 'error') return refuse(found, 'import-id', finding.text, finding.hint)
@@ -295,10 +298,10 @@ function checked(found: FoundEntry, finding: IdFinding | undefined, candidate: C
 
 function refuse(found: FoundEntry, code: RefusalCode, text: string, hint: string): Refusal {
   const findings = [findingOf(found, 'error', code, text, hint)]
-  return { ...leave(found, 'refused', text, hint), findings }
+  return { ...skipEntry(found, 'refused', text, hint), findings }
 }
 
-function leave(
+function skipEntry(
   { kind, id, origin }: FoundEntry,
   reason: LeftOut['reason'],
   text: string,

@@ -15,7 +15,7 @@ export interface ChosenVersions {
 }
 
 /** The Airflow version to assume if no source specifies one. */
-const NEWEST = '3.3'
+const DEFAULT_AIRFLOW_VERSION = '3.3'
 
 const NAMES = { airflow: 'Airflow', provider: 'provider' } as const
 const HINTS = {
@@ -29,7 +29,7 @@ export function chooseVersions(
   given: { readonly airflow: string | undefined; readonly provider: string | undefined },
 ): ChosenVersions {
   const airflow = given.airflow === undefined ? agreed(detected, 'airflow') : NOTHING
-  const version = given.airflow ?? airflow.versions.at(-1) ?? NEWEST
+  const version = given.airflow ?? airflow.versions.at(-1) ?? DEFAULT_AIRFLOW_VERSION
   const pinned = given.provider === undefined ? agreed(detected, 'provider') : NOTHING
   const shipped = pinned.versions.at(-1) ?? shippedProvider(version)
   const chosen = {

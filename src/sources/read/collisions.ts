@@ -20,7 +20,7 @@ export interface Comparable {
   readonly origins: readonly Origin[]
 }
 
-export type Settled<T> =
+export type CollisionResult<T> =
   | { readonly kind: 'same'; readonly kept: readonly T[] }
   | {
       readonly kind: 'preferred'
@@ -35,11 +35,11 @@ export type Settled<T> =
  * Resolves a conflict between entries with the same id. The kept entries all have the same value, but may come from
  * several locations.
  */
-export function settle<T extends Comparable>(
+export function resolveCollision<T extends Comparable>(
   items: readonly T[],
   prefer: SourceKind | undefined,
   key: FingerprintKey,
-): Settled<T> {
+): CollisionResult<T> {
   if (items.length === 1) return { kind: 'same', kept: items }
   const marks = new Map<T, Fingerprint>(items.map((item) => [item, fingerprint(item.data, key)]))
   const marksOf = (some: readonly T[]): Set<Fingerprint | undefined> => new Set(some.map((item) => marks.get(item)))
@@ -67,7 +67,7 @@ function differingFields(items: readonly Comparable[], key: FingerprintKey): str
   return [...names].filter((name) => new Set(all.map((fields) => fields.get(name))).size > 1).sort()
 }
 
-export interface Obstacle {
+export interface IdConflict {
   /** `case`: the other ids differ only in case. `path`: one id is a parent path of the other. */
   readonly kind: 'case' | 'path'
   readonly others: readonly string[]
@@ -84,16 +84,16 @@ export interface Claim {
  * declared entry always wins. Otherwise, all entries that differ only in case and have different values are blocked,
  * and if one path is under another, the nested one is blocked.
  */
-export function obstaclesOf(
+export function idConflictsOf(
   claims: readonly Claim[],
   declared: ReadonlyMap<string, Declared>,
-): ReadonlyMap<string, Obstacle> {
+): ReadonlyMap<string, IdConflict> {
   const claimed = claims.map(({ kind, ids }) => ids.map((id) => addressOf({ kind, id })))
   const present = new Set(claimed.flat())
   const known = new Set([...present, ...declared.keys()])
   const byCase = groupBy(known, (address) => address.toLowerCase())
   const aboveDeclared = new Set([...declared.keys()].flatMap(above))
-  const obstacles = new Map<string, Obstacle>()
+  const obstacles = new Map<string, IdConflict>()
   for (const own of claimed) {
     const [address = ''] = own
     // Declared entries are never blocked. Service secrets cannot conflict either, because they do not map to Airflow

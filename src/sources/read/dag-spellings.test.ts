@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { askedSpellings } from './dag-spellings.ts'
+import { findDagSpellings } from './dag-spellings.ts'
 
 /** How `texts` (path and text) spell `tide_table`. */
 function spellings(...texts: readonly (readonly [string, string])[]): string[] {
   const files = texts.map(([path, text]) => ({ path, text }))
-  return [...(askedSpellings(files, ['tide_table']).get('TIDE_TABLE')?.keys() ?? [])]
+  return [...(findDagSpellings(files, ['tide_table']).get('TIDE_TABLE')?.keys() ?? [])]
 }
 
 describe('askedSpellings', () => {
@@ -54,7 +54,7 @@ describe('askedSpellings', () => {
       { path: 'a.py', text: 'tide_table = Variable.get("TIDE_TABLE")' },
       { path: 'b.py', text: 'Variable.get("tide_table"), Variable.get("TIDE_TABLE")' },
     ]
-    expect(askedSpellings(files, ['tide_table', 'other'])).toEqual(
+    expect(findDagSpellings(files, ['tide_table', 'other'])).toEqual(
       new Map([
         [
           'TIDE_TABLE',

@@ -14,15 +14,15 @@ import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'
 
 /** Maps each upper-cased id to its spellings, and each spelling to the first file that uses it. */
-export type AskedSpellings = ReadonlyMap<string, ReadonlyMap<string, string>>
+export type DagSpellings = ReadonlyMap<string, ReadonlyMap<string, string>>
 
 /** Finds how the files spell these ids. `ids` may be in any case. */
-export function askedSpellings(files: readonly DagFile[], ids: readonly string[]): AskedSpellings {
+export function findDagSpellings(files: readonly DagFile[], ids: readonly string[]): DagSpellings {
   const wanted = new Set(ids.map((id) => id.toUpperCase()))
   const asked = new Map<string, Map<string, string>>()
   const keys = new Map<string, Map<string, string>>()
   for (const { path, text } of files) {
-    for (const { id, isKey } of askedIn(path, text)) {
+    for (const { id, isKey } of idUsesIn(path, text)) {
       const upper = id.toUpperCase()
       if (!wanted.has(upper)) continue
       const all = isKey ? keys : asked
@@ -34,12 +34,12 @@ export function askedSpellings(files: readonly DagFile[], ids: readonly string[]
   return new Map([...keys, ...asked])
 }
 
-interface Asked {
+interface IdUse {
   readonly id: string
   readonly isKey: boolean
 }
 
-function* askedIn(path: string, text: string): Generator<Asked> {
+function* idUsesIn(path: string, text: string): Generator<IdUse> {
   // Skip string literals in SQL, because they are data and not lookups.
   if (!/\.sql$/i.test(path)) yield* quotedIn(text)
   if (/\.ya?ml$/i.test(path)) yield* scalarsIn(text)
@@ -63,7 +63,7 @@ const QUOTED = new RegExp(
   'g',
 )
 
-function* quotedIn(text: string): Generator<Asked> {
+function* quotedIn(text: string): Generator<IdUse> {
   for (const { groups } of text.matchAll(QUOTED)) {
     if (groups?.['text'] !== undefined) yield { id: groups['text'], isKey: groups['colon'] !== undefined }
   }
@@ -72,7 +72,7 @@ function* quotedIn(text: string): Generator<Asked> {
 /** Matches the separators between unquoted YAML scalars. `quotedIn` handles quoted scalars. */
 const BETWEEN = /((?:^|\s)#.*|[\n,[\]{}]|:(?=\s))/m
 
-function* scalarsIn(text: string): Generator<Asked> {
+function* scalarsIn(text: string): Generator<IdUse> {
   const parts = text.split(BETWEEN)
   for (let at = 0; at < parts.length; at += 2) {
     // Strip any list dash, anchor or tag in front of the id.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Finding } from './found.ts'
-import { placesOnce, dedupe } from './dedupe.ts'
+import { dedupeLocations, dedupe } from './dedupe.ts'
 
 const finding = (
   where: string,
@@ -35,7 +35,7 @@ describe('toldOnce', () => {
 })
 
 it('placesOnce keeps each place once, with or without its column', () => {
-  expect(placesOnce(['.env:5', '.env:5:1', 'a.env:1:1', 'c.yml:5:7', 'c.yml:5:7'])).toEqual([
+  expect(dedupeLocations(['.env:5', '.env:5:1', 'a.env:1:1', 'c.yml:5:7', 'c.yml:5:7'])).toEqual([
     '.env:5',
     'a.env:1:1',
     'c.yml:5:7',

@@ -16,7 +16,7 @@ export function dedupe(findings: readonly Finding[]): readonly Finding[] {
 }
 
 /** Removes duplicate locations. `.env:5:1` counts as a duplicate of `.env:5`. */
-export function placesOnce(where: readonly string[]): readonly string[] {
+export function dedupeLocations(where: readonly string[]): readonly string[] {
   const all = new Set(where)
   return [...all].filter((place) => lineOf(place) === place || !all.has(lineOf(place)))
 }

@@ -85,11 +85,12 @@ const SQLITE_HOST = /[/\\]sqlite_default\.db$/
  * The sources that can contain Airflow's default connections. In any other source, every connection was written by a
  * user.
  */
-const HOLDERS: ReadonlySet<SourceKind> = new Set(['airflow-db', 'airflow-export', 'vault'])
+const SOURCES_WITH_DEFAULTS: ReadonlySet<SourceKind> = new Set(['airflow-db', 'airflow-export', 'vault'])
 
 /** Checks whether an entry is an unmodified default connection. If any field differs, it counts as the user's own. */
 export function isUntouchedDefault({ kind, id, data, description, team, origin }: FoundEntry): boolean {
-  if (kind !== 'connection' || !HOLDERS.has(origin.source) || !Object.hasOwn(DEFAULT_CONNECTIONS, id)) return false
+  if (kind !== 'connection' || !SOURCES_WITH_DEFAULTS.has(origin.source) || !Object.hasOwn(DEFAULT_CONNECTIONS, id))
+    return false
   if ((description ?? '') !== '' || team !== undefined) return false
   const { host, ...rest } = data.reveal()
   const { host: usual, ...defaultRest } = DEFAULT_CONNECTIONS[id] ?? {}

@@ -26,7 +26,7 @@ export interface Named {
 }
 
 /** The minimum length, in characters, of a value that is checked for duplicates. */
-const SHORTEST = 6
+const MIN_LENGTH = 6
 
 export function duplicatesOf(all: readonly Named[], key: FingerprintKey): readonly Duplicate[] {
   const groups = new Map<Fingerprint, { readonly names: Set<string>; isSecret: boolean }>()
@@ -57,10 +57,10 @@ function partsOf({ kind, id, data }: Named): Part[] {
     const name = isOne
       ? `${kind} ${id}`
       : `${kind} ${id}: ${kind === 'secret' ? splitFieldPath(field).join('.') : field}`
-    return value.map(isWorthIt).reveal() ? [{ name, value, isSecret }] : []
+    return value.map(isLongEnough).reveal() ? [{ name, value, isSecret }] : []
   })
 }
 
-function isWorthIt(value: Json): boolean {
-  return typeof value === 'string' && value.length >= SHORTEST
+function isLongEnough(value: Json): boolean {
+  return typeof value === 'string' && value.length >= MIN_LENGTH
 }

@@ -34,7 +34,7 @@ export function entryMetadata(
   all: readonly Pick<FoundEntry, 'kind' | 'description' | 'team' | 'customMetadata'>[],
 ): EntryMetadata {
   const own = described(all)
-  const others = ofOthers(
+  const others = foreignMetadata(
     all.flatMap(({ customMetadata }) => (customMetadata === undefined ? [] : [customMetadata])),
     Object.keys(own.metadata),
   )
@@ -44,11 +44,13 @@ export function entryMetadata(
 /**
  * Merges the custom metadata from source Vaults, within Vault's limits. `taken` lists the keys that are already in use.
  */
-function ofOthers(all: readonly CustomMetadata[], taken: readonly string[]): EntryMetadata {
+function foreignMetadata(all: readonly CustomMetadata[], taken: readonly string[]): EntryMetadata {
   const given = new Map<string, string>()
   for (const [key, value] of all.flatMap((one) => Object.entries(one))) if (!given.has(key)) given.set(key, value)
   const wanted = [...given].filter(([key]) => !taken.includes(key))
-  const fitting = wanted.filter(([key, value]) => isTaken(key, MAX_KEY_BYTES) && isTaken(value, MAX_BYTES))
+  const fitting = wanted.filter(
+    ([key, value]) => fitsInMetadata(key, MAX_KEY_BYTES) && fitsInMetadata(value, MAX_BYTES),
+  )
   const kept = fitting.slice(0, Math.max(0, MAX_KEYS - taken.length))
   const limits = `Vault allows ${MAX_KEY_BYTES} bytes per key and ${MAX_BYTES} bytes of printable characters per value`
   const left = [
@@ -61,7 +63,7 @@ function ofOthers(all: readonly CustomMetadata[], taken: readonly string[]): Ent
   return { metadata: Object.fromEntries(kept), notes }
 }
 
-function isTaken(text: string, most: number): boolean {
+function fitsInMetadata(text: string, most: number): boolean {
   return metadataTextProblem(text, most) === undefined
 }
 

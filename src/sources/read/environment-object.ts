@@ -13,18 +13,18 @@ import { fernetKeyFinding, settingFinding } from './environment-setting.ts'
 import type { Finding, FoundEntry, Note, Origin } from './found.ts'
 import { readConnectionText } from './written-connection.ts'
 
-export type EnvironmentObject =
+export type EnvironmentEntry =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
   /** Airflow's own configuration. */
   | { readonly kind: 'setting'; readonly finding: Finding | undefined }
 
-export function environmentObject(
+export function environmentEntry(
   name: string,
   value: Sensitive<string>,
   origin: Origin,
   notes: readonly Note[],
-): EnvironmentObject {
+): EnvironmentEntry {
   if (value.reveal().includes('\0')) {
     const text = 'the value contains a NUL byte, which is not allowed in an environment variable'
     return refused('import-bad-line', name, origin, text, 'remove the NUL byte from the source')
@@ -33,27 +33,32 @@ export function environmentObject(
   const address = addressOf(name)
   switch (address?.kind) {
     case undefined:
-      return nameObject(name, value, origin, notes)
+      return plainNameEntry(name, value, origin, notes)
     case 'connection':
-      return connectionObject(address, value, origin, notes)
+      return connectionEntry(address, value, origin, notes)
     case 'variable':
-      return variableObject(address, value, origin, notes)
+      return variableEntry(address, value, origin, notes)
   }
 }
 
 /** Parses a connection or variable whose id is given explicitly, so that the id's case is known. */
-export function namedObject(
+export function entryWithId(
   { kind, id, team }: Pick<Address, 'kind' | 'id' | 'team'>,
   value: Sensitive<string>,
   origin: Origin,
   notes: readonly Note[],
-): EnvironmentObject {
-  const read = kind === 'connection' ? connectionObject : variableObject
+): EnvironmentEntry {
+  const read = kind === 'connection' ? connectionEntry : variableEntry
   const object = read({ kind, name: id, id, team, notes: [] }, value, origin, notes)
   return object.kind === 'found' ? { kind: 'found', found: { ...object.found, environmentName: undefined } } : object
 }
 
-function nameObject(name: string, value: Sensitive<string>, origin: Origin, notes: readonly Note[]): EnvironmentObject {
+function plainNameEntry(
+  name: string,
+  value: Sensitive<string>,
+  origin: Origin,
+  notes: readonly Note[],
+): EnvironmentEntry {
   const finding = fernetKeyFinding(name, value, origin)
   if (finding !== undefined) return { kind: 'setting', finding }
   return { kind: 'found', found: { kind: 'name', id: name, ...rest(storedVariable(value), origin, notes) } }
@@ -94,14 +99,14 @@ function addressOf(name: string): Address | undefined {
   return { kind, name, id: written.toLowerCase(), team, notes }
 }
 
-function connectionObject(
+function connectionEntry(
   { name, id, team, notes: own }: Address,
   value: Sensitive<string>,
   origin: Origin,
   notes: readonly Note[],
-): EnvironmentObject {
+): EnvironmentEntry {
   if (id === '')
-    return refused('import-id', name, origin, 'missing connection id after the AIRFLOW_CONN_ prefix', NAME_IT)
+    return refused('import-id', name, origin, 'missing connection id after the AIRFLOW_CONN_ prefix', MISSING_ID_HINT)
   if (value.reveal() === '') {
     const text = 'the value is empty, so Airflow does not find this connection'
     const finding = findingOf(
@@ -131,14 +136,14 @@ function connectionObject(
   return { kind: 'found', found }
 }
 
-function variableObject(
+function variableEntry(
   { name, id, team, notes: own }: Address,
   value: Sensitive<string>,
   origin: Origin,
   notes: readonly Note[],
-): EnvironmentObject {
+): EnvironmentEntry {
   if (id === '')
-    return refused('import-id', name, origin, 'missing variable key after the AIRFLOW_VAR_ prefix', NAME_IT)
+    return refused('import-id', name, origin, 'missing variable key after the AIRFLOW_VAR_ prefix', MISSING_ID_HINT)
   const data = storedVariable(value)
   const found = {
     kind: 'variable',
@@ -150,13 +155,13 @@ function variableObject(
   return { kind: 'found', found }
 }
 
-const NAME_IT = 'add a name after the prefix, or remove the line'
+const MISSING_ID_HINT = 'add a name after the prefix, or remove the line'
 
 function rest(data: Sensitive<JsonObject>, origin: Origin, notes: readonly Note[]): Omit<FoundEntry, 'kind' | 'id'> {
   return { data, description: undefined, team: undefined, origin, notes }
 }
 
-function refused(code: Finding['code'], id: string, origin: Origin, text: string, hint: string): EnvironmentObject {
+function refused(code: Finding['code'], id: string, origin: Origin, text: string, hint: string): EnvironmentEntry {
   return { kind: 'finding', finding: findingOf(code, id, origin, text, hint) }
 }
 

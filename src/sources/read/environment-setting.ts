@@ -25,7 +25,7 @@ export function settingFinding(name: string, value: Sensitive<string>, { where }
   const option = `${groups?.['section']}.${groups?.['key']}`.toLowerCase()
   const indirect = indirectOption(option)
   if (indirect?.from === 'backend') return backendFinding(name, where, indirect.option)
-  if (indirect !== undefined || value.reveal().trim() === '' || !holdsSecret(option, value)) return undefined
+  if (indirect !== undefined || value.reveal().trim() === '' || !containsSecret(option, value)) return undefined
   return {
     severity: 'warning',
     code: 'import-setting-secret',
@@ -59,7 +59,7 @@ function backendFinding(name: string, where: string, option: string): Finding {
  */
 export function fernetKeyFinding(name: string, value: Sensitive<string>, { where }: Origin): Finding | undefined {
   const isKey = /fernet/i.test(name) && value.reveal().split(',').every(isFernetKey)
-  return isKey ? neededFinding(name, where, 'is the Fernet key of the Airflow metadata database') : undefined
+  return isKey ? startupSecretFinding(name, where, 'is the Fernet key of the Airflow metadata database') : undefined
 }
 
 /** Checks whether a string is a Fernet key: 32 bytes in URL-safe base64. */
@@ -67,7 +67,7 @@ function isFernetKey(text: string): boolean {
   return /^[\w-]{43}=?$/.test(text.trim())
 }
 
-export function neededFinding(name: string, where: string, what: string): Finding {
+export function startupSecretFinding(name: string, where: string, what: string): Finding {
   return {
     severity: 'warning',
     code: 'import-setting-secret',
@@ -78,7 +78,7 @@ export function neededFinding(name: string, where: string, what: string): Findin
   }
 }
 
-function holdsSecret(option: string, value: Sensitive<string>): boolean {
+function containsSecret(option: string, value: Sensitive<string>): boolean {
   if (findStandIn(value.reveal()) !== undefined) return false
   if (ALWAYS.test(option)) return true
   // For an option that Airflow marks as sensitive, check only the value. For any other option, check the name too.

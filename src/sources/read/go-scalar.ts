@@ -48,13 +48,13 @@ const TIME = /^\d{4}-\d{1,2}-\d{1,2}(?:[Tt ]\d{1,2}:\d{1,2}:\d{1,2}(?:\.\d+)?(?:
 const BASED = /^(?<sign>[-+]?)0(?:[xX](?<hex>[\da-fA-F]+)|[bB](?<binary>[01]+)|[oO]?(?<octal>[0-7]+))$/
 const DECIMAL = /^[-+]?(?:0|[1-9]\d*)$/
 const MAX_INTEGER = 2n ** 64n - 1n
-const SMALLEST = -(2n ** 63n)
+const MIN_INTEGER = -(2n ** 63n)
 
 function integerOf(written: string): GoScalar | undefined {
   if (!/^[-+\d]/.test(written)) return undefined
   const text = written.replaceAll('_', '')
   const value = DECIMAL.test(text) ? decimalInteger(text) : basedInteger(text)
-  if (value === undefined || value > MAX_INTEGER || value < SMALLEST) return undefined
+  if (value === undefined || value > MAX_INTEGER || value < MIN_INTEGER) return undefined
   return { kind: 'number', text: value.toString(), isExact: true }
 }
 
@@ -74,10 +74,10 @@ function basedInteger(text: string): bigint | undefined {
 }
 
 const FLOAT = /^(?<sign>[-+]?)(?:(?<whole>\d+)(?:\.(?<part>\d*))?|\.(?<only>\d+))(?:[eE](?<exponent>[-+]?\d+))?$/
-const ENDLESS = /^(?:[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/
+const NON_FINITE = /^(?:[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/
 
 function floatOf(written: string): GoScalar | undefined {
-  if (ENDLESS.test(written)) return { kind: 'number', text: written, isExact: false }
+  if (NON_FINITE.test(written)) return { kind: 'number', text: written, isExact: false }
   const text = written.startsWith('.') ? written : written.replaceAll('_', '')
   const groups = FLOAT.exec(text)?.groups
   const value = Number(text)

@@ -5,7 +5,7 @@
  * Accepts everything that Python's `json` module reads and writes, including `NaN` and `Infinity`. A duplicate key is
  * reported as a finding, and its last value wins. Findings give locations and never quote the text.
  */
-import { DEEPEST } from '../../base/text/index.ts'
+import { MAX_NESTING_DEPTH } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 import type { LocatedOptions, Span, YamlItem, YamlNode, YamlScalar } from './located-tree.ts'
 import { parseJsonText } from '../../airflow/index.ts'
@@ -95,7 +95,8 @@ class JsonReader {
 
   #value(): YamlNode {
     this.#depth += 1
-    if (this.#depth > DEEPEST) throw this.#problem(`the JSON is nested more than ${DEEPEST} levels deep`)
+    if (this.#depth > MAX_NESTING_DEPTH)
+      throw this.#problem(`the JSON is nested more than ${MAX_NESTING_DEPTH} levels deep`)
     const node = this.#nodeAt(this.#text.charAt(this.#offset))
     this.#depth -= 1
     return node

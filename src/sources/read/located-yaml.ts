@@ -22,7 +22,7 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml'
-import { DEEPEST, noBreakSpace } from '../../base/text/index.ts'
+import { MAX_NESTING_DEPTH, noBreakSpace } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 import type { LocatedOptions, Span, YamlItem, YamlMap, YamlNode } from './located-tree.ts'
 import { encodingErrorOf } from './encoding-errors.ts'
@@ -59,7 +59,9 @@ export function readLocatedYaml({
   }
   const deep = tooDeep(tokens)
   if (deep !== undefined) {
-    findings.push(finding(deep, 'import-yaml-size', `the YAML is nested more than ${DEEPEST} levels deep`, FLATTEN))
+    findings.push(
+      finding(deep, 'import-yaml-size', `the YAML is nested more than ${MAX_NESTING_DEPTH} levels deep`, FLATTEN),
+    )
     return []
   }
   return compose(tokens).flatMap((document) => {
@@ -108,13 +110,13 @@ function compose(tokens: readonly CST.Token[]): Document.Parsed[] {
 }
 
 /** The leading items of a long mapping or list. They are already converted to nodes, and their tokens are discarded. */
-interface Beginning {
+interface ParsedPrefix {
   readonly entries: Map<string, YamlItem>
   readonly items: YamlItem[]
   size: number
 }
 
-type Beginnings = Map<CST.Token | undefined, Beginning>
+type ParsedPrefixes = Map<CST.Token | undefined, ParsedPrefix>
 type Block = CST.BlockMap | CST.BlockSequence
 
 /** The number of mapping or list items that are converted to nodes at a time. */
@@ -124,10 +126,13 @@ const BATCH = 100
  * Tokenizes the text. The library's tokens need over 100 times as much memory as the text, so long mappings and lists
  * are converted to nodes in batches during parsing. Only the tokens of their last items are returned.
  */
-function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]; readonly beginnings: Beginnings } {
+function parse(
+  text: string,
+  lines: LineCounter,
+): { readonly tokens: CST.Token[]; readonly beginnings: ParsedPrefixes } {
   const parser = new Parser(lines.addNewLine)
   const tokens: CST.Token[] = []
-  const beginnings: Beginnings = new Map()
+  const beginnings: ParsedPrefixes = new Map()
   const keptWhole = new Set<Block>()
   // Do not batch if the text has a directive, because a directive changes what tags mean and a batch is parsed without
   // it.
@@ -136,7 +141,7 @@ function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]
   for (const lexeme of new Lexer().lex(text)) {
     tokens.push(...parser.next(lexeme))
     if (hasDirective || !lexeme.endsWith('\n')) continue
-    for (const [depth, open] of parser.stack.slice(1, DEEPEST).entries()) {
+    for (const [depth, open] of parser.stack.slice(1, MAX_NESTING_DEPTH).entries()) {
       if (open.type !== 'block-map' && open.type !== 'block-seq') continue
       // The parser may still change the last two items.
       if (open.items.length < BATCH + 2 || keptWhole.has(open)) continue
@@ -150,7 +155,7 @@ function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]
  * Converts the first `BATCH` items of a block to nodes. Returns false if they contain an error, an anchor, an alias or
  * a merge, which must be parsed with the whole document.
  */
-function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: Beginnings): boolean {
+function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: ParsedPrefixes): boolean {
   const value = { ...block }
   value.items = block.items.slice(0, BATCH)
   const tokens: CST.Token[] = [{ type: 'document', offset: block.offset, start: [], value }]
@@ -160,7 +165,7 @@ function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: 
   const batch = new Tree(lines, false, beginnings).alone(document)
   if (batch === undefined) return false
   const { node, size } = batch
-  const beginning: Beginning = beginnings.get(block) ?? { entries: new Map(), items: [], size: 0 }
+  const beginning: ParsedPrefix = beginnings.get(block) ?? { entries: new Map(), items: [], size: 0 }
   if (node.kind === 'list') beginning.items.push(...node.items)
   if (node.kind === 'map') {
     if ([...node.entries.keys()].some((name) => beginning.entries.has(name))) return false
@@ -213,7 +218,7 @@ class YamlProblem extends Error {
 function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   let level: CST.Token[] = tokens.flatMap((token) => (token.type === 'document' && token.value ? [token.value] : []))
   for (let depth = from; level.length > 0; depth += 1) {
-    if (depth > DEEPEST) return level[0]?.offset
+    if (depth > MAX_NESTING_DEPTH) return level[0]?.offset
     level = level.flatMap((token) =>
       'items' in token
         ? token.items.flatMap(({ key, value }) => [key, value].filter((one) => one !== null && one !== undefined))
@@ -235,11 +240,11 @@ class Tree {
   readonly #lines: LineCounter
   readonly #hasNamesAlone: boolean
   readonly #anchors = new Map<string, Sized | 'open'>()
-  readonly #beginnings: Beginnings
+  readonly #beginnings: ParsedPrefixes
   #added = 0
   #hasMerge = false
 
-  constructor(lines: LineCounter, hasNamesAlone: boolean, beginnings: Beginnings) {
+  constructor(lines: LineCounter, hasNamesAlone: boolean, beginnings: ParsedPrefixes) {
     this.#beginnings = beginnings
     this.#lines = lines
     this.#hasNamesAlone = hasNamesAlone

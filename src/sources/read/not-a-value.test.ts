@@ -7,7 +7,7 @@ import { composeReading, composeWith, textFile } from './files.helper.ts'
 import { reading, variable } from './found.helper.ts'
 import type { Reading } from './found.ts'
 import { readHelm } from './helm/index.ts'
-import { selectObjects } from './select.ts'
+import { selectEntriesToImport } from './select.ts'
 import type { Selection } from './selection.ts'
 
 const SOPS = 'ENC[AES256_GCM,data:ZmVycnk=,iv:aXY=,tag:dGFn,type:str]'
@@ -15,7 +15,7 @@ const ARGO = '<path:kv/data/ferry#key>'
 const BANK = 'vault:kv/data/ferry#key'
 
 function select(...readings: readonly Reading[]): Selection {
-  return selectObjects(readings, {
+  return selectEntriesToImport(readings, {
     only: [],
     except: [],
     withDefaults: false,

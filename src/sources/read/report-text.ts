@@ -28,8 +28,8 @@ export interface RenderReportOptions {
 }
 
 const MAX_ROWS = 40
-const WIDEST_ID = 48
-const WIDEST_TEXT = 32
+const MAX_ID_WIDTH = 48
+const MAX_TEXT_WIDTH = 32
 const KIND_WIDTH = '  + connection'.length
 
 /** Returns the report as terminal text, without a trailing newline. */
@@ -57,8 +57,8 @@ function groupText({ sign, tone, title, rows }: ReportGroup, most: number, paint
     ...below.map((line) => [`      ${paint.dim(visible(line))}`]),
   ])
   const widths = hasKind
-    ? { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, WIDEST_ID, WIDEST_TEXT] }
-    : { maxWidths: [WIDEST_ID, WIDEST_TEXT] }
+    ? { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, MAX_ID_WIDTH, MAX_TEXT_WIDTH] }
+    : { maxWidths: [MAX_ID_WIDTH, MAX_TEXT_WIDTH] }
   const lines = table(cells, { ...widths, colored: true })
   const rest = hidden === 0 ? [] : [paint.dim(`    … and ${digits(hidden)} more (use --all to show them)`)]
   return ['', title, ...lines, ...rest].join('\n')

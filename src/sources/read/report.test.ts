@@ -8,7 +8,7 @@ import type { Finding, FoundEntry } from './found.ts'
 import { renderReportMarkdown } from './report-markdown.ts'
 import { renderReport, type ReportPaint } from './report-text.ts'
 import { type ImportReport, importReport } from './report.ts'
-import { selectObjects } from './select.ts'
+import { selectEntriesToImport } from './select.ts'
 import { LEFT_OUT_REASONS, type SelectOptions } from './selection.ts'
 
 const OPTIONS: SelectOptions = {
@@ -36,7 +36,7 @@ function reported(
   findings: readonly Finding[] = [],
 ): ImportReport {
   const readings = [{ ...reading(all, findings), label: 'PostgreSQL at db:5432/airflow', facts: ['Airflow 3.3'] }]
-  return importReport(readings, selectObjects(readings, { ...OPTIONS, ...options }, classify))
+  return importReport(readings, selectEntriesToImport(readings, { ...OPTIONS, ...options }, classify))
 }
 
 const SAMPLE: readonly FoundEntry[] = [

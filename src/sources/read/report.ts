@@ -7,7 +7,7 @@
  */
 import type { Finding, Reading, SourceKind } from './found.ts'
 import { type ImportedEntry, LEFT_OUT_REASONS, type LeftOutReason, type Selection } from './selection.ts'
-import { placesOnce } from './dedupe.ts'
+import { dedupeLocations } from './dedupe.ts'
 
 export interface ReportedEntry extends Pick<ImportedEntry, 'kind' | 'id' | 'project' | 'because' | 'reason' | 'notes'> {
   /** The locations where the entry was found. All of them have the same value. */
@@ -50,7 +50,7 @@ export function importReport(readings: readonly Reading[], selection: Selection)
     sources: readings.map(({ source, label, facts, found }) => ({ source, label, facts, found: found.length })),
     counts: countsOf(readings, selection),
     entries: entries.map(({ kind, id, project, because, reason, origins, notes }) => {
-      const where = placesOnce(origins.map((origin) => origin.where))
+      const where = dedupeLocations(origins.map((origin) => origin.where))
       return { kind, id, project, because, reason, where, notes }
     }),
     leftOut,

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../airflow/index.ts'
 import { fingerprintKey, type Sensitive } from '../../base/sensitive/index.ts'
 import { connection, envName, found, reading, variable } from './found.helper.ts'
 import type { Finding, FoundEntry } from './found.ts'
-import { selectObjects } from './select.ts'
+import { selectEntriesToImport } from './select.ts'
 import type { LeftOut, NameClass, SelectOptions, Selection } from './selection.ts'
 
 const OPTIONS: SelectOptions = {
@@ -30,7 +30,7 @@ function select(
 ): Selection {
   const sources = [...new Set(all.map(({ origin }) => origin.source))]
   const readings = sources.map((source) => reading(all.filter(({ origin }) => origin.source === source)))
-  return selectObjects([...readings, reading([], findings)], { ...OPTIONS, ...options }, classify)
+  return selectEntriesToImport([...readings, reading([], findings)], { ...OPTIONS, ...options }, classify)
 }
 
 const taken = ({ entries }: Selection): string[] =>

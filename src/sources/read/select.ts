@@ -13,12 +13,20 @@
  */
 import { classifyName } from '../../airflow/detect/index.ts'
 import { projectAssigner } from './assign.ts'
-import { byteLength, type Candidate, isAsked, judge, MAX_BYTES, type NameClassifier, tooLarge } from './candidate.ts'
-import { addressOf, type Obstacle, obstaclesOf, type Settled, settle } from './collisions.ts'
+import {
+  byteLength,
+  type Candidate,
+  isSelected,
+  evaluateEntry,
+  MAX_BYTES,
+  type NameClassifier,
+  tooLarge,
+} from './candidate.ts'
+import { addressOf, type IdConflict, idConflictsOf, type CollisionResult, resolveCollision } from './collisions.ts'
 import { duplicatesOf, type Named } from './duplicates.ts'
 import type { Finding, FoundEntry, Reading } from './found.ts'
 import type { Collision, EntryKind, LeftOut, LeftOutReason, SelectOptions, Selection } from './selection.ts'
-import { spellerOf } from './spelling.ts'
+import { createSpeller } from './spelling.ts'
 import { dedupe } from './dedupe.ts'
 import { entriesOf, gathered, idsOf, joined, nameOf, placesOf, type Unit, unitOf } from './same-value.ts'
 import { append, groupBy } from '../../base/collections/groups.ts'
@@ -28,7 +36,7 @@ import { KINDS } from './patterns.ts'
  * Selects the entries to import from all sources.
  * @throws {ImportError} 'import-project-name' if a rule has an invalid project name.
  */
-export function selectObjects(
+export function selectEntriesToImport(
   readings: readonly Reading[],
   options: SelectOptions,
   classify: NameClassifier = classifyName,
@@ -99,9 +107,9 @@ class Selector {
 
   #judge(found: readonly FoundEntry[]): Candidate[] {
     const assign = projectAssigner(this.#options.rules)
-    const options = { ...this.#options, assign, classify: this.#classify, spell: spellerOf(found, this.#options) }
+    const options = { ...this.#options, assign, classify: this.#classify, spell: createSpeller(found, this.#options) }
     return found.flatMap((one): Candidate[] => {
-      const judgement = judge(one, options)
+      const judgement = evaluateEntry(one, options)
       this.#findings.push(...judgement.findings)
       if (judgement.kind === 'candidate') return [judgement.candidate]
       this.#leftOut.push(judgement.leftOut)
@@ -122,7 +130,7 @@ class Selector {
       if (found.kind === 'name' && found.origin.source === 'compose') append(groups, nameOf(unit), unit)
     }
     const left = [...groups.values()].filter(
-      (group) => settle(group, undefined, this.#options.key).kind === 'different',
+      (group) => resolveCollision(group, undefined, this.#options.key).kind === 'different',
     )
     const isLeft = new Set(left.flat())
     for (const unit of isLeft) this.#leave(unit, 'by-service', 'has a different value in each service')
@@ -137,7 +145,7 @@ class Selector {
     const spellings = spellingsOf(units)
     const groups = groupBy(units, (unit) => spellings.get(nameOf(unit)) ?? nameOf(unit))
     return [...groups.values()].flatMap((group): Unit[] => {
-      const settled = settle(group, this.#options.prefer, this.#options.key)
+      const settled = resolveCollision(group, this.#options.prefer, this.#options.key)
       if (settled.kind === 'different') this.#collide(group, settled.fields)
       else if (settled.kind === 'preferred') this.#prefer(group, settled)
       const [first, ...rest] = settled.kind === 'different' ? [] : settled.kept
@@ -145,7 +153,7 @@ class Selector {
     })
   }
 
-  #prefer(group: readonly Unit[], { left, source }: Extract<Settled<Unit>, { kind: 'preferred' }>): void {
+  #prefer(group: readonly Unit[], { left, source }: Extract<CollisionResult<Unit>, { kind: 'preferred' }>): void {
     for (const unit of left)
       this.#leave(unit, 'not-preferred', `has a different value in ${source}, the preferred source`)
     this.#record('value', group, source)
@@ -178,7 +186,7 @@ class Selector {
 
   #makeWay(units: readonly Unit[]): Unit[] {
     const claims = units.map((unit) => ({ kind: unit.kind, ids: idsOf(unit) }))
-    const obstacles = obstaclesOf(claims, this.#options.declared)
+    const obstacles = idConflictsOf(claims, this.#options.declared)
     const recorded = new Set<string>()
     return units.filter((unit) => {
       const obstacle = obstacles.get(addressOf(unit))
@@ -242,7 +250,7 @@ function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
   })
 }
 
-function obstacleText({ kind, others }: Obstacle): {
+function obstacleText({ kind, others }: IdConflict): {
   readonly code: CollisionCode
   readonly text: string
   readonly hint: string
@@ -290,7 +298,7 @@ function isAbout({ id }: Finding, { only, except }: SelectOptions): boolean {
   const bare = id.replace(ENV_FORM, '')
   const ids = [id, ...(bare === id ? [] : [bare.toLowerCase()])]
   return KINDS.some((kind) => {
-    const isLeftOut = ids.every((one) => !isAsked([one], kind, { only: [], except }))
-    return !isLeftOut && isAsked([...ids, bare.toUpperCase()], kind, { only, except: [] })
+    const isLeftOut = ids.every((one) => !isSelected([one], kind, { only: [], except }))
+    return !isLeftOut && isSelected([...ids, bare.toUpperCase()], kind, { only, except: [] })
   })
 }

@@ -8,7 +8,7 @@ import type { JsonObject } from '../../airflow/index.ts'
 import type { FingerprintKey, Sensitive } from '../../base/sensitive/index.ts'
 import type { ProjectRules } from './assign.ts'
 import type { Finding, FoundEntry, Note, Origin, SourceKind } from './found.ts'
-import type { AskedSpellings } from './dag-spellings.ts'
+import type { DagSpellings } from './dag-spellings.ts'
 
 /** The classes of environment variables that are not Airflow connections or variables. */
 export const CLASSES = ['secret', 'configuration', 'unknown'] as const
@@ -151,7 +151,7 @@ export interface Selection {
 
 export interface SpellingRules {
   /** The spellings that the DAGs use. */
-  readonly asked: AskedSpellings
+  readonly asked: DagSpellings
   /** The case to use for an id with no known spelling. */
   readonly otherwise: 'lower' | 'upper'
 }

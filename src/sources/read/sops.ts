@@ -2,7 +2,7 @@
  * Detects SOPS-encrypted files, and reads from their metadata the addresses to which `sops` would send a Vault token.
  * Pure.
  */
-import { textWithGaps } from '../../base/text/index.ts'
+import { decodeLossy } from '../../base/text/index.ts'
 import { type Finding, ImportError } from './found.ts'
 import type { YamlNode } from './located-tree.ts'
 import type { TextFile } from './text-files.ts'
@@ -28,7 +28,7 @@ const ADDRESS = /vault_address$/iu
  * @throws {ImportError} if the file is encrypted but cannot be parsed.
  */
 export function sopsFileOf(file: TextFile): SopsFile | undefined {
-  const text = textWithGaps(file)
+  const text = decodeLossy(file)
   const [format] = FORMATS.find(([, sign]) => sign.test(text)) ?? []
   if (format === undefined) return undefined
   if (format === 'dotenv') {

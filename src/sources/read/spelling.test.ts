@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { readCompose } from './compose/index.ts'
-import { askedSpellings } from './dag-spellings.ts'
+import { findDagSpellings } from './dag-spellings.ts'
 import { readEnvFiles } from './env-file/index.ts'
 import { connection, envName, reading, variable } from './found.helper.ts'
 import type { Reading } from './found.ts'
 import { readHelm } from './helm/index.ts'
 import { importReport } from './report.ts'
-import { selectObjects } from './select.ts'
+import { selectEntriesToImport } from './select.ts'
 import type { SelectOptions, Selection } from './selection.ts'
 import type { TextFile } from './text-files.ts'
 
@@ -32,8 +32,8 @@ const OPTIONS: SelectOptions = {
 /** `dags`: the text of a Python file. */
 function select(readings: readonly Reading[], dags: string, options: Partial<SelectOptions> = {}): Selection {
   const ids = readings.flatMap(({ found }) => found.map(({ id }) => id))
-  const asked = askedSpellings([{ path: 'dags/a.py', text: dags }], ids)
-  return selectObjects(readings, { ...OPTIONS, spelling: { asked, otherwise: 'lower' }, ...options })
+  const asked = findDagSpellings([{ path: 'dags/a.py', text: dags }], ids)
+  return selectEntriesToImport(readings, { ...OPTIONS, spelling: { asked, otherwise: 'lower' }, ...options })
 }
 
 const ids = ({ entries }: Selection): string[] => entries.map(({ kind, id }) => `${kind} ${id}`)

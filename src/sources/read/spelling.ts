@@ -21,7 +21,10 @@ export type Speller = (found: FoundEntry, kind: 'connection' | 'variable') => re
 const LOWER: SpellingRules = { asked: new Map(), otherwise: 'lower' }
 
 /** Creates a function that returns the spellings of an entry's id. `all` contains the entries of all sources. */
-export function spellerOf(all: readonly FoundEntry[], options: Pick<SelectOptions, 'declared' | 'spelling'>): Speller {
+export function createSpeller(
+  all: readonly FoundEntry[],
+  options: Pick<SelectOptions, 'declared' | 'spelling'>,
+): Speller {
   const { asked, otherwise } = options.spelling ?? LOWER
   /** The known spellings, keyed by kind and upper-cased id. */
   const known = new Map<string, Map<string, string>>()

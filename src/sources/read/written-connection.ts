@@ -17,7 +17,7 @@ import {
 } from '../../airflow/index.ts'
 import { findStandIn } from '../../airflow/detect/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { DEEPEST, isTooDeep } from '../../base/text/index.ts'
+import { MAX_NESTING_DEPTH, isTooDeep } from '../../base/text/index.ts'
 import type { Note } from './found.ts'
 import { compactJson, jsonPlain } from './json-text.ts'
 import { keptTypeNotes } from './kept-type.ts'
@@ -76,9 +76,9 @@ function readJson(
     const { conn_type: type } = record
     const extra = extraText(json.reveal(), record['extra'])
     const notes = [...quoted.notes, ...jsonNotes(record, connection)]
-    if (typeof type !== 'string' || type === '') return formed(connection, extra, notes)
-    if (!keepsType) return formed(connection, extra, [...typeNotes(type, connection), ...notes])
-    const written = formed(connection, extra, [...keptTypeNotes(type), ...notes])
+    if (typeof type !== 'string' || type === '') return toStoredConnection(connection, extra, notes)
+    if (!keepsType) return toStoredConnection(connection, extra, [...typeNotes(type, connection), ...notes])
+    const written = toStoredConnection(connection, extra, [...keptTypeNotes(type), ...notes])
     return { ...written, data: written.data.map((fields) => ({ ...fields, conn_type: type })) }
   })
 }
@@ -93,7 +93,7 @@ export function readConnectionUri(id: string, uri: Sensitive<string>): WrittenCo
       if (connection.connType === '') return UNTYPED
       if (isTooDeep(connection.extra?.reveal())) return TOO_DEEP
       const extra = uriExtraText(uri.reveal())
-      return formed(connection, extra, uriNotes(uri.reveal(), connection, extra === undefined))
+      return toStoredConnection(connection, extra, uriNotes(uri.reveal(), connection, extra === undefined))
     },
   )
 }
@@ -127,7 +127,7 @@ function attempt(id: string, text: Sensitive<string>, hint: string, read: () => 
 
 const TOO_DEEP: WrittenConnection = {
   kind: 'refused',
-  text: `the extra is nested more than ${DEEPEST} levels deep`,
+  text: `the extra is nested more than ${MAX_NESTING_DEPTH} levels deep`,
   hint: 'reduce the nesting, or store the data as a string in a variable',
 }
 
@@ -138,7 +138,11 @@ const UNTYPED: WrittenConnection = {
 }
 
 /** Converts a parsed connection to the stored format. `extra` is the original text of the extra, if it was JSON. */
-function formed(connection: Connection, extra: string | undefined, notes: readonly Note[]): ReadableConnection {
+function toStoredConnection(
+  connection: Connection,
+  extra: string | undefined,
+  notes: readonly Note[],
+): ReadableConnection {
   const stored = storedConnection(connection)
   const { description } = connection
   const own = extra !== undefined && !numbersSurvive(extra) ? extra : undefined

@@ -4,7 +4,7 @@
  * Invariant: an invalid line is reported as a finding but keeps its position in the tree. This lets `isBroken` identify
  * the affected items, so that no value is imported with a part missing.
  */
-import { textWithGaps } from '../../base/text/index.ts'
+import { decodeLossy } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 import type { Span, YamlNode } from './located-tree.ts'
 import { readLocatedYaml } from './located-yaml.ts'
@@ -29,7 +29,7 @@ export function readYamlFile(file: TextFile, findings: Finding[]): YamlFile {
     })
   }
   // Decoding with replacement characters preserves the file's structure. Callers skip the values that contain one.
-  const whole = badLines.length === 0 ? text : textWithGaps(file)
+  const whole = badLines.length === 0 ? text : decodeLossy(file)
   return { ...file, documents: readLocatedYaml({ shown, text: whole, findings }), badLines }
 }
 
@@ -38,21 +38,21 @@ export function isBroken({ badLines }: YamlFile, { line, lastLine }: Pick<Span, 
 }
 
 /** The location of an item in a YAML file. */
-export interface YamlSpot {
+export interface YamlLocation {
   readonly file: YamlFile
   readonly span: Span
 }
 
-export function placedAt({ file, span }: YamlSpot): string {
+export function formatYamlLocation({ file, span }: YamlLocation): string {
   return `${file.shown}:${span.line}:${span.column}`
 }
 
 /** Returns the finding for an item that includes a line of invalid UTF-8 (see `isBroken`). */
-export function brokenFinding(spot: YamlSpot, id: string | undefined): Finding {
+export function brokenFinding(spot: YamlLocation, id: string | undefined): Finding {
   return {
     severity: 'error',
     code: 'import-not-text',
-    where: placedAt(spot),
+    where: formatYamlLocation(spot),
     id: id === '' || id?.includes('\uFFFD') === true ? undefined : id,
     text: 'the item is not imported, because one of its lines is not valid UTF-8',
     hint: 'save the file as UTF-8',

@@ -9,7 +9,7 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { readKnownDestinations, rememberDestination } from '../../../src/core/backups/known-destinations.ts'
 import { logRevocation } from '../../../src/core/backups/log-revocation.ts'
 import { addToStoredLog, readLocalLog, readStoredLog } from '../../../src/core/backups/revocation-log.ts'
-import { folderPlace } from '../../../src/core/backups/folder.ts'
+import { folderDestination } from '../../../src/core/backups/folder.ts'
 import { readBackupStatus } from '../../../src/core/backups/status.ts'
 import { readUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'
 import { readCredentials } from '../../../src/core/runtime/credential-files.ts'
@@ -171,7 +171,7 @@ it('says when the log is missing or damaged, and lets it do nothing but take acc
     { id: '4', at: 0, kind: 'removed-group', name: 'none', mount: 'oidc' },
     { id: '5', at: 0, kind: 'revoked', name: 'role:airflow' },
   ] as const
-  await addToStoredLog(folderPlace(how.place), OWNER, { fromVault: [], others })
+  await addToStoredLog(folderDestination(how.place), OWNER, { fromVault: [], others })
   expect(await restore({ leaveOpen: true })).toMatchObject({
     shutOut: [{ what: 'role:airflow was revoked', state: 'left open' }],
     unfinished: null,
@@ -196,7 +196,7 @@ it('revokes although no destination responds, and logs it with the next backup',
   expect(existsSync(how.place)).toBe(false)
   renameSync(`${how.place}.unmounted`, how.place)
   await takeBackup(open(), how)
-  expect((await readStoredLog(folderPlace(how.place), OWNER)).events).toMatchObject([{ name: 'role:airflow' }])
+  expect((await readStoredLog(folderDestination(how.place), OWNER)).events).toMatchObject([{ name: 'role:airflow' }])
 
   const silentServer = createServer().listen(0, '127.0.0.1')
   onTestFinished(() => silentServer.close().closeAllConnections())
@@ -206,7 +206,7 @@ it('revokes although no destination responds, and logs it with the next backup',
   rememberDestination(open(), { address: 's3://safe', s3Endpoint })
   await inVault((client) => logRevocation(open(), { ...how, client }, { kind: 'revoked', name: 'role:ci' }))
   expect(warnings.at(-1)).toMatchObject({ code: 'revocation-unlogged', text: expect.stringContaining('within 5 s') })
-  expect((await readStoredLog(folderPlace(how.place), OWNER)).events).toHaveLength(2)
+  expect((await readStoredLog(folderDestination(how.place), OWNER)).events).toHaveLength(2)
 
   silentServer.close().closeAllConnections()
   const retired = await run(`credentials retire ci sync --machine ${hostname()} --yes`)
@@ -266,7 +266,7 @@ it('reads what version 1 has stored', async () => {
   const path = join(import.meta.dirname, '../../vectors/backup')
   const hub = (await backupsOf(goodPlace())).open()
   const stored = { ...hub, run: { ...hub.run, path, data: path } }
-  const { state, events } = await readStoredLog(folderPlace(path), OWNER)
+  const { state, events } = await readStoredLog(folderDestination(path), OWNER)
   expect([state, new Set(events.map(({ kind }) => kind)).size]).toEqual(['ok', 6])
   expect(readLocalLog(stored)).toEqual(events)
   expect(readUnfinishedRestore(stored)).toMatchObject({ isInstalled: true, events, revoked: ['role:ci'] })

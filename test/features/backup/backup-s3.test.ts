@@ -6,12 +6,12 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { makeServerFolder, startServer } from '../../support/database-process.helper.ts'
-import { s3Place } from '../../../src/core/backups/s3.ts'
+import { s3Destination } from '../../../src/core/backups/s3.ts'
 
 const KEYS = { AWS_ACCESS_KEY_ID: 'backups', AWS_SECRET_ACCESS_KEY: 'planted/s3+key' }
 
 function bucket(port: number, env: NodeJS.ProcessEnv = KEYS, address = 's3://safe/hub/env=prod/') {
-  return s3Place(address, { endpoint: `http://127.0.0.1:${port}`, env, signal: new AbortController().signal })
+  return s3Destination(address, { endpoint: `http://127.0.0.1:${port}`, env, signal: new AbortController().signal })
 }
 
 it('writes, lists, reads and removes with signatures that a real server takes', async ({ skip }) => {

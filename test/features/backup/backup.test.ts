@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
-import { lookInto } from '../../../src/core/runtime/embedded.ts'
+import { serveInMemoryCopy } from '../../../src/core/runtime/embedded.ts'
 import { listBackups, planHub, proveBackup, restoreBackup, silent, takeBackup } from '../../../src/features/index.ts'
 import { withVault } from '../../../src/core/runtime/with-vault.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
@@ -20,7 +20,7 @@ import { deleteSecretVersion, removeSecret, type VaultClient, writeSecret } from
 import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../../support/backup.helper.ts'
 import { goodPlace, keyFile, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
 import { compareMounts } from '../../../src/features/backup/model/compare.ts'
-import { checkBackup } from '../../../src/features/monitor/inside.ts'
+import { checkBackup } from '../../../src/features/monitor/authenticated-checks.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
 import { findBackup } from '../../../src/features/backup/find.ts'
 import { hasUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'
@@ -213,7 +213,7 @@ it('refuses a backup that is stale, of another store, for another key or cut off
 
 it('tells a missing, unreadable or altered version from what was written since', async () => {
   const { hub, how } = await laptop()
-  const [left, right] = [await lookInto(hub, silent), await lookInto(hub, silent)]
+  const [left, right] = [await serveInMemoryCopy(hub, silent), await serveInMemoryCopy(hub, silent)]
   const compare = async (restored: VaultClient, running: VaultClient) => {
     const sides = {
       restored,

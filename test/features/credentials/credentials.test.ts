@@ -15,7 +15,7 @@ import {
 } from '../../../src/features/index.ts'
 import { issueDevPair } from '../../../src/base/system/issue-certificate.ts'
 import { readUses } from '../../../src/features/credentials/uses.ts'
-import { warnOfEndings } from '../../../src/core/credentials/expiry-warnings.ts'
+import { warnOfExpiringCredentials } from '../../../src/core/credentials/expiry-warnings.ts'
 import { generateSecretId } from '../../../src/vault/index.ts'
 import { hubFolder } from '../../airflow/hub.helper.ts'
 import { tokenOf } from '../../support/people.helper.ts'
@@ -44,7 +44,7 @@ async function warnings(work: (observer: Observer) => Promise<unknown>): Promise
 
 function warningsOnDay(hub: TeamsHub, day: number): Promise<string> {
   const open = hub.open()
-  return warnings((observer) => warnOfEndings(open, accessOf(open.hub), undefined, observer, onDay(day)))
+  return warnings((observer) => warnOfExpiringCredentials(open, accessOf(open.hub), undefined, observer, onDay(day)))
 }
 
 it('renews what is due or old, and nothing else', async () => {

@@ -17,7 +17,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { BACKEND } from '../../../src/airflow/index.ts'
 import { applyBaseline } from '../../../src/features/doctor/baseline-file.ts'
 import { examine, type ExamineOptions } from '../../../src/features/doctor/examine.ts'
-import { installed } from '../../../src/base/system/programs.ts'
+import { findProgramOutside } from '../../../src/base/system/programs.ts'
 import { projectFiles } from '../../../src/features/doctor/project-files.ts'
 import { startTestServer } from '../../../src/testing/index.ts'
 import { freePort } from '../../ports.helper.ts'
@@ -299,7 +299,7 @@ describe('other tools', () => {
     ['hadolint', { Dockerfile: 'FROM apache/airflow:3.3.2\nWORKDIR dags\n' }, 'hadolint/DL3000 Dockerfile'],
   ] as const)('%s adds its findings and changes nothing', async ([name, files, finding], { skip }) => {
     const folder = project({ ...files, 'requirements.txt': 'apache-airflow==3.3.2' })
-    skip(installed(name, folder, process.env) === undefined, `${name} is not installed`)
+    skip(findProgramOutside(name, folder, process.env) === undefined, `${name} is not installed`)
     expect(await found(folder, { tools: true })).toEqual([finding])
     for (const [path, text] of Object.entries(files)) expect(readFileSync(join(folder, path), 'utf8')).toBe(text)
   })

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { lastingPorts } from '../../../src/core/runtime/ports.ts'
+import { findStablePorts } from '../../../src/core/runtime/ports.ts'
 import { isAlive } from '../../../src/core/runtime/server-file.ts'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 import { startPlenum } from '../../support/plenum.helper.ts'
@@ -18,7 +18,7 @@ const WAIT = { timeout: 60_000, interval: 50 }
 /** A hub with a port of its own, because other tests run at the same time. */
 async function newHub() {
   const place = newPlace()
-  const port = await lastingPorts(1)
+  const port = await findStablePorts(1)
   mkdirSync(place.run)
   writeFileSync(join(place.run, 'port'), `${port}\n`)
   return { ...place, port }
@@ -173,7 +173,7 @@ describe('a hub with `store`', () => {
       stdout: `${VALUE}\n`,
     })
     const store = join(place.home, '.local/share/plenum/stores/demo-1')
-    const port = await lastingPorts(1)
+    const port = await findStablePorts(1)
     writeFileSync(join(store, 'port'), `${port}\n`)
     const other = createServer().listen(port, '127.0.0.1')
     onTestFinished(() => void other.close())

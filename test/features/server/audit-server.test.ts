@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { type AuditPlace, type EmbeddedServer, startServer } from '../../../src/server/index.ts'
+import { type AuditEnvironment, type EmbeddedServer, startServer } from '../../../src/server/index.ts'
 import { launchServer, stopServer, stopServers } from '../../support/plenum-server.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 
@@ -31,7 +31,7 @@ function home(name: string) {
   let token = ''
   return {
     folder,
-    async start(place: Omit<AuditPlace, 'keepOut'> = {}): Promise<Life> {
+    async start(place: Omit<AuditEnvironment, 'keepOut'> = {}): Promise<Life> {
       const failures: string[] = []
       const notices: string[] = []
       const server = await startServer({

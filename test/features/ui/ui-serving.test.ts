@@ -10,7 +10,7 @@ import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { bringUpHere, openHub, type ServedUi, serveUi, type ServeUiOptions, silent } from '../../../src/index.ts'
-import { placeOf } from '../../../src/core/runtime/ui-address.ts'
+import { uiAddressOf } from '../../../src/core/runtime/ui-address.ts'
 import { SECURITY_HEADERS } from '../../../src/features/ui/reply.ts'
 import { certify } from '../../support/certificate.helper.ts'
 import { agreeing, smallPage } from '../../support/people.helper.ts'
@@ -208,7 +208,7 @@ it('serves a company over TLS, under its address alone', async () => {
 it('does not start in plain HTTP beyond this machine, or without what it needs', async () => {
   const url = 'https://plenum.example.com'
   for (const options of [{ host: '0.0.0.0', url }, { host: '::' }, { host: '' }, { url: 'http://plenum.example.com' }])
-    expect(() => placeOf(options)).toThrow('plain HTTP')
+    expect(() => uiAddressOf(options)).toThrow('plain HTTP')
   for (const [code, options] of [
     ['call-wrong', { tlsCert: tls.certificateFile, url }],
     ['call-wrong', { url: `${url}/below` }],

@@ -1,6 +1,6 @@
 /** `plenum access` and `plenum access review`. */
 import { grantRows } from '../model/report.ts'
-import { RIGHTS, ROLE_OF } from '../../../core/access/rights.ts'
+import { ENTRY_PERMISSIONS, ROLE_OF } from '../../../core/access/permissions.ts'
 import { requireRecentReview, reviewAccess } from '../review.ts'
 import { showAccess } from '../show.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
@@ -20,13 +20,17 @@ export async function access(options: GlobalOptions, screen: Screen, wanted: str
     const who = `${kind} ${name}`
     if (wanted !== undefined)
       return entries.map((one) => [who, ROLE_OF[one.right], `${one.kind} ${one.id}`, one.policies.join(', ')])
-    const counts = RIGHTS.map((right) => String(entries.filter((one) => one.right === right).length))
+    const counts = ENTRY_PERMISSIONS.map((right) => String(entries.filter((one) => one.right === right).length))
     return [[who, ...counts, policies.join(', ')]]
   })
   if (rows.length === 0) screen.say('no access to any entry was found')
   print(
     [
-      ['who', ...(wanted === undefined ? RIGHTS.map((right) => ROLE_OF[right]) : ['role', 'entry']), 'policies'],
+      [
+        'who',
+        ...(wanted === undefined ? ENTRY_PERMISSIONS.map((right) => ROLE_OF[right]) : ['role', 'entry']),
+        'policies',
+      ],
       ...rows,
     ],
     screen,

@@ -1,7 +1,13 @@
 /** Models who holds which policies, and which entries those policies give access to. */
 import type { Acl } from '../../../server/policy/acl.ts'
 import { NO_PARAMETERS, type PathRule, type Policy } from '../../../server/policy/policy.ts'
-import { aclOf, type EntryRight, grantedBy, rightOn, RIGHTS } from '../../../core/access/rights.ts'
+import {
+  aclOf,
+  type EntryPermission,
+  grantedBy,
+  permissionOn,
+  ENTRY_PERMISSIONS,
+} from '../../../core/access/permissions.ts'
 
 export interface PolicyHolder {
   /** `AppRole`, `person`, `group`, `jwt role`, … */
@@ -32,19 +38,19 @@ export function widestAcl({ policies }: Granted, names: readonly string[], now: 
 }
 
 /** Returns the highest level of access to an entry or any of its copies, and the policies that grant any access. */
-export function reach(
+export function accessToEntry(
   acl: Acl,
   mount: string,
   paths: readonly string[],
-): { right: EntryRight; policies: string[] } | undefined {
+): { right: EntryPermission; policies: string[] } | undefined {
   const through = new Set<string>()
-  const may: Parameters<typeof rightOn>[0] = (operation, path) => {
+  const may: Parameters<typeof permissionOn>[0] = (operation, path) => {
     const names = grantedBy(acl, operation, path)
     for (const name of names) through.add(name)
     return names.length > 0
   }
-  const rights = new Set(paths.map((path) => rightOn(may, mount, path)))
+  const rights = new Set(paths.map((path) => permissionOn(may, mount, path)))
   if (rights.has('read') && rights.has('replace')) rights.add('change')
-  const right = RIGHTS.find((one) => rights.has(one))
+  const right = ENTRY_PERMISSIONS.find((one) => rights.has(one))
   return right && { right, policies: [...through].sort() }
 }

@@ -9,7 +9,7 @@ import type { AuditCaller, AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Acl } from '../../../server/policy/acl.ts'
 import type { Capability, PathRule } from '../../../server/policy/policy.ts'
 import { type Granted, type PolicyHolder, withoutConditions } from './holders.ts'
-import { aclOf, grantedBy } from '../../../core/access/rights.ts'
+import { aclOf, grantedBy } from '../../../core/access/permissions.ts'
 
 interface Caller {
   readonly acls: readonly Acl[]
@@ -18,7 +18,7 @@ interface Caller {
 }
 
 const FINDS: ReadonlySet<Capability> = new Set(['read', 'list'])
-const KEPT_CALLERS = 500
+const MAX_CACHED_CALLERS = 500
 const WRITES = new Set(['create', 'update', 'patch'])
 
 /**
@@ -118,7 +118,7 @@ export class Usage {
       // A token that did not come from a login could be a child of any holder's token.
       uses: (who.kind === 'token' ? holders : [...named, ...unnamed]).flatMap((one) => this.#ofHolder.get(one) ?? []),
     }
-    if (this.#callers.size === KEPT_CALLERS) this.#callers.clear()
+    if (this.#callers.size === MAX_CACHED_CALLERS) this.#callers.clear()
     this.#callers.set(key, caller)
     return caller
   }

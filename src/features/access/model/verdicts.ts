@@ -20,7 +20,7 @@ export interface ReviewedGrant {
   readonly why?: string
 }
 
-interface Judging {
+interface GrantEvaluationOptions {
   readonly isCovered: boolean
   readonly now: number
   /** Whether Plenum manages the policy, and would therefore restore a removed rule. */
@@ -29,7 +29,7 @@ interface Judging {
   readonly whyNeeded: (policy: string) => string | undefined
 }
 
-export function judgeGrants(granted: Granted, usage: Usage, how: Judging): ReviewedGrant[] {
+export function evaluateGrants(granted: Granted, usage: Usage, how: GrantEvaluationOptions): ReviewedGrant[] {
   function judge(policy: string, lastUse: number | undefined, holder?: PolicyHolder): ReviewedGrant {
     if (lastUse !== undefined) return { policy, verdict: 'used', lastUse }
     const needed = how.whyNeeded(policy)

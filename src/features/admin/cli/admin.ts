@@ -4,7 +4,7 @@ import type { OptionalPart } from '../../../core/admin/state.ts'
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { backupReach } from '../backup-notice.ts'
+import { describeBackupAccess } from '../backup-notice.ts'
 import { vaultCommands } from '../commands.ts'
 import { planAdminSetup } from '../setup.ts'
 import { terraformModule } from '../terraform.ts'
@@ -27,7 +27,7 @@ export async function admin(options: AdminFlags, screen: Screen, format: 'vault'
   screen.document({ format, text, changes, postponed })
   if (offline && hasDefaultFolder(hub.hub))
     screen.warn(folderGrant(hub.hub), `other teams may also use these default folders: ${OWN_FOLDERS}`)
-  if (withBackup === true) screen.warn(`the backup role ${backupReach(hub.hub)}`)
+  if (withBackup === true) screen.warn(`the backup role ${describeBackupAccess(hub.hub)}`)
   if (changes.length > 0)
     screen.say(`${plural(changes.length, 'change')} for Vault's administrator to apply; nothing has been changed yet`)
   else if (postponed.length === 0) screen.say("the hub's policies and roles in Vault match plenum.yaml")

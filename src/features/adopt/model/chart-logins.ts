@@ -3,11 +3,11 @@ import { POD_FILES } from '../../../airflow/index.ts'
 import type { Json } from '../../../base/sensitive/index.ts'
 import type { Release } from '../../../core/kubernetes/chart.ts'
 import { setNameOf, teamAccount } from '../../../core/kubernetes/chart-values.ts'
-import { accountsBesideTeams } from '../../../core/kubernetes/release.ts'
+import { nonTeamAccounts } from '../../../core/kubernetes/release.ts'
 import { admitsAccount, type PlatformLogin, serviceAccountsOf, setValue, writtenAt } from '../../../hub/index.ts'
 import { isMapping } from '../../../hub/value.ts'
 import { insertKeys } from '../../../hub/yaml-insert.ts'
-import { inOneLine } from '../../../hub/yaml-edit.ts'
+import { inlineYaml } from '../../../hub/yaml-edit.ts'
 
 export interface VaultOptions {
   readonly environment: string
@@ -56,7 +56,7 @@ const AUDIENCE = 'vault'
  */
 export function withLogins(original: string, { environment, release, namespace, central, teams }: Logins): string {
   const keys = ['environments', environment, 'vault']
-  const accounts = accountsBesideTeams(
+  const accounts = nonTeamAccounts(
     release,
     teams.map(({ queue }) => queue),
   )
@@ -104,5 +104,5 @@ function withBlock(text: string, keys: readonly string[], value: Json): string {
 }
 
 function inline(value: Json): string {
-  return Array.isArray(value) ? `[${value.map(inOneLine).join(', ')}]` : inOneLine(value)
+  return Array.isArray(value) ? `[${value.map(inlineYaml).join(', ')}]` : inlineYaml(value)
 }

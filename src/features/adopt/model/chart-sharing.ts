@@ -19,7 +19,7 @@ export interface Code {
   readonly teams: readonly string[]
 }
 
-export interface Reader {
+export interface EntryConsumer {
   /** Undefined for the central role. */
   readonly team: string | undefined
   /** A phrase that describes the client. It follows the words "needed by" in messages. */
@@ -28,7 +28,7 @@ export interface Reader {
 
 type Entry = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
-export function readersOf({ kind, id }: Entry, code: Code): Reader[] {
+export function readersOf({ kind, id }: Entry, code: Code): EntryConsumer[] {
   if (kind === 'secret') return []
   const isOption = kind === 'connection' && code.config.includes(JSON.stringify(id))
   const uses = code.uses.filter(
@@ -50,7 +50,7 @@ export function sharingFor(entry: Entry, code: Code): DeclaredEntry['sharedWith'
 }
 
 /** Returns the first client that needs a declared entry but does not have access to it. */
-export function refusedReader(entry: Entry & Pick<DeclaredEntry, 'sharedWith'>, code: Code): Reader | undefined {
+export function refusedReader(entry: Entry & Pick<DeclaredEntry, 'sharedWith'>, code: Code): EntryConsumer | undefined {
   const { project, sharedWith = [] } = entry
   if (sharedWith === 'all') return undefined
   return readersOf(entry, code).find(({ team }) => team === undefined || ![project, ...sharedWith].includes(team))
@@ -59,7 +59,7 @@ export function refusedReader(entry: Entry & Pick<DeclaredEntry, 'sharedWith'>, 
 const IS_DEFERRED = /deferrable\s*=\s*(?!False)|\.defer\(|\w(?:Async|Trigger)\(/
 const DAG_CALLBACK = /\b(?:DAG\(|@dag\()(?:(?!\bdef |\bas \w+:)[^])*?\b(?:on_\w+_callback|sla_miss_callback)\s*=/
 
-function readersOfUse(use: Use, code: Code): Reader[] {
+function readersOfUse(use: Use, code: Code): EntryConsumer[] {
   const place = `${use.file}:${use.line}`
   if (use.atParseTime && use.how === 'read') return [{ team: undefined, why: `the DAG processor (${place})` }]
   const own = code.files.filter(({ path }) => path === use.file)

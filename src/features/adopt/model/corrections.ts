@@ -3,7 +3,7 @@
  * writes the backend settings itself and must import values exactly as Airflow sees them. Pure.
  */
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
-import type { FilePlace } from '../../../base/findings/index.ts'
+import type { FilePosition } from '../../../base/findings/index.ts'
 import { NotEditable } from '../../../hub/index.ts'
 import type { Draft } from './draft.ts'
 import { onlyValue } from './fixes.ts'
@@ -11,7 +11,7 @@ import { formatOf, setSetting } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
 
 /** Returns the intended backend option if `name` misspells it by an S or an underscore. */
-export function meantOption(name: string): string | undefined {
+export function intendedOption(name: string): string | undefined {
   const [all, kwargs] = /^AIRFLOW_+SECRETS?_+BACKENDS?(_*KWARGS?)?$/.exec(name) ?? []
   const meant = `AIRFLOW__SECRETS__BACKEND${kwargs === undefined ? '' : '_KWARGS'}`
   return all === undefined || name === meant ? undefined : meant
@@ -35,9 +35,9 @@ export function respelt(text: string, line: number, name: string, meant: string)
  * Escapes `$` in a password so that it is not expanded.
  * @throws {NotEditable} if the `$` may be an intended variable, or the truncated password may be the one in use.
  */
-export function keepDollar(
+export function escapeDollar(
   draft: Draft,
-  { file }: FilePlace,
+  { file }: FilePosition,
   id: string,
   composeFiles: readonly string[],
   airflow: readonly string[],
@@ -69,7 +69,7 @@ export function keepDollar(
  * Declares the connection as `external`. An entry with only a type would be written to Vault and override the row in
  * Airflow's database.
  */
-export function declareConnection(draft: Draft, { file }: FilePlace, id: string, hubFile: string): void {
+export function declareConnection(draft: Draft, { file }: FilePosition, id: string, hubFile: string): void {
   const yaml = new SharedYaml(draft.read(hubFile))
   const projects = yaml.keysAt(['projects'])
   const [project, another] = projects.filter((name) => projects.length === 1 || file.split(/[/.]/).includes(name))

@@ -43,7 +43,7 @@ export interface Candidate extends Deployment {
 
 const NOWHERE: Deployment = { kind: 'elsewhere', home: '.', files: [] }
 /** Folders that rarely contain the main Airflow deployment. */
-const ASIDE = /(?:^|\/)(?:\.[^/]+|tests?|examples?|docs?|archived?|old|backups?|templates?)\//
+const UNLIKELY_FOLDERS = /(?:^|\/)(?:\.[^/]+|tests?|examples?|docs?|archived?|old|backups?|templates?)\//
 const KINDS = ['astro', 'compose', 'helm', 'cfg', 'elsewhere']
 
 /** Returns the best candidates. If there is more than one, the user must choose. */
@@ -54,7 +54,7 @@ export function chooseDeployment(candidates: readonly Candidate[]): readonly [De
     best = best.filter((one) => rank(one) === lowest)
   }
   const [first = NOWHERE, ...others] = best
-  const rest = candidates.filter((one) => one !== first && one.kind !== 'cfg' && !ASIDE.test(`${one.home}/`))
+  const rest = candidates.filter((one) => one !== first && one.kind !== 'cfg' && !UNLIKELY_FOLDERS.test(`${one.home}/`))
   return [
     { ...first, others: rest.flatMap(({ kind, files }) => (kind === 'helm' ? files.slice(-1) : files.slice(0, 1))) },
     ...others,
@@ -64,7 +64,7 @@ export function chooseDeployment(candidates: readonly Candidate[]): readonly [De
 /** Ranking criteria, in order of priority. The candidate with the lowest number wins. */
 const RANKS: readonly ((one: Candidate) => number)[] = [
   ({ isWired }) => Number(!isWired),
-  ({ home }) => Number(ASIDE.test(`${home}/`)),
+  ({ home }) => Number(UNLIKELY_FOLDERS.test(`${home}/`)),
   ({ kind }) => Number(kind !== 'compose' && kind !== 'astro'),
   ({ isNamed, kind }) => Number(isNamed === true && kind !== 'helm'),
   ({ home, kind }) => Number(home !== '.' || kind === 'helm'),

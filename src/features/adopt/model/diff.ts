@@ -6,7 +6,7 @@
  * edits concern. It never shows unchanged lines or any line of a multi-line value.
  */
 import { diffArrays } from 'diff'
-import { hiddenDiff } from '../../../sources/clean-up/diff.ts'
+import { redactedDiff } from '../../../sources/clean-up/diff.ts'
 import { type Hunk, linesOf, onOneLine } from '../../../sources/clean-up/text-edit.ts'
 import type { Node, ParsePython } from '../../../sources/dags/parser.ts'
 import { formatOf } from './settings.ts'
@@ -59,7 +59,7 @@ export function shownDiff(
     const [minus, plus] = [part(old, hunk.lineBefore, hunk.before), part(now, hunk.lineAfter, hunk.after)]
     return { name: '', start, end: start, text: hunk.after, minus, plus }
   })
-  return hiddenDiff(onOneLine(path), before, edits)
+  return redactedDiff(onOneLine(path), before, edits)
 }
 
 /**

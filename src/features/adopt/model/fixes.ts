@@ -4,7 +4,7 @@ import { shippedProvider } from '../../../airflow/shipped-provider.ts'
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
 import { jsonOf } from '../../../airflow/detect/index.ts'
 import type { DoctorFinding } from '../../doctor/index.ts'
-import type { FilePlace, FindingCode } from '../../../base/findings/index.ts'
+import type { FilePosition, FindingCode } from '../../../base/findings/index.ts'
 import { NotEditable } from '../../../hub/index.ts'
 import { environmentOf, setEnvironment } from './compose.ts'
 import type { Draft } from './draft.ts'
@@ -39,7 +39,7 @@ export interface FixOptions {
 
 type Fixer = (
   draft: Draft,
-  found: FilePlace & { readonly id: string },
+  found: FilePosition & { readonly id: string },
   options: FixOptions,
   all: readonly DoctorFinding[],
 ) => void
@@ -52,9 +52,9 @@ const FIXERS: readonly (readonly [FindingCode, Fixer])[] = [
   ['vault-open-without-tls', closePort],
   ['cryptography-too-new-for-airflow-2', limitCryptography],
   ['encryption-key-in-repository', moveKey],
-  ['fernet-key-empty', makeKey],
+  ['fernet-key-empty', generateFernetKey],
   ['settings-page-shows-secrets', hideSettings],
-  ['empty-entry-hides-variable', leaveNameAlone],
+  ['empty-entry-hides-variable', passVariableThrough],
   ['backend-class-not-loadable', fixBackend],
   ['service-loses-common-environment', mergeEnvironment],
   ['secret-variable-shown-in-clear', maskVariable],
@@ -109,7 +109,7 @@ function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions
   if (![key, ''].includes(draft.variable(variable)))
     throw new NotEditable(`${draft.dotenv} already sets a different ${variable}`)
   requireOneKey(draft, id, [value, key], options)
-  keepKey(draft, variable, key, options)
+  storeKeyInDotenv(draft, variable, key, options)
   setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: file,
@@ -119,7 +119,12 @@ function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions
 
 const FERNET = 'AIRFLOW__CORE__FERNET_KEY'
 
-function makeKey(draft: Draft, { file }: FixableFinding, options: FixOptions, all: readonly DoctorFinding[]): void {
+function generateFernetKey(
+  draft: Draft,
+  { file }: FixableFinding,
+  options: FixOptions,
+  all: readonly DoctorFinding[],
+): void {
   // A value such as `${X:-}` may get a key from the shell, which a new key must not replace.
   if ((file !== draft.dotenv && file !== options.compose) || onlyValue(draft, file, FERNET) !== '') return
   requireOneKey(draft, FERNET, [draft.variable(FERNET)], options)
@@ -130,7 +135,7 @@ function makeKey(draft: Draft, { file }: FixableFinding, options: FixOptions, al
         `once a Fernet key is set, Airflow 2 would fail to load any connection; first require cryptography<51 in ${where}`,
       )
   }
-  keepKey(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)
+  storeKeyInDotenv(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)
   if (file !== draft.dotenv) setSetting(draft, file, FERNET, `\${${FERNET}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: draft.dotenv,
@@ -152,7 +157,12 @@ function requireOneKey(draft: Draft, name: string, own: readonly string[], { set
     throw new NotEditable(`${other} sets a different ${name}; keep only the key that Airflow uses`)
 }
 
-function keepKey(draft: Draft, name: string, key: string, { isDotenvTracked, otherDotenvReader }: FixOptions): void {
+function storeKeyInDotenv(
+  draft: Draft,
+  name: string,
+  key: string,
+  { isDotenvTracked, otherDotenvReader }: FixOptions,
+): void {
   if (otherDotenvReader !== undefined && draft.variable(name) !== key)
     throw new NotEditable(`the service ${otherDotenvReader} loads all of ${draft.dotenv} and would receive the key too`)
   if (isDotenvTracked)
@@ -166,7 +176,7 @@ function hideSettings(draft: Draft, { file, id }: FixableFinding): void {
   setSetting(draft, file, id, id.endsWith('EXPOSE_CONFIG') ? 'non-sensitive-only' : 'True')
 }
 
-function leaveNameAlone(draft: Draft, { file, id }: FixableFinding, { services }: FixOptions): void {
+function passVariableThrough(draft: Draft, { file, id }: FixableFinding, { services }: FixOptions): void {
   if (formatOf(file) !== 'compose') return
   const yaml = new SharedYaml(draft.read(file))
   for (const service of services)

@@ -5,11 +5,11 @@
  * Invariant: such a project counts as adopted only if the user passes `--wired` or `--skip wiring`.
  */
 import { type ManagedService, SERVICE_TITLES } from '../../../airflow/index.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import type { Facts } from '../../doctor/index.ts'
 import type { Deployment } from './deployment.ts'
-import { AGAIN, inEnvironment, type Item, NotWirable } from './step.ts'
+import { RERUN_ADOPT, inEnvironment, type Item, NotWirable } from './step.ts'
 
 /** The subset of `Survey` that this module needs. */
 interface Surveyed {
@@ -19,7 +19,7 @@ interface Surveyed {
 
 type Environment = Facts['managed']['environments'][number]
 
-const WIRED = `${AGAIN} --wired`
+const WIRED = `${RERUN_ADOPT} --wired`
 
 /**
  * Returns the managed environment, unless the deployment is a separate Airflow. The vendor's local runner or an
@@ -87,7 +87,7 @@ export function requireUnmanaged(deployment: Deployment, survey: Surveyed): void
 export function requireReachableVault(deployment: Deployment, { facts, early }: Surveyed): void {
   const service = soleEnvironment(deployment, facts)?.service
   if (service === undefined || early.target.kind !== 'embedded') return
-  throw wrongCall(
+  throw usageError(
     `--wired means that Airflow already uses this Vault, but ${SERVICE_TITLES[service]} cannot reach the embedded server`,
     'use -e to select the environment that Airflow uses',
   )

@@ -14,7 +14,7 @@ import type { FoundEntry } from '../../../sources/read/index.ts'
 import { matchesText } from '../../../sources/read/patterns.ts'
 
 /** A connection or variable that is not moved to Vault. */
-export interface Held {
+export interface UnmovedEntry {
   readonly kind: Use['kind']
   readonly id: string
   readonly where: string
@@ -26,7 +26,7 @@ export interface Held {
   readonly text: string
 }
 
-export interface Today {
+export interface CurrentState {
   readonly processes: readonly AirflowProcess[]
   readonly uses: readonly Use[]
   /** Code and commands that may set one of Airflow's environment variables at run time. */
@@ -41,9 +41,12 @@ export interface Today {
  * Splits the values into movable and held. A value that is overridden by another with the same ID is in neither group,
  * because Airflow never sees it.
  */
-export function movableOf(found: readonly FoundEntry[], today: Today): { movable: Set<FoundEntry>; held: Held[] } {
+export function movableOf(
+  found: readonly FoundEntry[],
+  today: CurrentState,
+): { movable: Set<FoundEntry>; held: UnmovedEntry[] } {
   const movable = new Set<FoundEntry>()
-  const held = new Map<string, Held>()
+  const held = new Map<string, UnmovedEntry>()
   const setters = settersIn(today.scripts)
   for (const one of found) {
     const reason = whyHeld(one, today, setters.get(caselessKey(one)))
@@ -69,9 +72,9 @@ function settersIn(scripts: readonly CodeFile[]): Map<string, string> {
 
 function whyHeld(
   found: FoundEntry,
-  { processes, uses, isInShell, isUnchecked }: Today,
+  { processes, uses, isInShell, isUnchecked }: CurrentState,
   setter: string | undefined,
-): Pick<Held, 'reason' | 'text'> | undefined {
+): Pick<UnmovedEntry, 'reason' | 'text'> | undefined {
   const { kind, id, data, fromShell = [] } = found
   const unset = fromShell.filter((name) => !isInShell(name))
   if (unset.length > 0)

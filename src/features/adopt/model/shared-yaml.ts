@@ -5,7 +5,7 @@
 import { isAlias, isMap, isNode, isPair, isScalar, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import { type ParsedText, parseText } from '../../../hub/document.ts'
 import { isMapping, valueAt } from '../../../hub/value.ts'
-import { endOf, inOneLine, lineEndAfter, lineEndBefore, setUnchecked } from '../../../hub/yaml-edit.ts'
+import { endOf, inlineYaml, lineEndAfter, lineEndBefore, setUnchecked } from '../../../hub/yaml-edit.ts'
 import { type Branch, insertKeys, NotEditable, startOf } from '../../../hub/yaml-insert.ts'
 import { isSameJson, type Json } from '../../../base/sensitive/index.ts'
 import { lineEndOf, splice } from '../../../base/text/edit.ts'
@@ -79,7 +79,7 @@ export class SharedYaml {
     const end = endOf(text, list.items.at(-1))
     const indent = ' '.repeat(this.#parsed.lines.linePos(startOf(list)).col - 1)
     const [at, lead] = list.flow === true ? [end, ', '] : [lineEndAfter(text, end), `${lineEndOf(text)}${indent}- `]
-    this.#become(splice(text, at, at, lead + inOneLine(item)))
+    this.#become(splice(text, at, at, lead + inlineYaml(item)))
     if (!isSameJson(this.at(keys), [...items, item])) throw new NotEditable(LAYOUT)
   }
 
@@ -111,7 +111,7 @@ export class SharedYaml {
     const node = this.#resolved(document.getIn(this.#placeOf(keys), true))
     const anchor = isMap(node) ? node.anchor : undefined
     if (anchor === undefined && !mayCopy) return
-    const written = anchor === undefined ? inOneLine(value) : `{ <<: *${anchor} }`
+    const written = anchor === undefined ? inlineYaml(value) : `{ <<: *${anchor} }`
     const branch = keys.reduceRight<Branch | string>((below, key) => new Map([[key, below]]), written)
     if (isAlias(own)) this.#become(splice(this.text, startOf(own), endOf(this.text, own), written))
     else if (typeof branch !== 'string') this.#become(insertKeys(this.text, branch))
@@ -181,7 +181,7 @@ export class SharedYaml {
 }
 
 function branchOf(value: Json): Branch | string {
-  if (!isMapping(value) || Object.keys(value).length === 0) return inOneLine(value)
+  if (!isMapping(value) || Object.keys(value).length === 0) return inlineYaml(value)
   return new Map(Object.entries(value).map(([key, one]) => [key, branchOf(one)]))
 }
 

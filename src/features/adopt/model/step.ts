@@ -24,7 +24,7 @@ export interface Step {
 export type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: string[]]
 
 /** The command that reruns adopt. The final output adds the current run's options to any command with this prefix. */
-export const AGAIN = 'plenum adopt --allow-dirty'
+export const RERUN_ADOPT = 'plenum adopt --allow-dirty'
 
 /** Airflow cannot be connected to Vault until the user has run these commands. */
 export class NotWirable extends NotEditable {

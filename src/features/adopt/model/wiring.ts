@@ -8,7 +8,7 @@
 import { posix } from 'node:path'
 import { BACKEND, shellQuote } from '../../../airflow/settings.ts'
 import { type Hub, NotEditable } from '../../../hub/index.ts'
-import { kwargsIn, namesOwnFile, readsOnlyHub } from '../../../sources/clean-up/index.ts'
+import { kwargsIn, refersToPlenumFile, readsOnlyHub } from '../../../sources/clean-up/index.ts'
 import { BACKEND_SETTING, type ComposeWiring, OLD_FOLDER_VARIABLE, wireCompose } from './compose.ts'
 import type { Deployment } from './deployment.ts'
 import { ignoreFilesOf, withRunFolderIgnored } from '../../../core/runtime/docker-ignore.ts'
@@ -98,7 +98,7 @@ export function importVaultCommand(kwargs: Readonly<Record<string, unknown>> = {
 }
 
 /** Where Airflow finds the hub's entries. */
-export interface HubPlace {
+export interface HubVaultLocation {
   readonly address: string
   readonly vault: Hub['vault']
 }
@@ -107,15 +107,19 @@ export interface HubPlace {
  * Checks whether a backend's keyword arguments, or the command that prints them, point to the hub's entries. Other
  * folders in the same Vault count as a different store.
  */
-export function leadsToHub(text: string, place: HubPlace | undefined): boolean {
-  if (namesOwnFile(text)) return true
+export function leadsToHub(text: string, place: HubVaultLocation | undefined): boolean {
+  if (refersToPlenumFile(text)) return true
   const kwargs = kwargsIn(text)
   if (kwargs === undefined || place === undefined || !text.includes(`"${place.address}"`)) return false
   return readsOnlyHub(kwargs, place.vault, 'connection') && readsOnlyHub(kwargs, place.vault, 'variable')
 }
 
 /** @throws {NotEditable} */
-export function requireNoOtherStore(draft: Draft, { files, devServers, importVault }: Wiring, place: HubPlace): void {
+export function requireNoOtherStore(
+  draft: Draft,
+  { files, devServers, importVault }: Wiring,
+  place: HubVaultLocation,
+): void {
   for (const path of files) {
     if (formatOf(path) === undefined) {
       if (!/^[^#]*AIRFLOW__SECRETS__BACKEND/m.test(draft.read(path))) continue

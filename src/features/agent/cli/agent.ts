@@ -1,5 +1,5 @@
 /** `plenum agent`: serves requests until it receives a stop signal. */
-import { type AgentChoice, runAgent } from '../run.ts'
+import { type AgentStartOptions, runAgent } from '../run.ts'
 import { prepareAgentService } from '../unit.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { writeService } from '../../../terminal/schedule.ts'
@@ -7,7 +7,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 export async function agent(
-  options: AgentChoice & GlobalOptions & { readonly schedule?: string },
+  options: AgentStartOptions & GlobalOptions & { readonly schedule?: string },
   screen: Screen,
 ): Promise<number> {
   if (options.schedule !== undefined) return writeService(undefined, prepareAgentService(options), options, screen)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { Keeper, type UpstreamFailure } from './cache.ts'
+import { ResponseCache, type UpstreamFailure } from './cache.ts'
 
 const AWAY: UpstreamFailure = { trouble: 'away', why: 'gone' }
 
@@ -11,7 +11,7 @@ function world() {
     vault.asked.push(vault.time / 1000)
     return vault.isAway ? AWAY : undefined
   }
-  const keeper = new Keeper({
+  const keeper = new ResponseCache({
     upstream: {
       probe: async () => reach(),
       read: async (key, isIdleMiss) => {

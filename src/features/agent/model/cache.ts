@@ -36,46 +36,46 @@ export interface Upstream {
   probe(): Promise<UpstreamFailure | undefined>
 }
 
-export interface Kept extends VaultResponse {
+export interface CachedResponse extends VaultResponse {
   /** The encoded path under `/v1/`, including `?version=` if a version was requested. */
   readonly key: string
   readonly confirmedAt: number
   readonly wantedAt: number
 }
 
-export type KeeperEvent =
+export type ResponseCacheEvent =
   | { readonly kind: UpstreamFailure['trouble']; readonly why: string }
   | { readonly kind: 'back' }
   | { readonly kind: 'stale'; readonly key: string; readonly ageMs: number }
   | { readonly kind: 'lacking'; readonly key: string }
 
-export interface KeeperOptions {
+export interface ResponseCacheOptions {
   readonly upstream: Upstream
   readonly refreshMs: number
   readonly outageMs: number
-  readonly kept: readonly Kept[]
+  readonly kept: readonly CachedResponse[]
   /** Returns the time in milliseconds from a monotonic clock. */
   readonly now: () => number
   readonly random: () => number
-  readonly save: (kept: readonly Kept[]) => void
-  readonly tell: (event: KeeperEvent) => void
+  readonly save: (kept: readonly CachedResponse[]) => void
+  readonly tell: (event: ResponseCacheEvent) => void
 }
 
 export type CacheResult =
   | { readonly said: VaultResponse; readonly ageMs: number; readonly isStale: boolean }
   | UpstreamFailure['trouble']
 
-type Held = Omit<Kept, 'wantedAt'> & { wantedAt: number; triedAt: number }
+type CacheSlot = Omit<CachedResponse, 'wantedAt'> & { wantedAt: number; triedAt: number }
 
 /** How long a response stays cached without being requested. Long enough for a monthly DAG. */
-const UNWANTED_MS = 35 * 86_400_000
-const MAX_KEPT = 10_000
+const MAX_IDLE_MS = 35 * 86_400_000
+const MAX_CACHED_RESPONSES = 10_000
 const MAX_STEP_MS = 30_000
-const AT_ONCE = 4
+const REFRESH_CONCURRENCY = 4
 
-export class Keeper {
-  readonly #options: KeeperOptions
-  readonly #held: Map<string, Held>
+export class ResponseCache {
+  readonly #options: ResponseCacheOptions
+  readonly #held: Map<string, CacheSlot>
   readonly #inFlight = new Map<string, Promise<VaultResponse | undefined>>()
   /** The events already logged for each key during the current outage. */
   readonly #reported = new Set<string>()
@@ -84,7 +84,7 @@ export class Keeper {
   #probeAt = 0
   #saveAt = -Infinity
 
-  constructor(options: KeeperOptions) {
+  constructor(options: ResponseCacheOptions) {
     this.#options = options
     this.#held = new Map(options.kept.map((one) => [one.key, { ...one, triedAt: -Infinity }]))
   }
@@ -129,16 +129,16 @@ export class Keeper {
     const { now, refreshMs } = this.#options
     if (this.#trouble !== undefined && now() >= this.#probeAt) await this.probe()
     const time = now()
-    const due: Held[] = []
+    const due: CacheSlot[] = []
     for (const held of this.#held.values()) {
-      if (time - held.wantedAt > UNWANTED_MS) this.#forget(held.key)
+      if (time - held.wantedAt > MAX_IDLE_MS) this.#forget(held.key)
       // Do not refresh a 403. A cached denial exposes nothing, and repeating the request would fill the audit log.
       else if (held.status !== 403 && time - held.triedAt >= refreshMs) due.push(held)
     }
     // Refresh the least recently tried key first, so that a path that always fails cannot hide the revocation of
     // another.
     due.sort((a, b) => a.triedAt - b.triedAt)
-    await mapBounded(due, AT_ONCE, async ({ key }) => this.#trouble ?? this.#refresh(key))
+    await mapBounded(due, REFRESH_CONCURRENCY, async ({ key }) => this.#trouble ?? this.#refresh(key))
     if (now() >= this.#saveAt) this.save()
   }
 
@@ -177,7 +177,7 @@ export class Keeper {
    * value.
    */
   #makeRoom(): boolean {
-    if (this.#held.size < MAX_KEPT) return true
+    if (this.#held.size < MAX_CACHED_RESPONSES) return true
     const spare = [...this.#held.values()].findLast(({ status }) => status !== 200)
     if (spare !== undefined) this.#forget(spare.key)
     return spare !== undefined
@@ -202,9 +202,9 @@ export class Keeper {
     tell({ kind: trouble, why })
   }
 
-  #reportOnce(event: Extract<KeeperEvent, { key: string }>): void {
+  #reportOnce(event: Extract<ResponseCacheEvent, { key: string }>): void {
     const line = `${event.kind} ${event.key}`
-    if (this.#reported.has(line) || this.#reported.size >= MAX_KEPT) return
+    if (this.#reported.has(line) || this.#reported.size >= MAX_CACHED_RESPONSES) return
     this.#reported.add(line)
     this.#options.tell(event)
   }

@@ -7,9 +7,9 @@
 import { exactJsonText, type Json, parseExactJson } from '../../../base/sensitive/index.ts'
 import { encodePath, type JsonRecord, VaultUsageError } from '../../../vault/index.ts'
 import type { AgentFile } from '../../../core/credentials/agent-file.ts'
-import type { CacheResult, Keeper } from './cache.ts'
+import type { CacheResult, ResponseCache } from './cache.ts'
 
-export interface Asked {
+export interface AgentRequest {
   readonly method?: string | undefined
   readonly url?: string | undefined
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
@@ -21,15 +21,18 @@ export interface Reply {
   readonly ageSeconds?: number
 }
 
-export interface Serving extends Pick<AgentFile, 'role' | 'mount' | 'namespace'> {
-  readonly keeper: Keeper
+export interface AgentContext extends Pick<AgentFile, 'role' | 'mount' | 'namespace'> {
+  readonly keeper: ResponseCache
   readonly isSocket: boolean
 }
 
 const LOOPBACK = /^(?:127\.0\.0\.1|localhost)(?::\d+)?$/i
 const MAX_URL_LENGTH = 2000
 
-export async function answer({ method, url = '', headers }: Asked, serving: Serving): Promise<Reply> {
+export async function handleAgentRequest(
+  { method, url = '', headers }: AgentRequest,
+  serving: AgentContext,
+): Promise<Reply> {
   const { keeper, mount, role, namespace, isSocket } = serving
   // Blocks DNS rebinding: a web page whose hostname resolves to 127.0.0.1 still sends that hostname in the Host header.
   if ((!isSocket && !LOOPBACK.test(String(headers['host']))) || 'origin' in headers || 'sec-fetch-site' in headers)

@@ -7,7 +7,7 @@
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import type { Kept } from './cache.ts'
+import type { CachedResponse } from './cache.ts'
 
 export interface Moment {
   /** The boot ID. Empty if the operating system does not provide one. */
@@ -18,7 +18,7 @@ export interface Moment {
 
 interface Stored {
   readonly at: Moment
-  readonly kept: readonly (Omit<Kept, 'text'> & { readonly text: string })[]
+  readonly kept: readonly (Omit<CachedResponse, 'text'> & { readonly text: string })[]
 }
 
 const HEAD = Buffer.from('plenum-agent-store 1\n')
@@ -33,7 +33,7 @@ export function storeKey(secret: Sensitive<string>, bound: readonly string[]): B
   return Buffer.from(hkdfSync('sha256', secret.reveal(), JSON.stringify(bound), HEAD, 32))
 }
 
-export function sealStore(kept: readonly Kept[], key: Buffer, at: Moment): Buffer {
+export function sealStore(kept: readonly CachedResponse[], key: Buffer, at: Moment): Buffer {
   const stored: Stored = { at, kept: kept.map((one) => ({ ...one, text: one.text.reveal() })) }
   const nonce = randomBytes(TAG_AT - HEAD.length)
   const cipher = createCipheriv('aes-256-gcm', key, nonce)
@@ -45,7 +45,7 @@ export function sealStore(kept: readonly Kept[], key: Buffer, at: Moment): Buffe
  * Decrypts the cache, and converts its timestamps to the current clock. Returns a string with the reason if the cache
  * is unusable.
  */
-export function openStore(bytes: Buffer, key: Buffer, now: Moment): Kept[] | string {
+export function openStore(bytes: Buffer, key: Buffer, now: Moment): CachedResponse[] | string {
   if (!bytes.subarray(0, HEAD.length).equals(HEAD)) return 'has a format that this version of Plenum does not support'
   let stored: Stored
   try {

@@ -9,7 +9,7 @@ import { readOrigin, readRecordOfBackups } from '../running-vault.ts'
 import { setUpBackup, setUpBackupAccount } from '../setup.ts'
 import { type BackupOptions, type BackupTaken, recipientsOf, takeBackup } from '../take.ts'
 import { isAgeRecipient } from '../../../base/encryption/encrypt.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { encryptionHeaders } from '../../../core/backups/s3-encryption.ts'
 import type { PlatformLogin } from '../../../hub/index.ts'
@@ -28,7 +28,7 @@ type Backup = BackupTaken['backup']
 
 export async function backup(flags: BackupFlags, screen: Screen): Promise<number> {
   if (flags.to === undefined)
-    throw wrongCall('missing --to, the destination of the backup', 'specify a folder or s3://BUCKET/FOLDER')
+    throw usageError('missing --to, the destination of the backup', 'specify a folder or s3://BUCKET/FOLDER')
   if (flags.schedule !== undefined) {
     await recipientsOf(flags)
     encryptionHeaders(flags)
@@ -60,7 +60,7 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
   }
   const taken = await run(flags, flags.to, screen, takeBackup)
   screen.print(taken.backup.name)
-  screen.say(`stored ${sizeOf(taken.backup)} in ${taken.place}; ${proofOf(taken.backup)}`)
+  screen.say(`stored ${sizeOf(taken.backup)} in ${taken.place}; ${describeRestoreTest(taken.backup)}`)
   for (const name of taken.removed)
     screen.say(taken.retained.includes(name) ? `marked ${name} as deleted` : `removed ${name}`)
   if (taken.retained.length > 0)
@@ -146,7 +146,7 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
 function stateOf(one: ListedBackup): string {
   return [
     one.file === 'ok'
-      ? proofOf(one)
+      ? describeRestoreTest(one)
       : `${one.file === 'unreadable' ? 'NOT CHECKED' : 'DAMAGED'}: its snapshot is ${one.file}`,
     ...(one.misdated ? ['timestamp is unreliable'] : []),
     ...(one.replaced ? ['taken automatically before a restore'] : []),
@@ -155,7 +155,7 @@ function stateOf(one: ListedBackup): string {
 
 export async function prove(name: string | undefined, flags: ProveFlags, screen: Screen): Promise<number> {
   const proven = await run(flags, flags.from, screen, (hub, options) => proveBackup(hub, { ...options, name }))
-  screen.print(`${proven.name}  ${proofOf(proven)}`)
+  screen.print(`${proven.name}  ${describeRestoreTest(proven)}`)
   screen.document({ backup: published(proven) })
   return 0
 }
@@ -217,7 +217,7 @@ async function run<T>(
 ): Promise<T> {
   // Commander passes the parent command's options on to its subcommands.
   if (flags.schedule !== undefined)
-    throw wrongCall(
+    throw usageError(
       '--schedule applies only to `plenum backup`, not to its subcommands',
       'run `plenum backup --schedule`: scheduled backups include restore tests',
     )
@@ -237,7 +237,7 @@ function sizeOf({ bytes }: Backup): string {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`
 }
 
-function proofOf({ proof, declared }: Backup): string {
+function describeRestoreTest({ proof, declared }: Backup): string {
   const lacks =
     declared === undefined || declared.missing === 0
       ? ''

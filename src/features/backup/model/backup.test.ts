@@ -3,12 +3,12 @@ import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { bucketUrl } from '../../../core/backups/s3.ts'
-import { isWhole } from '../../../core/backups/archive.ts'
+import { isCompleteSnapshot } from '../../../core/backups/archive.ts'
 import type { Backup } from '../../../core/backups/stored.ts'
-import { doubtAbout } from './choice.ts'
+import { ambiguityReason } from './choice.ts'
 import { coverageOf } from './coverage.ts'
 import { versionsToWrite } from './history.ts'
-import { isProofDue, surplus } from './retention.ts'
+import { isRestoreTestDue, backupsToRemove } from './retention.ts'
 
 const proof = { at: 0, entries: 1, versions: 1, changedSince: 0 }
 /** `P` is a proven backup, `X` a proven one whose file is missing, and `U` one whose file cannot be read. */
@@ -20,23 +20,23 @@ const backups = (text: string) =>
   }))
 
 it('proves the first backup, every seventh, and each one after a proof was missed', () => {
-  const due = ['.', '.P', '......P', '.......P', '........P'].map((text) => isProofDue(backups(text), 7))
+  const due = ['.', '.P', '......P', '.......P', '........P'].map((text) => isRestoreTestDue(backups(text), 7))
   expect(due).toEqual([true, false, false, true, true])
-  expect(isProofDue(backups('.'), 0)).toBe(false)
+  expect(isRestoreTestDue(backups('.'), 0)).toBe(false)
 })
 
 it('keeps the newest proven backup, however old it is', () => {
-  expect(surplus(backups('...P.P'), 2).map(({ at }) => at)).toEqual([2, 4, 5])
-  expect(surplus(backups('...'), 0)).toEqual([])
+  expect(backupsToRemove(backups('...P.P'), 2).map(({ at }) => at)).toEqual([2, 4, 5])
+  expect(backupsToRemove(backups('...'), 0)).toEqual([])
 })
 
 it('removes no whole backup in favour of a damaged one', () => {
-  expect(surplus(backups('.XX.X.P'), 2).map(({ at }) => at)).toEqual([4, 5])
-  expect(surplus(backups('.XXX'), 2)).toEqual([])
+  expect(backupsToRemove(backups('.XX.X.P'), 2).map(({ at }) => at)).toEqual([4, 5])
+  expect(backupsToRemove(backups('.XXX'), 2)).toEqual([])
 })
 
 it('neither counts nor removes a backup that cannot be read', () => {
-  expect(surplus(backups('.U..U.'), 2).map(({ at }) => at)).toEqual([3, 5])
+  expect(backupsToRemove(backups('.U..U.'), 2).map(({ at }) => at)).toEqual([3, 5])
 })
 
 it('ends with all saved values and the newest on top, wherever a first run was cut off', () => {
@@ -68,7 +68,7 @@ it.each([
 it('takes an archive for whole only with its last file and its last byte', async () => {
   const whole = gzipSync('SHA256SUMS SHA256SUMS.sealed')
   const archives = [whole, whole.subarray(0, -1), gzipSync('SHA256SUMS'), Buffer.alloc(0), Buffer.from('<html>')]
-  expect(await Promise.all(archives.map(isWhole))).toEqual([true, false, false, false, false])
+  expect(await Promise.all(archives.map(isCompleteSnapshot))).toEqual([true, false, false, false, false])
 })
 
 it('names a bucket as its server expects it', () => {
@@ -84,9 +84,9 @@ it('doubts the running store if it may have replaced a lost one', () => {
     origin,
     declared: missing === undefined ? undefined : { total: 4, missing },
   })
-  expect(doubtAbout('new', [of('raft', 'new', 4), of('raft', 'old', 0)])).toContain('lacks declared entries')
-  expect(doubtAbout('new', [of('raft', 'new', 0), of('raft', 'old', 0)])).toBeUndefined()
-  expect(doubtAbout('new', [of('raft', 'new'), of('raft', 'old')])).toBeUndefined()
-  expect(doubtAbout('new', [of('plenum', 'new'), of('plenum', 'old')])).toContain('not the first')
-  expect(doubtAbout('old', [of('plenum', 'new', 4), of('plenum', 'old', 0)])).toBeUndefined()
+  expect(ambiguityReason('new', [of('raft', 'new', 4), of('raft', 'old', 0)])).toContain('lacks declared entries')
+  expect(ambiguityReason('new', [of('raft', 'new', 0), of('raft', 'old', 0)])).toBeUndefined()
+  expect(ambiguityReason('new', [of('raft', 'new'), of('raft', 'old')])).toBeUndefined()
+  expect(ambiguityReason('new', [of('plenum', 'new'), of('plenum', 'old')])).toContain('not the first')
+  expect(ambiguityReason('old', [of('plenum', 'new', 4), of('plenum', 'old', 0)])).toBeUndefined()
 })

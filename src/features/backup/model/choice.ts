@@ -14,7 +14,7 @@ export function originNoun({ server }: Pick<Backup, 'server'>): string {
  * to restore. `all` is sorted newest first. An embedded store is created without confirmation, so it is suspect
  * whenever it is not the oldest.
  */
-export function doubtAbout(
+export function ambiguityReason(
   running: string,
   all: readonly Pick<Backup, 'server' | 'origin' | 'declared'>[],
 ): string | undefined {

@@ -16,7 +16,7 @@ import {
 } from '../../../vault/index.ts'
 import { stateOf } from '../../../vault/kv2-history.ts'
 
-export interface Sides {
+export interface CompareMountsOptions {
   readonly restored: VaultClient
   readonly running: VaultClient
   readonly mount: string
@@ -45,9 +45,9 @@ export interface Comparison {
  * Vault timestamps a write before committing it, so a write that began within this time before a snapshot may be
  * missing from the snapshot.
  */
-const UNDER_WAY_MS = 30_000
+const IN_FLIGHT_WRITE_MS = 30_000
 
-export async function compareMounts(sides: Sides): Promise<Comparison> {
+export async function compareMounts(sides: CompareMountsOptions): Promise<Comparison> {
   const { restored, running, mount, ownFolder, before, signal } = sides
   const onBoth = <T>(query: (client: VaultClient) => Promise<T>) => Promise.all([query(restored), query(running)])
   const listed = await onBoth((client) => listAllSecrets(client, mount, '', { concurrency: client.pace, signal }))
@@ -75,7 +75,8 @@ export async function compareMounts(sides: Sides): Promise<Comparison> {
     )
     for (const { version, createdAt } of now) {
       const isThere = then.some((one) => one.version === version && one.createdAt === createdAt)
-      if (!isThere && createdAt < before - UNDER_WAY_MS) result.faults.push(`version ${version} of ${path} is missing`)
+      if (!isThere && createdAt < before - IN_FLIGHT_WRITE_MS)
+        result.faults.push(`version ${version} of ${path} is missing`)
     }
     for (const one of then) if (!one.destroyed) await compareVersion(path, one)
     done += 1

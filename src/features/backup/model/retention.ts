@@ -10,7 +10,7 @@ type Known = Pick<Backup, 'proof'>
  * Checks whether none of the last `every` backups, including the one just taken, has passed a restore test. A failed or
  * skipped test therefore remains due. If `every` is 0, a test is never due.
  */
-export function isProofDue(backups: readonly Known[], every: number): boolean {
+export function isRestoreTestDue(backups: readonly Known[], every: number): boolean {
   return every > 0 && backups.slice(0, every).every(({ proof }) => proof === undefined)
 }
 
@@ -19,7 +19,10 @@ export function isProofDue(backups: readonly Known[], every: number): boolean {
  * that passed a restore test. Damaged backups do not count towards `keep`. Unreadable backups are never removed,
  * because they may be intact and verified. If `keep` is 0, nothing is removed.
  */
-export function surplus<One extends Known & Pick<CheckedBackup, 'file'>>(backups: readonly One[], keep: number): One[] {
+export function backupsToRemove<One extends Known & Pick<CheckedBackup, 'file'>>(
+  backups: readonly One[],
+  keep: number,
+): One[] {
   const whole = backups.filter(({ file }) => file === 'ok')
   const proven = whole.find(({ proof }) => proof !== undefined)
   const oldestKept = whole[keep - 1]

@@ -3,7 +3,7 @@ import type { Engine } from '../../../vault/index.ts'
 
 const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`
 
-const LEFT_OUT = [
+const OMITTED_KEYS = [
   // Audit devices would write to the production logs, or block every request if they could not.
   /^core\/(?:local-)?audit(?:\/|$)/,
   // A standby would connect to the node that was leader when the snapshot was taken.
@@ -26,7 +26,7 @@ const PASSIVE_TYPES: ReadonlySet<string> = new Set(['kv', 'generic', 'cubbyhole'
  */
 export function isLeftOut(key: string): boolean {
   const inNamespace = withoutNamespace(key)
-  return LEFT_OUT.some((pattern) => pattern.test(inNamespace))
+  return OMITTED_KEYS.some((pattern) => pattern.test(inNamespace))
 }
 
 /** Detects which server took the snapshot. OpenBao renames `core/master` and stores each mount under a separate key. */

@@ -7,7 +7,7 @@ import type { NodesOptions } from '../keys/nodes.ts'
 import { firstRootToken, newRootToken } from '../keys/root-token.ts'
 import { DEFAULT_ADMIN } from '../keys/administrator.ts'
 import { unsealCluster } from '../keys/unseal.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { readVaultEnvironment } from '../../../vault/index.ts'
 import { identitiesOf, passwordOf, secretIn, sharesOf } from './key-input.ts'
@@ -103,7 +103,7 @@ async function oidcOf(
   if ((issuer ?? id ?? file) === undefined) return undefined
   if (issuer !== undefined && id !== undefined && file !== undefined)
     return { issuer, id, secret: await secretIn(file, screen, signal) }
-  throw wrongCall(
+  throw usageError(
     'the OIDC client settings are incomplete',
     'pass --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
   )

@@ -1,7 +1,7 @@
 /** `plenum cluster renew`: renews certificates and credentials, or writes a scheduled job that renews them. */
 import { renewCluster } from '../renew.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import { sayRenewal } from '../../credentials/cli/index.ts'
+import { printRenewal } from '../../credentials/cli/index.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { hardenedLogin, RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -27,7 +27,7 @@ export async function renew(options: RenewFlags, screen: Screen): Promise<number
     screen.say(
       `${name} ${renewed ? 'serves a new' : 'keeps its current'} certificate, valid until ${ends.slice(0, 10)}`,
     )
-  if (credentials !== undefined) sayRenewal(credentials, screen)
+  if (credentials !== undefined) printRenewal(credentials, screen)
   for (const { message, hint, code } of problems) screen.fail(message, hint, code)
   screen.document({ certificates: nodes, credentials, errors: problems })
   return problems.length + (credentials?.denied.length ?? 0) === 0 ? 0 : 1

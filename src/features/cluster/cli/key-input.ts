@@ -3,7 +3,7 @@
  */
 import type { AdministratorOptions } from '../keys/administrator.ts'
 import type { ShareOptions } from '../keys/unseal.ts'
-import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
+import { type CommandError, usageError } from '../../../base/findings/failure.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { askNewPassword, askSecret } from '../../../terminal/question.ts'
@@ -27,7 +27,7 @@ export function sharesOf(flags: KeyFlags, screen: Screen): ShareOptions['shares'
   return async (needed) => {
     if (flags.shares !== undefined)
       return (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities, screen.io)
-    if (!screen.interactive) throw nobodyToAsk('shares', 'pass --identity or --shares')
+    if (!screen.interactive) throw cannotPromptError('shares', 'pass --identity or --shares')
     const typed: Sensitive<string>[] = []
     while (typed.length < needed) {
       const share = (
@@ -52,11 +52,11 @@ export function passwordOf(
 ): AdministratorOptions['password'] {
   return async (isNew) => {
     if (file !== undefined) return secretIn(file, screen, signal)
-    if (!screen.interactive) throw nobodyToAsk(`the password for ${admin}`, 'pass --password-file')
+    if (!screen.interactive) throw cannotPromptError(`the password for ${admin}`, 'pass --password-file')
     return (isNew ? askNewPassword : askSecret)(`Password for ${admin}`, screen.io)
   }
 }
 
-function nobodyToAsk(what: string, hint: string): CommandError {
-  return wrongCall(`cannot prompt for ${what}: not running in a terminal`, hint)
+function cannotPromptError(what: string, hint: string): CommandError {
+  return usageError(`cannot prompt for ${what}: not running in a terminal`, hint)
 }

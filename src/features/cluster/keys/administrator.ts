@@ -18,7 +18,7 @@ import {
   writeUser,
 } from '../../../vault/index.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
-import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { liftHint } from '../../../core/credentials/revocation-guards.ts'
 import { loginName } from '../../../core/people/person.ts'
 import { readAdministrators } from '../../../core/people/administrators.ts'
@@ -29,7 +29,7 @@ import { withClient } from '../../../vault/with-client.ts'
 
 const POLICY = ADMINISTRATORS.policy
 const RULES = 'path "*" {\n  capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"]\n}\n'
-const POWERS = [
+const REQUIRED_ADMIN_PATHS = [
   `sys/policies/acl/${POLICY}`,
   'sys/auth/userpass',
   'sys/generate-root-token/attempt',
@@ -73,7 +73,7 @@ export async function administratorSteps(
     const others = await readAdministrators({ ...at, hub: at.hub.hub })
     if (others === 'hidden' || others.length > 0) {
       if (root === undefined) return []
-      throw wrongCall(`this cluster has no administrator named ${name}`, "pass the administrator's name with --admin")
+      throw usageError(`this cluster has no administrator named ${name}`, "pass the administrator's name with --admin")
     }
   }
   if (hasDenial(await readPolicy(client, own, signal))) {
@@ -118,13 +118,13 @@ export async function administratorSteps(
       ? []
       : [
           step(true, `log in as ${name}, then revoke the root token and its child tokens`, () =>
-            handOver(at, root, user, password),
+            replaceRootWithAdmin(at, root, user, password),
           ),
         ]),
   ]
 }
 
-async function handOver(
+async function replaceRootWithAdmin(
   at: Hardening,
   root: Sensitive<string>,
   user: UserPlace,
@@ -132,9 +132,9 @@ async function handOver(
 ): Promise<void> {
   const { token } = await startPasswordSession(at, user, password)
   const capabilities = await withClient(openClient(at.endpoint, staticToken(token)), (client) =>
-    capabilitiesSelf(client, POWERS, at.signal),
+    capabilitiesSelf(client, REQUIRED_ADMIN_PATHS, at.signal),
   )
-  const lacking = POWERS.find((path) =>
+  const lacking = REQUIRED_ADMIN_PATHS.find((path) =>
     ['update', 'sudo'].some((capability) => capabilities.get(path)?.includes(capability) !== true),
   )
   if (lacking !== undefined)

@@ -26,12 +26,12 @@ import { executePlan } from '../../../core/reconcile/execute-plan.ts'
 import { compareWithVault } from '../../../core/reconcile/compare.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { warn } from '../../../core/runtime/observer.ts'
-import { notPlenums } from '../../../core/people/grants.ts'
+import { foreignResourceError } from '../../../core/people/grants.ts'
 import { passwordSignInStep } from '../../../core/people/person.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
 import { auditProblems } from './health.ts'
-import { type FoundCluster, refuseAny } from './nodes.ts'
+import { type FoundCluster, throwIfProblems } from './nodes.ts'
 
 export interface Hardening extends FoundCluster {
   readonly client: VaultClient
@@ -56,7 +56,7 @@ export function step(isNeeded: boolean, says: string, take: () => Promise<void>)
 
 export function hasMethod({ methods }: Hardening, mount: string, type: string): boolean {
   const method = methods.get(`${mount}/`)
-  if (method !== undefined && method.type !== type) throw notPlenums(`the auth method ${mount}`)
+  if (method !== undefined && method.type !== type) throw foreignResourceError(`the auth method ${mount}`)
   return method !== undefined
 }
 
@@ -68,7 +68,7 @@ export async function auditSteps({ client, described, observer, signal }: Harden
   const present = await listAuditDevices(client, signal)
   const missing = described?.server === 'vault' ? described.audit.filter(({ name }) => !present.includes(name)) : []
   const count = present.length + missing.length
-  if (count === 0) refuseAny(auditProblems(count))
+  if (count === 0) throwIfProblems(auditProblems(count))
   for (const { message, hint, code } of auditProblems(count)) warn(observer, message, hint, code)
   return missing.map((device) =>
     step(true, `enable audit device ${device.name}`, () => enableAuditDevice(client, device, signal)),

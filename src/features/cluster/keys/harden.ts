@@ -13,10 +13,10 @@ import { listRootTokens, readAuthMounts, staticToken, type TokenProvider } from 
 import { issueOne, issuerId } from '../../../core/credentials/credentials.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
-import { type AccessChanged, type AccessOptions, takeSteps } from '../../../core/runtime/steps.ts'
+import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../../core/runtime/steps.ts'
 import { publishHub } from '../../../core/reconcile/publish.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
 import { administrator, type AdministratorOptions, administratorSteps } from './administrator.ts'
@@ -39,9 +39,9 @@ import {
   type NodesOptions,
   readNodeStates,
   problemsOfNodes,
-  refuseAny,
+  throwIfProblems,
 } from './nodes.ts'
-import { lookUp, tokensAtHand } from './root-token.ts'
+import { lookupClusterToken, currentTokens } from './root-token.ts'
 import { startPasswordSession } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
@@ -66,7 +66,7 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
   const cluster = await findOwnCluster(hub, options)
   const { endpoint, observer, signal } = cluster
   await requireReady(cluster)
-  const { tokens, isRoot } = await enter(cluster, options)
+  const { tokens, isRoot } = await logInToHarden(cluster, options)
   return withClient(openClient(endpoint, tokens), async (client) => {
     const root: Sensitive<string> | undefined = isRoot ? await tokens.token(client) : undefined
     const at = { ...cluster, client, methods: await readAuthMounts(client, signal) }
@@ -89,7 +89,7 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
         issued = await setUpCluster(at)
       },
     )
-    const changed = await takeSteps({ ...at, hub: hub.hub }, [...forHub, setUpStep, ...last], options)
+    const changed = await executeAccessSteps({ ...at, hub: hub.hub }, [...forHub, setUpStep, ...last], options)
     // Probe each node, so that a later access review can distinguish an idle standby from a missing audit log.
     if (changed.outcome === 'changed') await probeNodes(hub, signal)
     for (const { message, hint, code } of rootProblems(otherRoots)) warn(observer, message, hint, code)
@@ -100,24 +100,24 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
 /** Checks that the cluster can be hardened. It must have key shares, or no new root token could be generated later. */
 async function requireReady(cluster: FoundCluster): Promise<void> {
   if (cluster.endpoint.namespace !== undefined)
-    throw wrongCall(
+    throw usageError(
       '`cluster harden` applies to a whole cluster and cannot be used in a namespace',
       'in a namespace, run `plenum up` to create what the hub needs',
     )
   const nodes = await readNodeStates(cluster)
-  if (nodes.every(({ seal }) => seal?.sealed !== false)) refuseAny(problemsOfNodes(nodes))
-  refuseAny(recoveryProblems(nodes))
+  if (nodes.every(({ seal }) => seal?.sealed !== false)) throwIfProblems(problemsOfNodes(nodes))
+  throwIfProblems(recoveryProblems(nodes))
 }
 
 /** Returns the first valid login: the root token from `init`, the current token, or a new administrator session. */
-async function enter(
+async function logInToHarden(
   cluster: FoundCluster,
   options: HardenOptions,
 ): Promise<{ tokens: TokenProvider; isRoot: boolean }> {
   const { identities, admin, password } = options
   const stored = identities === undefined ? [] : await openKeyFiles(cluster.keys, 'root-token', identities)
-  for (const tokens of [...stored.map((token) => staticToken(token)), tokensAtHand(cluster)]) {
-    const info = await lookUp(cluster, tokens)
+  for (const tokens of [...stored.map((token) => staticToken(token)), currentTokens(cluster)]) {
+    const info = await lookupClusterToken(cluster, tokens)
     if (info !== undefined) return { tokens, isRoot: info.policies.includes('root') }
   }
   const { token } = await startPasswordSession(cluster, administrator(admin), await password(false))

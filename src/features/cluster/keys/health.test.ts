@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type Inside, judgeCluster, type SeenNode, stalledProblems } from './health.ts'
+import { type ClusterDetails, checkClusterHealth, type SeenNode, stalledProblems } from './health.ts'
 
 const DAY = 86_400_000
 const A: SeenNode = { address: 'https://a', state: 'active', leader: 'https://a' }
@@ -7,7 +7,7 @@ const B: SeenNode = { ...A, address: 'https://b', state: 'standby' }
 const member = { name: 'a', address: A.address, isVoter: true, isHealthy: true, lag: 0 }
 const taken = (daysAgo: number) => ({ name: 'n', place: 'p', takenAt: -daysAgo * DAY, provenAt: 0, code: 'c' })
 
-it.each<[RegExp, SeenNode[], Inside]>([
+it.each<[RegExp, SeenNode[], ClusterDetails]>([
   [/^$/, [A], { members: [member], audit: ['x', 'y'], backup: { last: taken(1), proven: taken(7) } }],
   [/^$/, [{ ...B, address: 'https://balancer' }], { members: [member] }],
   [/^error https:..b is not on the leader's list/, [A, B], { members: [member] }],
@@ -33,7 +33,7 @@ it.each<[RegExp, SeenNode[], Inside]>([
   [/^warning the backups are unproven$/, [A], { backup: { last: taken(0) } }],
   [/^warning .* 3 days old.*proven backup is 9 days/, [A], { backup: { last: taken(3), proven: taken(9) } }],
 ])('finds %s', (expected, nodes, inside) => {
-  const { errors, warnings } = judgeCluster(nodes, inside, 0)
+  const { errors, warnings } = checkClusterHealth(nodes, inside, 0)
   expect(
     [...errors.map(({ message }) => `error ${message}`), ...warnings.map(({ message }) => `warning ${message}`)].join(),
   ).toMatch(expected)

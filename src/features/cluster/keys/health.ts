@@ -12,7 +12,7 @@ import type { HeldCredential } from '../../credentials/index.ts'
 import { type NodeState, problemsOfNodes } from './nodes.ts'
 
 /** The cluster details that require a token. A field is undefined if it could not be read. */
-export interface Inside {
+export interface ClusterDetails {
   readonly members?: readonly RaftMember[] | undefined
   readonly credentials?: readonly HeldCredential[] | undefined
   readonly backup?: BackupStatus | undefined
@@ -32,7 +32,7 @@ export interface Verdict {
 
 const DAY = 86_400_000
 
-export function judgeCluster(nodes: readonly SeenNode[], inside: Inside, now: number): Verdict {
+export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDetails, now: number): Verdict {
   const { members, credentials = [], backup, audit, rootTokens = 0 } = inside
   const ofCredentials = (state: HeldCredential['state'], words: string, hint: string): Problem[] =>
     credentials.flatMap((one) =>

@@ -17,7 +17,7 @@ import {
   VaultError,
 } from '../../../vault/index.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
-import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { forgetSession } from '../../../core/runtime/saved-session.ts'
 import { type KeyFile, prepareKeyFolder, writeKeyFile } from './key-files.ts'
@@ -31,7 +31,7 @@ import {
   type NodeState,
   openNode,
   problemsOfNodes,
-  refuseAny,
+  throwIfProblems,
   watchNodes,
 } from './nodes.ts'
 import { putIntoService } from './unseal.ts'
@@ -95,7 +95,7 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
 function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 2) + 1 }: InitOptions): KeySplit {
   if (shares > 0 && shares < 256 && threshold <= shares && threshold >= Math.min(2, shares))
     return { shares, threshold }
-  throw wrongCall(
+  throw usageError(
     `invalid threshold ${threshold} for ${shares} holders`,
     'choose a threshold between 2 and the number of holders, or 1 for a single holder',
   )
@@ -126,7 +126,7 @@ async function findFirst(cluster: FoundCluster): Promise<NodeState> {
     throw new CommandError('cluster-initialised', `${done.address} is already initialised; nothing was changed`, {
       hint: 'run `plenum cluster unseal` to finish an interrupted init, or `plenum cluster status` to see what remains to be done',
     })
-  refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
+  throwIfProblems(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
   return nodes.reduce((first, node) => (node.seal?.initialized === true ? node : first))
 }
 

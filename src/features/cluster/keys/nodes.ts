@@ -17,7 +17,7 @@ import {
   requireClusterFolder,
 } from '../../../core/cluster/folder.ts'
 import { type Endpoint, endpointOf, isDeclared } from '../../../core/runtime/endpoint.ts'
-import { type Problem, ProblemsError, wrongCall } from '../../../base/findings/failure.ts'
+import { type Problem, ProblemsError, usageError } from '../../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
@@ -68,7 +68,7 @@ export const NODE_TIMEOUT_MS = 10_000
  */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   if (hub.target.kind === 'embedded')
-    throw wrongCall(
+    throw usageError(
       `environment ${hub.environment} uses the embedded server, not a cluster`,
       "select the cluster's environment with -e",
     )
@@ -79,7 +79,7 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
   const own = folder?.nodes.map(({ address }) => address) ?? []
   const described = folder && describesCluster(folder, declared) ? folder : undefined
   if (options.dir !== undefined && described === undefined)
-    throw wrongCall(
+    throw usageError(
       `${shown(clusterPath(where))} does not describe the cluster at ${endpoint.address}`,
       `that address comes from ${endpoint.source}; select the folder's environment with -e, or omit --dir`,
     )
@@ -95,7 +95,7 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
 export async function findOwnCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   const cluster = await findCluster(hub, options)
   if (isDeclared(hub, cluster.endpoint)) return cluster
-  throw wrongCall(
+  throw usageError(
     `VAULT_ADDR is not an address of environment ${hub.environment}`,
     'nothing was sent to that address; unset VAULT_ADDR, or add the address to plenum.yaml',
   )
@@ -118,12 +118,12 @@ export function openNode(
 export function readNodeStates(cluster: Pick<FoundCluster, 'endpoint' | 'addresses' | 'signal'>): Promise<NodeState[]> {
   return Promise.all(
     cluster.addresses.map((one) =>
-      withClient(openNode(cluster, one, noToken, NODE_TIMEOUT_MS), (client) => lookAt(client, cluster.signal)),
+      withClient(openNode(cluster, one, noToken, NODE_TIMEOUT_MS), (client) => readNodeState(client, cluster.signal)),
     ),
   )
 }
 
-async function lookAt(client: VaultClient, signal: AbortSignal): Promise<NodeState> {
+async function readNodeState(client: VaultClient, signal: AbortSignal): Promise<NodeState> {
   const { address } = client
   try {
     const seal = await sealStatus(client, signal)
@@ -176,7 +176,7 @@ export function isHalfInitialised({ error }: NodeState): boolean {
   return error?.errors.join().includes('initialized but no seal configuration') === true
 }
 
-export function refuseAny(problems: readonly Problem[]): void {
+export function throwIfProblems(problems: readonly Problem[]): void {
   if (problems.length > 0) throw new ProblemsError(problems)
 }
 

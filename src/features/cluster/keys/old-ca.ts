@@ -7,7 +7,7 @@
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import type { PeerCertificate } from 'node:tls'
-import { readIfThere } from '../../../core/cluster/folder.ts'
+import { readIfExists } from '../../../core/cluster/folder.ts'
 import { hasSameCa } from '../node-certificates.ts'
 import { type FoundCluster, hasBadCertificate, type NodeState, readNodeStates } from './nodes.ts'
 
@@ -18,7 +18,7 @@ import { type FoundCluster, hasBadCertificate, type NodeState, readNodeStates } 
 export async function readStatesWithOldCa(cluster: FoundCluster): Promise<NodeState[]> {
   const { described, endpoint, signal } = cluster
   const states = await readNodeStates(cluster)
-  const caCert = described && readIfThere(`${described.caFile}.before`)
+  const caCert = described && readIfExists(`${described.caFile}.before`)
   if (caCert === undefined) return states
   const connection = { ...endpoint.connection, caCert, clientCert: undefined, clientKey: undefined }
   return Promise.all(
@@ -37,6 +37,6 @@ export async function readStatesWithOldCa(cluster: FoundCluster): Promise<NodeSt
 export function isOfOldCa({ described }: FoundCluster, address: string, served: PeerCertificate): boolean {
   const node = described?.nodes.find((one) => one.address === address)
   if (described?.tls !== 'own' || node === undefined) return false
-  const certificate = readIfThere(join(described.path, node.name, 'node.pem')) ?? ''
-  return !hasSameCa(new X509Certificate(served.raw), { certificate, ca: readIfThere(described.caFile) ?? '' })
+  const certificate = readIfExists(join(described.path, node.name, 'node.pem')) ?? ''
+  return !hasSameCa(new X509Certificate(served.raw), { certificate, ca: readIfExists(described.caFile) ?? '' })
 }

@@ -38,7 +38,7 @@ export async function firstRootToken(
 ): Promise<Sensitive<string>> {
   const cluster = await findOwnCluster(hub, options)
   const [token] = await openKeyFiles(cluster.keys, 'root-token', options.identities)
-  if ((await lookUp(cluster, staticToken(token))) !== undefined) return token
+  if ((await lookupClusterToken(cluster, staticToken(token))) !== undefined) return token
   throw new CommandError('cluster-root-refused', 'the initial root token is no longer valid', {
     hint: 'run `plenum login --admin` to log in as the administrator, or pass --generate to create a new root token from key shares',
   })
@@ -54,8 +54,9 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
   // Key shares may be enough without a token, so an expired session must not cause a failure.
-  const current = tokensAtHand(cluster)
-  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, current)) === undefined
+  const current = currentTokens(cluster)
+  const isExpired =
+    loginSource(hub, cluster.endpoint) === 'session' && (await lookupClusterToken(cluster, current)) === undefined
   const tokens = isExpired ? noToken : current
   for (const api of ['generate-root-token', 'generate-root'] as const) {
     try {
@@ -79,7 +80,7 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
     'cluster-root-refused',
     'this cluster allows only a logged-in administrator to generate a root token',
     {
-      hint: `run \`plenum login --admin\`. If no one can log in, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
+      hint: `run \`plenum login --admin\`. If no one can log in, restart the nodes with ${generateRootSetting(cluster)} (docs/cluster-keys.md)`,
     },
   )
 }
@@ -88,7 +89,7 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
  * Describes the setting that allows generating a root token with key shares and no token. Vault and OpenBao each ignore
  * the other's setting.
  */
-function openingFor({ described }: FoundCluster): string {
+function generateRootSetting({ described }: FoundCluster): string {
   const settings = {
     vault: '`enable_unauthenticated_access = ["generate-root"]` at the top level of their configuration',
     openbao: '`disable_unauthed_generate_root_endpoints = false` in their listener',
@@ -99,7 +100,7 @@ function openingFor({ described }: FoundCluster): string {
 }
 
 /** Returns the token provider that other commands would use, or `noToken` if there is no login. */
-export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
+export function currentTokens({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
   try {
     return tokensFor(hub, { as, endpoint })
   } catch (error) {
@@ -110,7 +111,7 @@ export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | '
 }
 
 /** Looks up a token. Returns undefined if it is not valid. */
-export async function lookUp(
+export async function lookupClusterToken(
   { endpoint, signal }: FoundCluster,
   tokens: TokenProvider,
 ): Promise<TokenInfo | undefined> {

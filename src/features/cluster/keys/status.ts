@@ -16,12 +16,12 @@ import {
   type VaultClient,
   VaultError,
 } from '../../../vault/index.ts'
-import { servedTo } from '../../../core/cluster/served-certificate.ts'
+import { acceptedCertificate } from '../../../core/cluster/served-certificate.ts'
 import { isDeclared, openClient } from '../../../core/runtime/endpoint.ts'
 import { describeFailure, type Problem } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { lockedProblem, readHoldings, readLockedRoles } from '../../credentials/index.ts'
-import { type Inside, judgeCluster, type SeenNode, stalledProblems, type Verdict } from './health.ts'
+import { type ClusterDetails, checkClusterHealth, type SeenNode, stalledProblems, type Verdict } from './health.ts'
 import {
   type NodesOptions,
   findCluster,
@@ -31,11 +31,11 @@ import {
   problemsOfNodes,
 } from './nodes.ts'
 import { isOfOldCa, readStatesWithOldCa } from './old-ca.ts'
-import { tokensAtHand } from './root-token.ts'
+import { currentTokens } from './root-token.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
-export interface ClusterStatus extends Inside, Verdict {
+export interface ClusterStatus extends ClusterDetails, Verdict {
   readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex'>[]
 }
 
@@ -53,12 +53,12 @@ export async function clusterStatus(hub: OpenHub, options: NodesOptions): Promis
   const cluster = await findCluster(hub, { ...options, waitMs: options.waitMs ?? 0 })
   return waitUntil(
     cluster,
-    () => look(cluster),
+    () => readClusterStatus(cluster),
     ({ errors }) => errors.length === 0,
   )
 }
 
-async function look(cluster: FoundCluster): Promise<ClusterStatus> {
+async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> {
   const states = await readStatesWithOldCa(cluster)
   const nodes = await Promise.all(states.map((node) => withCertificate(cluster, node)))
   const isLed =
@@ -69,9 +69,10 @@ async function look(cluster: FoundCluster): Promise<ClusterStatus> {
     (node) =>
       node.hasOldCa === true || (hasBadCertificate(node) && nodes.some(({ leader }) => leader === node.address)),
   )
-  const seen: Partial<Inside & Verdict> = isLed && isTrusted ? await lookWithAnyLogin(cluster, nodes) : {}
+  const seen: Partial<ClusterDetails & Verdict> =
+    isLed && isTrusted ? await readDetailsWithAnyLogin(cluster, nodes) : {}
   const { errors = [], warnings = [], ...inside } = seen
-  const verdict = judgeCluster(nodes, inside, Date.now())
+  const verdict = checkClusterHealth(nodes, inside, Date.now())
   // Also check the marker file on this machine, which needs no token. After a restore, often no token works.
   const isRestoreUnseen = inside.backup === undefined && hasUnfinishedRestore(cluster.hub)
   return {
@@ -107,21 +108,24 @@ async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Pro
  * Reads the details that need a token. Falls back to the renewal job's role, which may still work after a restore or a
  * revocation has invalidated the saved session.
  */
-async function lookWithAnyLogin(cluster: FoundCluster, nodes: readonly NodeState[]): Promise<Inside & Verdict> {
+async function readDetailsWithAnyLogin(
+  cluster: FoundCluster,
+  nodes: readonly NodeState[],
+): Promise<ClusterDetails & Verdict> {
   const { hub, endpoint } = cluster
   const readWith = (tokens: TokenProvider) =>
-    withClient(openClient(endpoint, tokens), (client) => lookInside(cluster, client, nodes))
-  const seen = await readWith(tokensAtHand(cluster, 'renew'))
+    withClient(openClient(endpoint, tokens), (client) => readClusterDetails(cluster, client, nodes))
+  const seen = await readWith(currentTokens(cluster, 'renew'))
   const isRefused = seen.backup === undefined && seen.warnings.includes(UNSEEN)
   const role = isRefused && loginSource(hub, endpoint) === 'session' ? jobRoleTokens(hub, 'renew', endpoint) : undefined
   return role === undefined ? seen : readWith(role)
 }
 
-async function lookInside(
+async function readClusterDetails(
   cluster: FoundCluster,
   client: VaultClient,
   nodes: readonly NodeState[],
-): Promise<Inside & Verdict> {
+): Promise<ClusterDetails & Verdict> {
   const { hub, endpoint, signal } = cluster
   const errors: Problem[] = []
   async function part<T>(read: () => Promise<T>): Promise<T | undefined> {
@@ -178,7 +182,8 @@ async function lookInside(
  */
 async function withCertificate(cluster: FoundCluster, node: NodeState): Promise<SeenNode> {
   const { address, error, hasOldCa = false } = node
-  const served = error === undefined && !hasOldCa ? await servedTo(cluster.endpoint.connection, address) : undefined
+  const served =
+    error === undefined && !hasOldCa ? await acceptedCertificate(cluster.endpoint.connection, address) : undefined
   if (served === undefined) return node
   if (isOfOldCa(cluster, address, served)) return { ...node, hasOldCa: true }
   return { ...node, certificateEnds: Date.parse(served.valid_to) }

@@ -18,17 +18,17 @@ import {
   type NodeState,
   openNode,
   problemsOfNodes,
-  refuseAny,
+  throwIfProblems,
   watchNodes,
 } from './nodes.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 /** Supplies key shares. Called at most once, with the number of shares that are still needed. */
-type GiveShares = (needed: number) => Promise<readonly Sensitive<string>[]>
+type ShareProvider = (needed: number) => Promise<readonly Sensitive<string>[]>
 
 export interface ShareOptions extends NodesOptions {
   /** A function that supplies the shares, or private keys that decrypt the shares in the key folder. */
-  readonly shares: GiveShares | Identities
+  readonly shares: ShareProvider | Identities
 }
 
 export interface Unsealed {
@@ -49,11 +49,11 @@ export async function unsealCluster(hub: OpenHub, options: ShareOptions): Promis
   return putIntoService(cluster, sharesFrom(cluster, options))
 }
 
-export function sharesFrom({ keys }: FoundCluster, { shares }: ShareOptions): GiveShares {
+export function sharesFrom({ keys }: FoundCluster, { shares }: ShareOptions): ShareProvider {
   return typeof shares === 'function' ? shares : () => openKeyFiles(keys, 'share', shares)
 }
 
-export async function putIntoService(cluster: FoundCluster, giveShares: GiveShares): Promise<Unsealed> {
+export async function putIntoService(cluster: FoundCluster, giveShares: ShareProvider): Promise<Unsealed> {
   const before = await readNodeStates(cluster)
   const given = new Set<string>()
   const joinRequested = new Set<string>()
@@ -80,7 +80,7 @@ export async function putIntoService(cluster: FoundCluster, giveShares: GiveShar
       if (sharesLacking(node) === 0 || given.has(address)) continue
       const all = (shares ??= await giveShares(sharesLacking(node)))
       given.add(address)
-      await tryAt(cluster, address, (client) => give(client, all, cluster.signal))
+      await tryAt(cluster, address, (client) => submitShares(client, all, cluster.signal))
     }
     return given.size === steps ? nodes : readNodeStates(cluster)
   }
@@ -91,7 +91,7 @@ export async function putIntoService(cluster: FoundCluster, giveShares: GiveShar
     if (seen.every(({ state }) => state === 'uninitialised') || problemsOfNodes(seen).length === 0) return true
     return seen.some(isStuck) || shares?.length === 0
   })
-  refuseAny(problemsOfNodes(nodes))
+  throwIfProblems(problemsOfNodes(nodes))
   return {
     unsealed: before.filter(({ seal }) => seal?.sealed !== false).map(({ address }) => address),
     leader: leaderOf(nodes),
@@ -127,7 +127,7 @@ async function tryAt(
  * Submits shares until the node's progress resets to 0. A joining node still reports "sealed" after the last share, so
  * the sealed flag cannot be used.
  */
-export async function give(
+export async function submitShares(
   client: VaultClient,
   shares: readonly Sensitive<string>[],
   signal: AbortSignal,

@@ -4,7 +4,7 @@
  */
 import type { Finding } from '../../../base/findings/index.ts'
 import { HclSyntaxError, parseSyntax } from '../../../server/hcl/index.ts'
-import { type Block, blocks, meaningOf, textOf } from '../../../core/cluster/block.ts'
+import { type Block, blocks, canonicalBlocks, textOf } from '../../../core/cluster/block.ts'
 import type { ClusterDescription } from '../../../core/cluster/description.ts'
 import { broken, type Fault, faultsOfNode } from './node-rules.ts'
 
@@ -26,7 +26,7 @@ export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterD
     if (STARTER.test(file)) return devFlags(text)
     try {
       const root = parseSyntax(text)
-      const faults = [...faultsOfNode(root, server), ...against(nodes, root)]
+      const faults = [...faultsOfNode(root, server), ...conflictsWithOtherNodes(nodes, root)]
       nodes.push({ file, root })
       return faults
     } catch (error) {
@@ -45,16 +45,16 @@ export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterD
   )
 }
 
-const ONE_EACH = [
+const UNIQUE_PER_NODE = [
   [[], 'api_addr'],
   [[], 'cluster_addr'],
   [['storage', 'raft'], 'node_id'],
 ] as const
 
-function* against(earlier: readonly Parsed[], root: Block): Generator<Fault> {
+function* conflictsWithOtherNodes(earlier: readonly Parsed[], root: Block): Generator<Fault> {
   const [first] = earlier
   if (first === undefined) return
-  if (meaningOf(blocks(root, 'audit')) !== meaningOf(blocks(first.root, 'audit')))
+  if (canonicalBlocks(blocks(root, 'audit')) !== canonicalBlocks(blocks(first.root, 'audit')))
     yield broken(
       root,
       'audit',
@@ -71,7 +71,7 @@ function* against(earlier: readonly Parsed[], root: Block): Generator<Fault> {
       `is also set in ${founder.file}, so each node would create its own cluster`,
       'keep the initialize block on only one node',
     )
-  for (const [path, key] of ONE_EACH)
+  for (const [path, key] of UNIQUE_PER_NODE)
     for (const block of blocks(root, ...path).filter((one) => textOf(one, key) !== '')) {
       const twin = earlier.find((node) =>
         blocks(node.root, ...path).some((one) => textOf(one, key) === textOf(block, key)),

@@ -6,7 +6,7 @@
 import type { FindingCode } from '../../../base/findings/index.ts'
 import type { Position } from '../../../server/hcl/index.ts'
 import { isLoopbackHost } from '../../../base/text/index.ts'
-import { type Block, blocks, flagOf, placeOf, textOf } from '../../../core/cluster/block.ts'
+import { type Block, blocks, flagOf, positionOfKey, textOf } from '../../../core/cluster/block.ts'
 import type { ClusterDescription } from '../../../core/cluster/description.ts'
 import { MAX_HOURS } from '../../../core/cluster/server-config.ts'
 import { parseDurationSeconds } from '../../../base/text/duration.ts'
@@ -26,7 +26,7 @@ const faultOf =
   (code: FindingCode): Refusal =>
   (block, key, text, hint) => ({
     code,
-    at: placeOf(block, key),
+    at: positionOfKey(block, key),
     text: `${key} ${text}`,
     hint,
   })
@@ -34,7 +34,7 @@ export const broken: Refusal = faultOf('cluster-config-broken')
 const unsafe = faultOf('cluster-config-unsafe')
 
 export function faultsOfNode(root: Block, server: Server): Fault[] {
-  return [storage, addresses, listeners, lifetimes, openings, server === 'vault' ? ofVault : ofOpenBao].flatMap(
+  return [storage, addresses, listeners, lifetimes, unsafeSettings, server === 'vault' ? ofVault : ofOpenBao].flatMap(
     (rule) => [...rule(root)],
   )
 }
@@ -126,7 +126,7 @@ function* lifetimes(root: Block): Generator<Fault> {
 
 const LISTENER = ['listener', '*']
 /** Unsafe settings, each as: block path, key, rejected value, and its effect. */
-const OPENINGS: readonly (readonly [readonly string[], string, boolean, string])[] = [
+const UNSAFE_SETTINGS: readonly (readonly [readonly string[], string, boolean, string])[] = [
   [[], 'ui', true, "exposes the server's built-in web UI to everyone"],
   [[], 'raw_storage_endpoint', true, "allows raw storage access that bypasses the mounts' policies"],
   [[], 'unsafe_allow_api_audit_creation', true, 'lets an administrator write to any file on the machine'],
@@ -150,28 +150,28 @@ const OPENINGS: readonly (readonly [readonly string[], string, boolean, string])
  * Vault and OpenBao use different settings to allow rekey and generate-root without a token, and each ignores the
  * other's.
  */
-const VAULT_OPENING = 'enable_unauthenticated_access'
-const OPENBAO_OPENINGS = {
+const VAULT_UNAUTHENTICATED_SETTING = 'enable_unauthenticated_access'
+const OPENBAO_UNAUTHENTICATED_SETTINGS = {
   disable_unauthed_rekey_endpoints: 'is false, so anyone can start or cancel a rekey',
   disable_unauthed_generate_root_endpoints: 'is false, so a root token can be generated with key shares and no login',
 }
 
-function* openings(root: Block): Generator<Fault> {
-  for (const [path, key, refused, text] of OPENINGS)
+function* unsafeSettings(root: Block): Generator<Fault> {
+  for (const [path, key, refused, text] of UNSAFE_SETTINGS)
     for (const block of blocks(root, ...path))
       if (flagOf(block, key) === refused) yield unsafe(block, key, text, 'remove this setting')
 }
 
 function* ofOpenBao(root: Block): Generator<Fault> {
   for (const block of blocks(root, ...LISTENER))
-    for (const [key, text] of Object.entries(OPENBAO_OPENINGS))
+    for (const [key, text] of Object.entries(OPENBAO_UNAUTHENTICATED_SETTINGS))
       if (flagOf(block, key) === false) yield unsafe(block, key, text, 'remove this setting')
-  if (textOf(root, VAULT_OPENING) !== '')
+  if (textOf(root, VAULT_UNAUTHENTICATED_SETTING) !== '')
     yield broken(
       root,
-      VAULT_OPENING,
+      VAULT_UNAUTHENTICATED_SETTING,
       'is a setting of HashiCorp Vault, which OpenBao ignores',
-      `remove this setting; OpenBao uses ${Object.keys(OPENBAO_OPENINGS).join(' and ')} in the listener`,
+      `remove this setting; OpenBao uses ${Object.keys(OPENBAO_UNAUTHENTICATED_SETTINGS).join(' and ')} in the listener`,
     )
   if (flagOf(root, 'disable_mlock') !== undefined)
     yield unsafe(
@@ -187,15 +187,20 @@ function* ofOpenBao(root: Block): Generator<Fault> {
 }
 
 function* ofVault(root: Block): Generator<Fault> {
-  if (textOf(root, VAULT_OPENING) !== '')
-    yield unsafe(root, VAULT_OPENING, 'allows access to endpoints without a token', 'remove this setting')
+  if (textOf(root, VAULT_UNAUTHENTICATED_SETTING) !== '')
+    yield unsafe(
+      root,
+      VAULT_UNAUTHENTICATED_SETTING,
+      'allows access to endpoints without a token',
+      'remove this setting',
+    )
   for (const block of blocks(root, ...LISTENER))
-    for (const key of Object.keys(OPENBAO_OPENINGS).filter((one) => textOf(block, one) !== ''))
+    for (const key of Object.keys(OPENBAO_UNAUTHENTICATED_SETTINGS).filter((one) => textOf(block, one) !== ''))
       yield broken(
         block,
         key,
         'is a setting of OpenBao, which HashiCorp Vault ignores',
-        `remove this setting; Vault 2 requires a token unless the endpoint is listed in the top-level ${VAULT_OPENING}`,
+        `remove this setting; Vault 2 requires a token unless the endpoint is listed in the top-level ${VAULT_UNAUTHENTICATED_SETTING}`,
       )
   if (flagOf(root, 'disable_mlock') === undefined)
     yield broken(

@@ -5,8 +5,8 @@ import { lockedProblem } from '../lockout.ts'
 import { renewCredentials } from '../renew.ts'
 import { retireCredentials } from '../retire.ts'
 import { retireSecretIds } from '../retire-chosen.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
-import { credentialsText, sayRenewal } from './output.ts'
+import { usageError } from '../../../base/findings/failure.ts'
+import { credentialsText, printRenewal } from './output.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { hardenedLogin, RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -68,7 +68,7 @@ export async function renew(options: RenewFlags, screen: Screen, roles: readonly
   const renewed = await interruptible((signal) =>
     renewCredentials(hub, { ...options, roles, observer: screen, signal }),
   )
-  sayRenewal(renewed, screen)
+  printRenewal(renewed, screen)
   if (Object.values(renewed).flat().length === 0)
     screen.say('nothing was renewed: run `plenum up` to issue the first credentials')
   screen.document(renewed)
@@ -80,7 +80,7 @@ export async function retire(options: RetireFlags, screen: Screen, roles: readon
   const accessors = options.accessor?.length === 0 ? undefined : options.accessor
   const isChosen = (accessors ?? issuer ?? machine) !== undefined
   if (!isChosen && roles.length === 0)
-    throw wrongCall('nothing to retire', 'specify a role, or pass --accessor, --issuer or --machine')
+    throw usageError('nothing to retire', 'specify a role, or pass --accessor, --issuer or --machine')
   const hub = openHub(options, screen, 'unchecked')
   const done = await interruptible((signal) => {
     const how = { ...options, approve: approving(options, screen), observer: screen, signal }

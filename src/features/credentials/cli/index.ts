@@ -1,2 +1,2 @@
 /** The parts of `plenum credentials` that other commands use. */
-export { sayRenewal } from './output.ts'
+export { printRenewal } from './output.ts'

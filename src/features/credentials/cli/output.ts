@@ -33,7 +33,7 @@ function whereOf({ tokens, place, accessor }: ListedCredential): string {
   return accessor === undefined ? '' : `accessor ${accessor}`
 }
 
-export function sayRenewal({ issued, kept, retired, waiting }: RenewedCredentials, screen: Screen): void {
+export function printRenewal({ issued, kept, retired, waiting }: RenewedCredentials, screen: Screen): void {
   if (issued.length > 0) screen.say(`issued new credentials (copy them to where they are used): ${issued.join(', ')}`)
   if (kept.length > 0) screen.say(`credentials not yet due for renewal: ${kept.join(', ')}`)
   for (const role of retired) screen.say(`revoked the old secret ID of ${role}, because Airflow has restarted`)

@@ -15,7 +15,7 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   if (options.fix === true) await fix(folder, options, screen)
   const examined = await examine({ ...options, folder })
   const left = applyBaseline(examined.findings, folder, options)
-  const findings = left.findings.map((found) => shown(found, folder))
+  const findings = left.findings.map((found) => forDisplay(found, folder))
   const known = examined.findings.length - findings.length
   const report = { ...examined, findings, silenced: examined.silenced.length, known }
   if (options.sarif !== undefined) await writeSarif(options.sarif, findings)
@@ -53,7 +53,7 @@ async function fix(folder: string, options: DoctorFlags, screen: Screen): Promis
  * Prepares a finding for display: adds the default hint for its code, and makes its path relative to the current folder
  * so that editors and CI can resolve it.
  */
-function shown({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
+function forDisplay({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
   const place = at === undefined ? where : { ...at, file: relative('.', join(folder, at.file)) }
   return findingOf({ code, level: severity }, { at: place, id, text, hint: hint ?? explain(code)?.mend })
 }

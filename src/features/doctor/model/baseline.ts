@@ -6,7 +6,7 @@ import { z } from 'zod'
 import type { DoctorFinding } from './rule.ts'
 import { listOf, parseStoredJson } from '../../../base/json/stored.ts'
 
-interface Known {
+interface BaselineEntry {
   readonly code: string
   readonly file: string
   readonly id: string
@@ -17,8 +17,12 @@ const BASELINE = z.object({
   findings: listOf(z.object({ code: z.string(), file: z.string(), id: z.string() })),
 })
 
-const knownOf = ({ code, at, where, id = '' }: DoctorFinding): Known => ({ code, file: at?.file ?? where, id })
-const keyOf = ({ file, code, id }: Known): string => JSON.stringify({ file, code, id })
+const baselineEntryOf = ({ code, at, where, id = '' }: DoctorFinding): BaselineEntry => ({
+  code,
+  file: at?.file ?? where,
+  id,
+})
+const keyOf = ({ file, code, id }: BaselineEntry): string => JSON.stringify({ file, code, id })
 
 /**
  * Serializes findings as a baseline file. Checks that failed to run are omitted, because recording them would hide
@@ -27,7 +31,7 @@ const keyOf = ({ file, code, id }: Known): string => JSON.stringify({ file, code
 export function baselineText(findings: readonly DoctorFinding[]): string {
   const lines = findings
     .filter(({ code }) => code !== 'doctor-not-asked')
-    .map((found) => `\n    ${keyOf(knownOf(found))}`)
+    .map((found) => `\n    ${keyOf(baselineEntryOf(found))}`)
   return `{\n  "version": 1,\n  "findings": [${lines.sort().join(',')}\n  ]\n}\n`
 }
 
@@ -36,14 +40,14 @@ export function withoutKnown(findings: readonly DoctorFinding[], baseline: strin
   const known = BASELINE.safeParse(parseStoredJson(baseline)).data?.findings
   if (known === undefined) return undefined
   const left = new Map<string, number>()
-  for (const found of findings) left.set(keyOf(knownOf(found)), 0)
+  for (const found of findings) left.set(keyOf(baselineEntryOf(found)), 0)
   for (const one of known) {
     const key = keyOf(one)
     const count = left.get(key)
     if (count !== undefined) left.set(key, count + 1)
   }
   return findings.filter((found) => {
-    const key = keyOf(knownOf(found))
+    const key = keyOf(baselineEntryOf(found))
     const count = left.get(key) ?? 0
     left.set(key, count - 1)
     return count <= 0

@@ -3,7 +3,7 @@
  * which replaces them.
  */
 
-export interface ServerSigns {
+export interface ServerTraits {
   readonly image: string | undefined
   /** The service's entrypoint and command. */
   readonly command: string
@@ -15,11 +15,11 @@ export function isVaultImage(image: string | undefined): boolean {
   return /(?:^|\/)(?:vault|vault-enterprise|openbao)(?:[:@]|$)/.test(image ?? '')
 }
 
-export function hasRootToken({ names }: Pick<ServerSigns, 'names'>): boolean {
+export function hasRootToken({ names }: Pick<ServerTraits, 'names'>): boolean {
   return names.some((name) => /^(?:VAULT|BAO)_DEV_ROOT_TOKEN_ID$/.test(name))
 }
 
-export function isDevServer(signs: ServerSigns): boolean {
+export function isDevServer(signs: ServerTraits): boolean {
   const { image, command } = signs
   const isVault = hasRootToken(signs) || isVaultImage(image)
   // The Vault and OpenBao images start a dev server by default.

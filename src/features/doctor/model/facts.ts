@@ -4,7 +4,7 @@
  */
 import type { ManagedService } from '../../../airflow/index.ts'
 import type { DagFacts } from '../../../sources/dags/index.ts'
-import type { FilePlace } from '../../../base/findings/index.ts'
+import type { FilePosition } from '../../../base/findings/index.ts'
 
 /** The files of a project. Paths are relative to the project folder and use `/` as the separator. */
 export interface ProjectFiles {
@@ -33,7 +33,7 @@ export interface Setting {
   readonly name: string
   /** The value with the file format's quoting removed. References such as `${X:-y}` are not expanded. */
   readonly value: string
-  readonly at: FilePlace
+  readonly at: FilePosition
   readonly source: 'compose' | 'env' | 'cfg' | 'dockerfile' | 'helm' | 'script' | 'yaml'
   /** The compose service or chart component that the setting applies to, if it applies to only one. */
   readonly service?: string | undefined
@@ -43,12 +43,12 @@ export interface Setting {
   readonly fault?: string | undefined
 }
 
-export interface Written {
+export interface LocatedText {
   readonly text: string
-  readonly at: FilePlace
+  readonly at: FilePosition
 }
 
-export interface Password extends Written {
+export interface Password extends LocatedText {
   readonly id: string
   /** The host that the password is for, if the file specifies one. */
   readonly host?: string
@@ -61,17 +61,17 @@ export interface Password extends Written {
   readonly holder?: string | undefined
 }
 
-export interface NeededPath {
+export interface RequiredPath {
   readonly kind: 'context' | 'dockerfile' | 'env_file'
   /** Relative to the project, or absolute. */
   readonly path: string
-  readonly at: FilePlace
+  readonly at: FilePosition
 }
 
 export interface Service {
   readonly name: string
-  readonly at: FilePlace
-  readonly image: Written | undefined
+  readonly at: FilePosition
+  readonly image: LocatedText | undefined
   readonly isBuilt: boolean
   readonly isAirflow: boolean
   /** The entrypoint and command, joined with spaces. */
@@ -80,15 +80,15 @@ export interface Service {
   readonly environment: readonly Setting[]
   readonly envFiles: readonly string[]
   /** The paths that must exist for compose to start the service. Paths that contain an unknown variable are omitted. */
-  readonly needs: readonly NeededPath[]
+  readonly needs: readonly RequiredPath[]
   readonly extendsAnother: boolean
   readonly profiles: readonly string[]
   /** The ports that are published on all interfaces. */
-  readonly openPorts: readonly Written[]
+  readonly openPorts: readonly LocatedText[]
   /** The host path of each volume. */
-  readonly mounts: readonly Written[]
+  readonly mounts: readonly LocatedText[]
   /** Added capabilities, and `privileged`. */
-  readonly privileges: readonly Written[]
+  readonly privileges: readonly LocatedText[]
 }
 
 /** A location that defines an Airflow connection or variable. */
@@ -101,7 +101,7 @@ export interface Definition {
    * Python scripts count as `database`.
    */
   readonly store: 'hub' | 'vault' | 'environment' | 'database'
-  readonly at: FilePlace | string
+  readonly at: FilePosition | string
 }
 
 /** A secret that is stored in Vault, or that a script writes to Vault. */
@@ -110,7 +110,7 @@ export interface VaultSecret {
   readonly path: string
   /** The secret's field names, or undefined if they cannot be determined. */
   readonly fields: readonly string[] | undefined
-  readonly at: FilePlace | string
+  readonly at: FilePosition | string
 }
 
 /** A Vault folder that contains connections or variables. */
@@ -119,7 +119,7 @@ export interface VaultFolder {
   readonly mount: string
   readonly path: string
   readonly isVersioned: boolean
-  readonly at: FilePlace
+  readonly at: FilePosition
 }
 
 /** The settings of a VaultBackend. */
@@ -137,12 +137,12 @@ export interface ManagedSetting {
   readonly written: string
   /** The source text of the value, which may be an expression. */
   readonly text: string
-  readonly at: FilePlace
+  readonly at: FilePosition
 }
 
 export interface ManagedFacts {
   /** The files that indicate a managed service, each with the Airflow version that it specifies. */
-  readonly environments: { service: ManagedService; at: FilePlace; airflow: string | undefined }[]
+  readonly environments: { service: ManagedService; at: FilePosition; airflow: string | undefined }[]
   readonly settings: ManagedSetting[]
 }
 
@@ -158,13 +158,13 @@ export interface FileFacts {
   /**
    * Container images from compose services, `FROM` lines and Helm values, with variables replaced by their defaults.
    */
-  readonly images: Written[]
+  readonly images: LocatedText[]
   /** The users that containers run as. */
-  readonly users: (Written & { readonly service?: string })[]
+  readonly users: (LocatedText & { readonly service?: string })[]
   /** The names of build arguments. */
-  readonly buildArguments: Written[]
+  readonly buildArguments: LocatedText[]
   /** Lines from requirements files, and commands that install packages. */
-  readonly packages: Written[]
+  readonly packages: LocatedText[]
   readonly definitions: Definition[]
   /** Passwords found in connection and variable files, `airflow` commands, Helm values and Kubernetes Secrets. */
   readonly passwords: Password[]
@@ -173,25 +173,25 @@ export interface FileFacts {
    * variables are enabled.
    */
   readonly charts: {
-    readonly at: FilePlace
+    readonly at: FilePosition
     readonly isOfficial: boolean
     readonly switches: Readonly<Record<string, boolean>>
   }[]
   /** The Airflow options that plenum.yaml stores in Vault. */
-  readonly hubOptions: Written[]
+  readonly hubOptions: LocatedText[]
   readonly vaultSecrets: VaultSecret[]
   /** The Vault folders where plenum.yaml stores its entries. Empty with `teams: apart`. */
   readonly hubFolders: VaultFolder[]
   /** The Airflow versions declared in plenum.yaml files. */
   readonly hubVersions: string[]
   /** Locations where a script or chart starts a Vault dev server. */
-  readonly devServers: FilePlace[]
+  readonly devServers: FilePosition[]
   /** Locations where a Vault listener has TLS disabled. */
-  readonly plainListeners: FilePlace[]
+  readonly plainListeners: FilePosition[]
   /** Names of Python dicts that contain secrets backend settings but are never passed to Airflow. */
-  readonly idleSettings: Written[]
+  readonly idleSettings: LocatedText[]
   /** Files that could not be parsed, each with the reason. */
-  readonly unread: Written[]
+  readonly unread: LocatedText[]
 }
 
 /** All facts about a project. The lists inherited from `FileFacts` exclude inactive files such as `*.bak`. */

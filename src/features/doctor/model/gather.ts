@@ -10,10 +10,10 @@ import { readDagLiterals } from './read/dag-literals.ts'
 import { kindOfFile, readFile } from './read/file.ts'
 import { readManaged } from './read/managed.ts'
 import { readWrites } from './read/python-writes.ts'
-import { readPythonSetUp, SETS_VAULT_UP } from './read/vault-files.ts'
+import { readPythonSetUp, VAULT_SETUP_CODE } from './read/vault-files.ts'
 
 export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
-  const [used, unused] = [noFacts(), noFacts()]
+  const [used, unused] = [emptyFileFacts(), emptyFileFacts()]
   const kinds = new Map(files.paths.map((path) => [path, kindOfFile(path)]))
   const read = (path: string): string | undefined => (kinds.has(path) ? files.read(path) : undefined)
   // Read environment files first, because compose files refer to them.
@@ -27,7 +27,7 @@ export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
     path,
     get text() {
       const text = read(path) ?? ''
-      if (path.endsWith('.py') && SETS_VAULT_UP.test(text)) setUps.add(path)
+      if (path.endsWith('.py') && VAULT_SETUP_CODE.test(text)) setUps.add(path)
       return text
     },
   })
@@ -104,7 +104,7 @@ function definitionOf({ name, at }: Setting): Definition[] {
   return [{ kind: kind === 'CONN' ? 'connection' : 'variable', id: id.toLowerCase(), store: 'environment', at }]
 }
 
-function noFacts(): FileFacts {
+function emptyFileFacts(): FileFacts {
   return {
     settings: [],
     nestedSettings: [],

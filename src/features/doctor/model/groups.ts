@@ -28,12 +28,12 @@ const GROUPINGS: ReadonlyMap<string, Grouping> = new Map<string, Grouping>([
  * Code that reads `AIRFLOW_CONN_*` or `AIRFLOW_VAR_*` directly often does so for dozens of names, so these findings are
  * grouped per project.
  */
-const OWN_NAMES: Grouping = {
+const AIRFLOW_ENV_GROUPING: Grouping = {
   by: 'project',
   text: (ids) => `code reads ${ids} from the environment, which stops working once they move to Vault`,
 }
 const MAX_IDS = 4
-const MAX_APART = 8
+const MAX_UNGROUPED = 8
 
 /** Returns one finding per group, positioned at the group's first location. */
 export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding[] {
@@ -46,7 +46,7 @@ export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding
   return [...groups.values()].flatMap(([first, ...rest]) => {
     if (first === undefined || rest.length === 0) return first ?? []
     // Keep a chart's passwords separate: they belong to different systems, and each has its own fix.
-    if (first.code === 'connection-password-in-repository' && first.hint !== undefined && rest.length < MAX_APART)
+    if (first.code === 'connection-password-in-repository' && first.hint !== undefined && rest.length < MAX_UNGROUPED)
       return [first, ...rest]
     const ids = [...new Set([first, ...rest].map(({ id }) => id))]
     const list = ids.slice(0, MAX_IDS).join(', ') + (ids.length > MAX_IDS ? ', …' : '')
@@ -56,5 +56,5 @@ export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding
 }
 
 function groupingOf({ code, severity }: DoctorFinding): Grouping | undefined {
-  return code === 'secret-read-from-environment' && severity === 'error' ? OWN_NAMES : GROUPINGS.get(code)
+  return code === 'secret-read-from-environment' && severity === 'error' ? AIRFLOW_ENV_GROUPING : GROUPINGS.get(code)
 }

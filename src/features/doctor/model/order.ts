@@ -6,7 +6,7 @@ import { RULES } from './rules/index.ts'
 
 export const LEVELS: readonly Level[] = ['error', 'warning', 'note']
 
-export function inOrder(findings: readonly DoctorFinding[]): DoctorFinding[] {
+export function sortDoctorFindings(findings: readonly DoctorFinding[]): DoctorFinding[] {
   const ranks = new Map<string, number>(RULES.map(({ code }, index) => [code, index]))
   const rank = ({ code }: DoctorFinding): number => ranks.get(code) ?? ranks.size
   const words = new Intl.Collator('en', { numeric: true })

@@ -1,5 +1,5 @@
 /** Infers a file's purpose from its path. The purpose affects the level of the findings in that file. */
-import type { FilePlace } from '../../../base/findings/index.ts'
+import type { FilePosition } from '../../../base/findings/index.ts'
 import type { Facts, Service } from './facts.ts'
 import type { Level } from './rule.ts'
 
@@ -10,15 +10,15 @@ const SAMPLE =
 const LOCAL = /(?:^|[/._-])(?:dev|development|local|override|devcontainer)(?:[/._-]|$)/i
 
 /** Checks whether the file is a test or CI configuration, or a template that users copy and fill in. */
-export function isSample({ file }: FilePlace): boolean {
+export function isSample({ file }: FilePosition): boolean {
   return SAMPLE.test(file)
 }
 
-export function noteInSample(at: FilePlace): Level | undefined {
+export function noteInSample(at: FilePosition): Level | undefined {
   return isSample(at) ? 'note' : undefined
 }
 
-export function noteInDevelopment(at: FilePlace): Level | undefined {
+export function noteInDevelopment(at: FilePosition): Level | undefined {
   return LOCAL.test(at.file) ? 'note' : noteInSample(at)
 }
 
@@ -26,7 +26,7 @@ export function noteInDevelopment(at: FilePlace): Level | undefined {
  * Lowers a finding to a note for containers other than Airflow's. They run no DAG code, so their privileges matter
  * less.
  */
-export function noteOutsideAirflow({ isAirflow }: Pick<Service, 'isAirflow'>, at: FilePlace): Level | undefined {
+export function noteOutsideAirflow({ isAirflow }: Pick<Service, 'isAirflow'>, at: FilePosition): Level | undefined {
   return isAirflow ? noteInDevelopment(at) : 'note'
 }
 
@@ -39,6 +39,6 @@ export function inRepository<List extends 'settings' | 'passwords'>(facts: Facts
   return [...facts[list], ...facts.unused[list], ...(nested as Facts[List])].filter(({ at }) => facts.isShared(at.file))
 }
 
-export function placeName(at: FilePlace | string): string {
+export function placeName(at: FilePosition | string): string {
   return typeof at === 'string' ? at : `${at.file}:${at.line}`
 }

@@ -2,7 +2,7 @@
  * A rule is a pure function from facts to the locations of problems. The general explanation of each rule is in
  * `src/base/findings`.
  */
-import type { FilePlace, FindingCode } from '../../../base/findings/index.ts'
+import type { FilePosition, FindingCode } from '../../../base/findings/index.ts'
 import type { Facts } from './facts.ts'
 
 export type Level = 'error' | 'warning' | 'note'
@@ -12,7 +12,7 @@ export interface Hit {
    * A position in a file, whose path is relative to the project folder and uses `/`. A string describes a location that
    * is not a file, such as a Vault path.
    */
-  readonly at: FilePlace | string
+  readonly at: FilePosition | string
   /**
    * The id, setting or service that the finding is about. A baseline identifies a finding by this id, the code and the
    * file.
@@ -38,7 +38,7 @@ export interface DoctorFinding {
   readonly severity: Level
   /** The human-readable location, such as `.env:12:1`. */
   readonly where: string
-  readonly at: FilePlace | undefined
+  readonly at: FilePosition | undefined
   readonly id: string | undefined
   readonly text: string
   readonly hint: string | undefined

@@ -9,7 +9,7 @@ export function withDefaults(text: string): string {
 }
 
 /** Expands the variables in `text` from `known`. Returns `text` unchanged if any variable is unknown. */
-export function filledIn(text: string, known: ReadonlyMap<string, string>): string {
+export function expandKnownVariables(text: string, known: ReadonlyMap<string, string>): string {
   const filled = interpolate(text, (name) => known.get(name))
   return filled.kind === 'text' && !filled.hasUnset ? filled.text : text
 }
@@ -52,6 +52,6 @@ export function loginOf(text: string): { readonly password: string; readonly hos
 }
 
 /** Checks whether the host is this machine, or a name that resolves only inside a compose network or a cluster. */
-export function isNearHost(host: string): boolean {
+export function isLocalOrClusterHost(host: string): boolean {
   return !host.includes('.') || /^127\.|\.(?:svc|cluster\.local|localhost|docker\.internal)$/.test(host)
 }

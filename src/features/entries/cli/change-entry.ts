@@ -27,7 +27,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { AddConnectionFlags, AddSecretFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
 
 /** State that is preserved across retries. */
-interface Memory {
+interface RetryState {
   typed?: Sensitive<string>
   /** Calls `enter` on the first attempt, and returns the saved input (`typed`) on retries. */
   once(enter: () => Promise<Sensitive<string>>): Promise<Sensitive<string>>
@@ -92,10 +92,10 @@ export function rename(options: ChangeFlags, screen: Screen, name: string, newNa
 function change(
   options: ChangeFlags,
   screen: Screen,
-  work: (hub: OpenHub, how: ChangeOptions, memory: Memory) => Promise<EntryChanged>,
+  work: (hub: OpenHub, how: ChangeOptions, memory: RetryState) => Promise<EntryChanged>,
 ): Promise<number> {
   const { yes = false, dryRun = false } = options
-  const memory: Memory = {
+  const memory: RetryState = {
     processEnv: options.processEnv,
     async once(enter) {
       // With --json or a redirected stderr, the user could type a value but not confirm it, so require confirmation
@@ -135,7 +135,12 @@ async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolea
   return true
 }
 
-async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>, screen: Screen): Promise<boolean> {
+async function prepareRetry(
+  code: string,
+  memory: RetryState,
+  typed: Sensitive<string>,
+  screen: Screen,
+): Promise<boolean> {
   const { io } = screen
   const isInputError =
     code.startsWith('hub-') || ['entry-value', 'entry-decided-elsewhere', 'entry-not-editable'].includes(code)

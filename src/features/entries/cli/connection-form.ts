@@ -5,7 +5,7 @@
  */
 import { fieldLabelled, type FormField, formOf, normalizeConnType } from '../../../airflow/index.ts'
 import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { badValue } from '../../../core/entries/change-fields.ts'
 import { askSecret, askText, askYesNo, NOT_SAVED } from '../../../terminal/question.ts'
@@ -28,11 +28,11 @@ export async function enterConnection(
   if (options.uri === true || options.fromFile !== undefined || (!interactive && options.type === undefined)) {
     if ([...PLAIN, ...OTHER].every((name) => options[name] === undefined))
       return enterValue('URI or JSON of the connection', true, screen, signal, options.fromFile)
-    throw wrongCall('missing connection type', 'pass --type with a value such as postgres, http or generic')
+    throw usageError('missing connection type', 'pass --type with a value such as postgres, http or generic')
   }
   const given = objectIn(options.extra ?? '{}')
   if (given === undefined)
-    throw wrongCall('--extra is not a JSON object', `use a format such as --extra '{"sslmode": "require"}'`)
+    throw usageError('--extra is not a JSON object', `use a format such as --extra '{"sslmode": "require"}'`)
   if (options.port !== undefined && options.port !== '' && parsePort(options.port) === undefined)
     throw badValue('invalid --port', `expected ${PORT_TEXT}`)
   const type = options.type ?? (await askType(io))
@@ -49,7 +49,7 @@ export async function enterConnection(
     const [name, key] = fieldLabelled(type, flag) ?? []
     if (name === undefined) throw notForType(flag, type)
     if (key === undefined ? fields.has(name) : extra.has(key))
-      throw wrongCall(`${flag} and --${name} set the same field`, 'pass only one of these options')
+      throw usageError(`${flag} and --${name} set the same field`, 'pass only one of these options')
     if (key === undefined) fields.set(name, value)
     else extra.set(key, value)
   }
@@ -71,16 +71,16 @@ export async function enterConnection(
       const hasKey = extra.has(form.keyPair ?? '') || extra.has('private_key_file')
       if (field.name === 'password' && form.keyPair !== undefined && !fields.has('password') && !hasKey)
         useKey(form.keyPair, await askKeyPair(screen))
-      await fillIn(fields, field, (answer) => complaintOf(type, [field.name], answer), io)
+      await promptForField(fields, field, (answer) => validateAnswer(type, [field.name], answer), io)
     }
     for (const field of form.extra.filter(({ name }) => name !== form.keyPair))
-      await fillIn(extra, field, (answer) => complaintOf(type, ['extra', field.name], answer), io)
+      await promptForField(extra, field, (answer) => validateAnswer(type, ['extra', field.name], answer), io)
   }
   return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
 }
 
 function notForType(flag: string, type: string): Error {
-  return wrongCall(
+  return usageError(
     `${flag} does not apply to a connection of type ${normalizeConnType(type)}`,
     'check --type, or use --extra',
   )
@@ -95,7 +95,7 @@ async function askType(io: Io): Promise<string> {
   return problemOf(type, new Map()) === undefined ? type : type.toLowerCase()
 }
 
-async function fillIn(
+async function promptForField(
   values: Map<string, Json>,
   { name, label, kind, isSecret, isUsual }: FormField,
   check: (answer: string) => string | undefined,
@@ -109,7 +109,7 @@ async function fillIn(
   if (answer !== '') values.set(name, answer)
 }
 
-function complaintOf(type: string, keys: readonly string[], answer: string): string | undefined {
+function validateAnswer(type: string, keys: readonly string[], answer: string): string | undefined {
   if (answer === '') return undefined
   if (keys[0] === 'port') return parsePort(answer) === undefined ? `The port must be ${PORT_TEXT}` : undefined
   return problemOf(type, new Map([[joinFieldPath(keys), answer]]))?.text

@@ -1,5 +1,5 @@
 /** Implements `plenum history`: lists the versions of one entry, or the hub's recent changes. */
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { table } from '../../../base/text/table.ts'
@@ -23,7 +23,10 @@ export function history(options: HistoryFlags, screen: Screen, name: string | un
 
 async function listVersions(options: HistoryFlags, screen: Screen, name: string): Promise<number> {
   if ((options.project ?? options.since ?? options.limit) !== undefined)
-    throw wrongCall('--project, --since and --limit cannot be used with an id', "omit the id to list the hub's changes")
+    throw usageError(
+      '--project, --since and --limit cannot be used with an id',
+      "omit the id to list the hub's changes",
+    )
   const hub = openHub(options, screen, 'unchecked')
   const versions = await interruptible((signal) => entryHistory(hub, name, { observer: screen, signal }))
   const cells = (at: string | null, writer: Writer) => [

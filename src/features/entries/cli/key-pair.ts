@@ -62,7 +62,7 @@ async function keyPairOf(
 ): Promise<KeyPair> {
   const key = pem.map((text) => Buffer.from(`${text.trimEnd()}\n`).toString('base64'))
   if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.reveal())) {
-    if (!opens(pem, ''))
+    if (!canLoadKey(pem, ''))
       throw badValue('not a private key in PEM format', 'use the private key file, such as rsa_key.p8')
     // Airflow's Snowflake hook uses the password as the passphrase, and fails if the key is not encrypted.
     if (given !== undefined)
@@ -71,13 +71,13 @@ async function keyPairOf(
   }
   if (given === undefined && screen.interactive) {
     const complaintOf = (answer: string) =>
-      answer === '' || opens(pem, answer) ? undefined : 'Wrong passphrase (leave empty to choose another key)'
+      answer === '' || canLoadKey(pem, answer) ? undefined : 'Wrong passphrase (leave empty to choose another key)'
     const passphrase = await askSecret('Passphrase', screen.io, { hint: NOT_SAVED, complaintOf })
     if (passphrase.reveal() !== '') return { key, passphrase }
     throw badValue('the private key is encrypted', 'enter its passphrase')
   }
   if (given === undefined) throw badValue('the private key is encrypted', 'pass its passphrase with --password-stdin')
-  if (!opens(pem, given.reveal()))
+  if (!canLoadKey(pem, given.reveal()))
     throw badValue('the passphrase does not decrypt the private key', 'check the passphrase and the key file')
   return { key, passphrase: given }
 }
@@ -85,7 +85,7 @@ async function keyPairOf(
 /**
  * Checks whether the key can be loaded with this passphrase. Trims the passphrase, as Airflow's Snowflake hook does.
  */
-function opens(pem: Sensitive<string>, passphrase: string): boolean {
+function canLoadKey(pem: Sensitive<string>, passphrase: string): boolean {
   try {
     createPrivateKey({ key: pem.reveal(), format: 'pem', passphrase: passphrase.trim() })
     return true

@@ -1,6 +1,6 @@
 /** Collects the fields of a new service secret from prompts, a file or standard input. */
 import { problemsOfFields, joinFieldPath } from '../../../hub/index.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import type { Io } from '../../../terminal/io.ts'
@@ -18,12 +18,12 @@ export async function enterSecret(
   signal: AbortSignal,
 ): Promise<Sensitive<string>> {
   if (!names.every((name) => FIELD_NAME.test(name)))
-    throw wrongCall('invalid --field: expected only a field name', FIELD_RULE)
+    throw usageError('invalid --field: expected only a field name', FIELD_RULE)
   if (screen.interactive && fromFile === undefined) return askFields(names, screen.io)
   const [name, ...more] = names
   if (name === undefined) return enterValue('fields as a JSON object', true, screen, signal, fromFile)
   if (more.length > 0)
-    throw wrongCall(
+    throw usageError(
       'only one --field can be read from a file or standard input',
       'to set several fields, omit --field and provide a JSON object',
     )

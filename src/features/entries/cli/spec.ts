@@ -17,7 +17,7 @@ import {
 const ID = { '<id>': 'conn_id, variable key or PROJECT/SECRET; use connection:ID or variable:ID if ambiguous' } as const
 const VALUE_HINT =
   'values cannot be passed as arguments: omit the value to be prompted for it, or pipe it to standard input'
-const see = () => import('./see-entries.ts')
+const see = () => import('./view-entries.ts')
 const change = () => import('./change-entry.ts')
 
 function checkVersion(text: string): number {

@@ -1,5 +1,5 @@
 /** Implements `plenum export`: checks the destination, writes the export and reports any entries that were omitted. */
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { titleOf } from '../../../core/entries/entry.ts'
@@ -20,8 +20,8 @@ export async function exportCommand(
   const { project, quoting } = options
   const out = options.out === '-' ? undefined : options.out
   if (quoting !== undefined && format !== 'dotenv')
-    throw wrongCall('--quoting applies only to the dotenv format', 'omit --quoting')
-  if (out === '') throw wrongCall('--out is empty', 'specify a file path')
+    throw usageError('--quoting applies only to the dotenv format', 'omit --quoting')
+  if (out === '') throw usageError('--out is empty', 'specify a file path')
   const hub = openHub(options, screen, 'unchecked')
   if (out === undefined) checkStdout(options, screen)
   else checkFile(out, options)
@@ -51,7 +51,7 @@ export async function exportCommand(
 
 function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): void {
   if (json)
-    throw wrongCall('--json requires --out, because it prints a report instead of the export', 'pass --out FILE')
+    throw usageError('--json requires --out, because it prints a report instead of the export', 'pass --out FILE')
   if (stdout.isTTY === true && options.reveal !== true)
     throw refused(
       'refusing to print secrets to a terminal',

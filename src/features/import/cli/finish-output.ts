@@ -2,7 +2,7 @@
  * Output for a clean-up: the plan shown before confirmation, the result, and the `--json` document. None of it contains
  * secret values.
  */
-import type { ByHand, FinishOutcome, FinishPlan, LeftPlace } from '../../../sources/clean-up/index.ts'
+import type { ManualStep, FinishOutcome, FinishPlan, SkippedLocation } from '../../../sources/clean-up/index.ts'
 import type { ServiceReader } from '../../../sources/read/index.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
@@ -20,7 +20,7 @@ export function extentOf({ files, rows, database }: Extent): string {
   return [...files, ...(rows > 0 ? [`${plural(rows, 'row')}${inDatabase}`] : [])].join(', ')
 }
 
-export function tellFinishPlan({ files, rows, byHand, left }: FinishPlan, screen: Screen): void {
+export function reportFinishPlan({ files, rows, byHand, left }: FinishPlan, screen: Screen): void {
   for (const { diff, notes } of files) {
     screen.print(diff)
     for (const note of notes) screen.warn(note)
@@ -35,7 +35,7 @@ export function tellFinishPlan({ files, rows, byHand, left }: FinishPlan, screen
     .filter(({ reason }) => reason !== 'still-read')
     .map(({ kind, id, where, text }) => [`! ${kind}`, `${id}  not removed from ${where}: ${text}`])
   for (const line of table(stuck, { minWidths: ['! connection'.length] })) screen.insist(line)
-  tellStillRead(
+  reportStillRead(
     left.filter(({ reason }) => reason === 'still-read'),
     screen,
   )
@@ -44,7 +44,7 @@ export function tellFinishPlan({ files, rows, byHand, left }: FinishPlan, screen
 
 const MAX_ROWS = 40
 
-function tellStillRead(places: readonly LeftPlace[], screen: Screen): void {
+function reportStillRead(places: readonly SkippedLocation[], screen: Screen): void {
   if (places.length === 0) return
   screen.print('not removed, because the programs that use these values do not read Vault:')
   const rows = places.slice(0, MAX_ROWS).map(({ name = '', where, text }) => [`  = ${name}`, `${where}: ${text}`])
@@ -57,7 +57,7 @@ function tellStillRead(places: readonly LeftPlace[], screen: Screen): void {
  * Warns if no compose service configures Airflow's secrets backend, which is why its connections and variables are not
  * removed.
  */
-export function warnOfAirflow(services: readonly ServiceReader[], screen: Screen): void {
+export function warnIfBackendUnset(services: readonly ServiceReader[], screen: Screen): void {
   const airflow = services.filter(({ mayRunAirflow, variables }) => mayRunAirflow && variables.some(isForAirflow))
   const hasBackend = airflow.some(({ variables }) => variables.some(({ name }) => name === 'AIRFLOW__SECRETS__BACKEND'))
   if (airflow.length === 0 || hasBackend) return
@@ -72,11 +72,11 @@ function isForAirflow({ name }: ServiceReader['variables'][number]): boolean {
   return name.startsWith('AIRFLOW_')
 }
 
-function byHandText({ where, ids, text }: ByHand): string {
+function byHandText({ where, ids, text }: ManualStep): string {
   return `! manual step: ${where.join(', ')} (${ids.slice(0, 5).join(', ')}${ids.length > 5 ? ', …' : ''}): ${text}`
 }
 
-export function tellOutcome(outcome: FinishOutcome, screen: Screen): void {
+export function reportFinishOutcome(outcome: FinishOutcome, screen: Screen): void {
   screen.say(`cleaned up: ${extentOf(outcome) || 'nothing was left to remove'}`)
   screen.say(`to undo the clean-up, pass \`--undo ${outcome.id}\` (the undo record is stored in Vault)`)
   for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)

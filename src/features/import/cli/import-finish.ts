@@ -8,8 +8,8 @@ import type { ImportOptions, ImportSource } from '../options.ts'
 import { openImport } from '../selection.ts'
 import { requireImported } from '../import-hub.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
-import { extentOf, finishDocument, tellFinishPlan, tellOutcome, warnOfAirflow } from './finish-output.ts'
-import { tellSelection } from './report.ts'
+import { extentOf, finishDocument, reportFinishPlan, reportFinishOutcome, warnIfBackendUnset } from './finish-output.ts'
+import { reportSelection } from './report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -22,14 +22,14 @@ export async function finishCommand(
 ): Promise<number> {
   return interruptible(async (signal) => {
     const first = await openImport(source, paths, options, screen, signal)
-    tellSelection(first, options, screen)
+    reportSelection(first, options, screen)
     const current = requireImported(first.hub, 'finish')
     const { plan, continued, outcome, isApproved } = await cleanUp(current, first, {
       source,
       paths,
       options,
-      tell: (event) => tell(event, screen),
-      approve: (question) => confirmOrFail(whatIsAsked(question), options, screen),
+      tell: (event) => reportCleanUpEvent(event, screen),
+      approve: (question) => confirmOrFail(confirmationText(question), options, screen),
       observer: screen,
       signal,
     })
@@ -40,18 +40,18 @@ export async function finishCommand(
   })
 }
 
-function tell(event: CleanUpEvent, screen: Screen): void {
+function reportCleanUpEvent(event: CleanUpEvent, screen: Screen): void {
   switch (event.kind) {
     case 'interrupted':
       if (event.isOwn) screen.say(`an earlier clean-up was interrupted: ${extentOf(event.index)}`)
-      else tellOthers(event.index, screen)
+      else warnAboutOtherCleanUp(event.index, screen)
       return
     case 'continued':
-      tellOutcome(event.outcome, screen)
+      reportFinishOutcome(event.outcome, screen)
       return
     case 'planned':
-      tellFinishPlan(event.plan, screen)
-      warnOfAirflow(event.services, screen)
+      reportFinishPlan(event.plan, screen)
+      warnIfBackendUnset(event.services, screen)
   }
 }
 
@@ -59,7 +59,7 @@ function tell(event: CleanUpEvent, screen: Screen): void {
  * Warns about an interrupted clean-up of another source or database, which can be resumed only by running the command
  * for that source.
  */
-function tellOthers({ id, source, database }: UndoIndex, screen: Screen): void {
+function warnAboutOtherCleanUp({ id, source, database }: UndoIndex, screen: Screen): void {
   const databaseLabel = database === undefined ? '' : `, ${database.label},`
   screen.warn(
     `a clean-up of ${source}${databaseLabel} was interrupted (${id})`,
@@ -67,7 +67,7 @@ function tellOthers({ id, source, database }: UndoIndex, screen: Screen): void {
   )
 }
 
-function whatIsAsked(question: CleanUpQuestion): string {
+function confirmationText(question: CleanUpQuestion): string {
   if (question.kind === 'continue') return `resume the clean-up ${question.id}`
   const { rows, files } = question.plan
   return [
@@ -82,7 +82,7 @@ function conclude(
   outcome: FinishOutcome | undefined,
   screen: Screen,
 ): number {
-  if (outcome !== undefined) tellOutcome(outcome, screen)
+  if (outcome !== undefined) reportFinishOutcome(outcome, screen)
   else if (continued.length === 0) screen.say(plan.byHand.length > 0 ? 'nothing was removed' : 'nothing to clean up')
   screen.document(finishDocument(plan, continued, outcome))
   return isCleanedUp({ plan, continued, outcome, isApproved: true }) ? 0 : 1

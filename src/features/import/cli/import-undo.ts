@@ -24,7 +24,7 @@ export async function undoCommand(
   return interruptible(async (signal) => {
     const run: Run = { hub: current, source, paths, options, screen, signal }
     if (options.list === true)
-      return tellRecords(await listCleanUps(current, { port: options.port, observer: screen, signal }), screen)
+      return reportUndoRecords(await listCleanUps(current, { port: options.port, observer: screen, signal }), screen)
     return options.forget === undefined ? undo(run) : forget(run, options.forget)
   })
 }
@@ -44,7 +44,7 @@ const STATES: Readonly<Record<UndoState, string>> = {
   undone: 'undone',
 }
 
-function tellRecords(listed: readonly UndoListed[], screen: Screen): number {
+function reportUndoRecords(listed: readonly UndoListed[], screen: Screen): number {
   if (listed.length === 0) screen.say('no undo records found')
   const rows = listed.map((one) =>
     one.kind === 'incomplete'
@@ -72,7 +72,7 @@ function dateOf(time: number): string {
 }
 
 async function undo({ hub, source, paths, options, screen, signal }: Run): Promise<number> {
-  const approve = maySay(options, screen)
+  const approve = createConfirm(options, screen)
   const outcome = await undoCleanUp(hub, {
     source,
     paths,
@@ -94,7 +94,7 @@ async function undo({ hub, source, paths, options, screen, signal }: Run): Promi
 }
 
 /** Returns a function that asks for confirmation. In a dry run, the function only prints what would be done. */
-function maySay(options: ImportOptions, screen: Screen): (what: string) => Promise<boolean> {
+function createConfirm(options: ImportOptions, screen: Screen): (what: string) => Promise<boolean> {
   return async (what) => {
     if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true
     screen.say(options.dryRun === true ? `would ${what}` : 'nothing was changed')
@@ -103,7 +103,7 @@ function maySay(options: ImportOptions, screen: Screen): (what: string) => Promi
 }
 
 async function forget({ hub, options, screen, signal }: Run, id: string): Promise<number> {
-  const approve = maySay(options, screen)
+  const approve = createConfirm(options, screen)
   const isForgotten = await forgetCleanUp(hub, id, {
     port: options.port,
     observer: screen,

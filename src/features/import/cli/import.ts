@@ -17,16 +17,16 @@ import { shown } from '../../../core/runtime/open-hub.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
 import { keepHeapTight } from '../../../terminal/heap.ts'
 import { readValueFile } from '../../../terminal/input.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { isPipe, STANDARD_INPUT } from '../unedited-files.ts'
 import { modeOf } from './mode.ts'
-import { proofLines, proofSummary, translationWarning } from './outcome.ts'
-import { checkReportFile, tellSelection, writeReport } from './report.ts'
+import { readBackLines, readBackSummary, translationWarning } from './outcome.ts'
+import { checkReportFile, reportSelection, writeReport } from './report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { mayApply } from '../../../terminal/apply-report.ts'
+import { confirmApply } from '../../../terminal/apply-report.ts'
 import { plural } from '../../../base/text/plural.ts'
 
 export async function importCommand(
@@ -44,7 +44,7 @@ export async function importCommand(
   if (mode === 'undo') return (await import('./import-undo.ts')).undoCommand(source, options, screen, paths)
   return interruptible(async (signal) => {
     const opened = await openImport(source, paths, options, screen, signal)
-    const report = tellSelection(opened, options, screen)
+    const report = reportSelection(opened, options, screen)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
       // A file with no entries is normal after a clean-up. Piped input with no entries more likely means a wrong
@@ -63,7 +63,7 @@ export async function importCommand(
 }
 
 async function readPipe({ io }: Screen): Promise<Sensitive<Buffer>> {
-  if (io.stdin.isTTY === true) throw wrongCall('`-` requires piped input, but standard input is a terminal')
+  if (io.stdin.isTTY === true) throw usageError('`-` requires piped input, but standard input is a terminal')
   const text = await interruptible((signal) => readValueFile(STANDARD_INPUT, io, signal))
   return text.map((all) => Buffer.from(`${all}\n`))
 }
@@ -94,10 +94,10 @@ async function runImport(run: Run): Promise<number> {
     dryRun,
     out,
     kubectl: await requestedKubectl(opened.hub.current, options, signal),
-    approve: (plan, where) => mayApply(where, plan, options, screen),
+    approve: (plan, where) => confirmApply(where, plan, options, screen),
     observer: {
       person: screen.person,
-      tell: (event) => tell(event, showingPlans(screen, options.all === true), screen),
+      tell: (event) => reportImportEvent(event, showingPlans(screen, options.all === true), screen),
     },
     signal,
   })
@@ -106,7 +106,7 @@ async function runImport(run: Run): Promise<number> {
   return conclude(run, undefined, dryRun)
 }
 
-function tell(event: OperationEvent, rest: Observer, screen: Screen): void {
+function reportImportEvent(event: OperationEvent, rest: Observer, screen: Screen): void {
   if (event.kind === 'applied')
     for (const line of notDoneLines(event.applied.notDone, screen.newsPaint)) screen.insist(line)
   else if (event.kind === 'declared') screen.say(`${event.isNew ? 'wrote' : 'declared in'} ${shown(event.file)}`)
@@ -122,11 +122,11 @@ function conclude(
   if (outcome !== undefined) {
     const { applied, leftAlone, proof } = outcome
     for (const line of problemLines(leftAlone, paint.warn('!'), paint)) screen.insist(line)
-    for (const line of proofLines(proof, paint)) screen.insist(line)
+    for (const line of readBackLines(proof, paint)) screen.insist(line)
     const translation = translationWarning(proof)
     if (translation !== undefined) screen.warn(translation)
     if (applied !== NOTHING_DONE) screen.say(applySummary(applied))
-    if (proof.length > 0) screen.say(proofSummary(proof))
+    if (proof.length > 0) screen.say(readBackSummary(proof))
     if (opened.hub.current !== undefined) warnOfUntried(opened.hub.current, untriedReaders(proof), screen)
   }
   writeReport(report, outcome, options, screen)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { ArrivalFinding } from '../../../core/verify/index.ts'
-import { isProved } from '../outcome.ts'
+import { isReadBackEqual } from '../outcome.ts'
 import { translationWarning } from './outcome.ts'
 
 const proof = (count: number, translates: boolean): ArrivalFinding[] =>
@@ -16,5 +16,5 @@ it('connection types that Airflow changes when it reads them from Vault are a wa
   expect(translationWarning(proof(3, false))).toBeUndefined()
   expect(translationWarning(proof(1, true))).toContain(' for c0: ')
   expect(translationWarning(proof(7, true))).toContain(' for c0, c1, c2, c3, c4, 2 more: ')
-  expect(isProved(proof(7, true))).toBe(true)
+  expect(isReadBackEqual(proof(7, true))).toBe(true)
 })

@@ -6,7 +6,7 @@ import { untriedReaders } from '../outcome.ts'
 import { plural } from '../../../base/text/plural.ts'
 
 /** Returns a summary such as `1012 of 1012 entries read back from Vault, identical to the source`. */
-export function proofSummary(proof: readonly ArrivalFinding[]): string {
+export function readBackSummary(proof: readonly ArrivalFinding[]): string {
   const equal = proof.filter(({ outcome }) => outcome.kind === 'equal').length
   const untried = untriedReaders(proof)
   if (untried.length > 0)
@@ -30,7 +30,7 @@ export function translationWarning(proof: readonly ArrivalFinding[]): string | u
   return `Airflow changes the connection type of ${named} when reading from Vault ("-" becomes "_", and postgresql becomes postgres), so a hook registered under the original type will not be found`
 }
 
-export function proofLines(proof: readonly ArrivalFinding[], paint: Paint): string[] {
+export function readBackLines(proof: readonly ArrivalFinding[], paint: Paint): string[] {
   const problems = proof.flatMap(({ kind, id, outcome }): AddressProblem[] => {
     const words = OUTCOME_TEXTS[outcome.kind] as (outcome: ArrivalOutcome) => OutcomeText | undefined
     const description = words(outcome)

@@ -4,17 +4,17 @@
  */
 import { extname } from 'node:path'
 import { type ImportReport, importReport, renderReport, renderReportMarkdown } from '../../../sources/read/index.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../../base/system/public-files.ts'
 import { PLAIN, type Screen } from '../../../terminal/screen.ts'
 import type { ImportOptions } from '../options.ts'
 import type { ImportOutcome } from '../outcome.ts'
-import { proofSummary } from './outcome.ts'
+import { readBackSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
 
 /** Prints the report. With `--check`, which imports nothing, prints only the errors from reading the source. */
-export function tellSelection(
+export function reportSelection(
   { readings, selection }: OpenedImport,
   { all = false, check = false }: ImportOptions,
   screen: Screen,
@@ -45,7 +45,7 @@ const WRITERS: Readonly<Record<string, Writer>> = {
  */
 export function checkReportFile({ report }: ImportOptions): void {
   if (report === undefined || WRITERS[extname(report)] !== undefined) return
-  throw wrongCall(
+  throw usageError(
     `--report ${report} has an unsupported file extension`,
     'use a file name that ends in .json, .md or .txt',
   )
@@ -82,5 +82,5 @@ function conclusion(outcome: ImportOutcome | undefined): string {
       one.kind === 'equal' ? [] : [`- ${one.kind}: ${kind}:${id}`],
     ),
   ]
-  return `\n${proofSummary(outcome.proof)}.\n${lines.map((line) => `${line}\n`).join('')}`
+  return `\n${readBackSummary(outcome.proof)}.\n${lines.map((line) => `${line}\n`).join('')}`
 }

@@ -31,7 +31,7 @@ const SELECTION = {
   '--prefer <source>': 'source to use when two sources have different values for an id',
 } as const
 
-const DOING = {
+const ACTION_OPTIONS = {
   '--dry-run': 'show the plan without changing anything',
   ...YES,
   '--overwrite': 'also overwrite entries in Vault that differ from the source',
@@ -70,7 +70,7 @@ const WHAT = {
   },
 } as const
 
-const COMMON = { ...SELECTION, ...DOING } as const
+const COMMON = { ...SELECTION, ...ACTION_OPTIONS } as const
 
 const runImport = async (source: ImportSource, options: ImportOptions, screen: Screen, paths: readonly string[]) =>
   (await import('./import.ts')).importCommand(source, options, screen, paths)

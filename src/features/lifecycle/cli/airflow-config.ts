@@ -5,8 +5,8 @@
 import { type AirflowConfigOptions, configureAirflow } from '../airflow-config.ts'
 import { configureManagedService } from '../managed-config.ts'
 import { type ManagedService, SERVICE_TITLES } from '../../../airflow/index.ts'
-import { callFor, openHub, shown } from '../../../core/runtime/open-hub.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { commandLineFor, openHub, shown } from '../../../core/runtime/open-hub.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { prepareAuthMethods } from './auth-setup.ts'
 import type { AirflowConfigFlags } from './options.ts'
@@ -18,9 +18,9 @@ export async function airflowConfig(
 ): Promise<number> {
   const needsMethod = format === 'helm' || format === 'patch'
   if (!needsMethod && options.setup === true)
-    throw wrongCall('--setup can only be used with the helm and patch formats')
+    throw usageError('--setup can only be used with the helm and patch formats')
   if (!needsMethod && options.reconfigure === true)
-    throw wrongCall('--reconfigure can only be used with the helm and patch formats')
+    throw usageError('--reconfigure can only be used with the helm and patch formats')
   if (format === 'astro' || format === 'mwaa' || format === 'composer') return managedConfig(options, screen, format)
   const hub = openHub(options, screen, 'unchecked')
   const {
@@ -50,7 +50,7 @@ async function managedConfig(options: AirflowConfigFlags, screen: Screen, servic
   screen.say('They replace any secrets backend that the service currently uses.')
   screen.print(config.steps.flatMap(({ text, commands }, index) => [`# ${index + 1}. ${text}`, ...commands]).join('\n'))
   screen.say(
-    `Before you load the file, check the secret ID with \`${callFor('verify', hub)}\`. To confirm that the service can reach Vault, you must run a task on ${title}.`,
+    `Before you load the file, check the secret ID with \`${commandLineFor('verify', hub)}\`. To confirm that the service can reach Vault, you must run a task on ${title}.`,
   )
   screen.document(config)
   return 0

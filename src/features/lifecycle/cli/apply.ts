@@ -3,7 +3,7 @@ import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { reportApplied, mayApply } from '../../../terminal/apply-report.ts'
+import { reportApplied, confirmApply } from '../../../terminal/apply-report.ts'
 import { applyHub } from '../apply.ts'
 import type { ApplyFlags } from './options.ts'
 
@@ -16,7 +16,7 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       atOnce,
       handOver,
       project,
-      approve: (plan, where) => mayApply(where, plan, options, screen),
+      approve: (plan, where) => confirmApply(where, plan, options, screen),
       observer: showingPlans(screen, all),
       signal,
       async afterChanges(endpoint, client) {

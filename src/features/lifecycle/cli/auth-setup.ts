@@ -1,5 +1,5 @@
 /** Checks or sets up Vault's auth methods for `plenum airflow config helm` and `patch`. Prints only to stderr. */
-import { CommandError, describeFailure, wrongCall } from '../../../base/findings/failure.ts'
+import { CommandError, describeFailure, usageError } from '../../../base/findings/failure.ts'
 import { checkAuthMethods, type MethodState, setUpAuthMethod } from '../../../core/kubernetes/auth-setup.ts'
 import { type Kubectl, requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
@@ -21,7 +21,7 @@ export function prepareAuthMethods(
 ): Promise<boolean> {
   const { setup = false, kubernetesHost } = flags
   if (kubernetesHost !== undefined && !(URL.canParse(kubernetesHost) && kubernetesHost.startsWith('https://')))
-    throw wrongCall('--kubernetes-host must be an https URL')
+    throw usageError('--kubernetes-host must be an https URL')
   return interruptible(async (signal) => {
     const { methods, script } = await checkAuthMethods(hub, { ...flags, roles, signal })
     if (setup && methods.length === 0) screen.say('nothing to set up: no role logs in with a service account')
@@ -70,7 +70,7 @@ async function setUp(
   const kubectl = async (): Promise<Kubectl> => {
     const given = await requestedKubectl(hub, flags, signal)
     if (given === undefined)
-      throw wrongCall('--setup requires access to the cluster', 'add --kubectl or --kube-context')
+      throw usageError('--setup requires access to the cluster', 'add --kubectl or --kube-context')
     return given
   }
   try {

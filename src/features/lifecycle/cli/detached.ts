@@ -69,7 +69,7 @@ export async function startDetached(hub: OpenHub, screen: Screen, options: reado
  * Returns the child's observer, which also forwards warnings to the parent. The child's own output goes only to a log
  * file.
  */
-export function warningParent(own: Observer): Observer {
+export function withWarningsToParent(own: Observer): Observer {
   return {
     tell(event) {
       own.tell(event)

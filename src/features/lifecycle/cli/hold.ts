@@ -26,7 +26,7 @@ export async function holdOnDemand(
   return holdServer(reopenHub(hub, 'by-project'), { observer, signal })
 }
 
-export function tellApplied(report: UpReport, screen: Screen): void {
+export function reportStartupApply(report: UpReport, screen: Screen): void {
   if (report.apply.done.length > 0) screen.say(`plenum: ${applySummary(report.apply)}`)
   for (const line of upProblems(report, screen.newsPaint)) screen.insist(line)
 }

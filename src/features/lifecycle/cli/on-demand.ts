@@ -3,7 +3,7 @@
  */
 import { findHub } from '../../../core/runtime/find-hub.ts'
 import type { HubOptions } from '../../../core/runtime/open-hub.ts'
-import { readBytes, textWithGaps } from '../../../base/text/index.ts'
+import { readBytes, decodeLossy } from '../../../base/text/index.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
@@ -20,11 +20,11 @@ export async function withServerOnDemand<T>(
   work: (address: string | undefined) => Promise<T>,
 ): Promise<T> {
   // Look for the `store` key with a regex, so that `plenum exec` can start services without loading the YAML parser.
-  if (!STORE_KEY.test(textWithGaps({ bytes: readBytes(findHub(options.hub).file) }))) return work(undefined)
-  const { holdOnDemand, tellApplied } = await import('./hold.ts')
+  if (!STORE_KEY.test(decodeLossy({ bytes: readBytes(findHub(options.hub).file) }))) return work(undefined)
+  const { holdOnDemand, reportStartupApply } = await import('./hold.ts')
   const held = await interruptible((signal) => holdOnDemand(options, signal, screen))
   try {
-    if (held !== undefined) tellApplied(held.report, screen)
+    if (held !== undefined) reportStartupApply(held.report, screen)
     return await work(held?.endpoint.address)
   } finally {
     await held?.release()

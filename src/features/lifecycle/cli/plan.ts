@@ -3,7 +3,7 @@ import { findingsOfPlan } from '../../../core/reconcile/report-findings.ts'
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { planHub } from '../../../core/reconcile/plan-and-apply.ts'
 import { isEmptyPlan, planDocument, renderPlan } from '../../../core/plan/index.ts'
-import { reportLeftOut } from '../../../terminal/apply-report.ts'
+import { reportSkippedProjects } from '../../../terminal/apply-report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { reportingToCi } from '../../../terminal/ci-report.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -20,7 +20,7 @@ export async function plan(options: PlanFlags, screen: Screen): Promise<number> 
     )
     screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
     screen.document(planDocument(made))
-    const status = reportLeftOut(made, screen) ? 1 : exitCode && !isEmptyPlan(made) ? STATUS_CHANGES : 0
+    const status = reportSkippedProjects(made, screen) ? 1 : exitCode && !isEmptyPlan(made) ? STATUS_CHANGES : 0
     return { status, findings: findingsOfPlan(hub.hub, made) }
   })
 }

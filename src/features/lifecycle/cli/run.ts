@@ -11,7 +11,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
 import { type Ready, runWithAirflow } from '../run.ts'
 import type { RunFlags } from './options.ts'
-import { tellApplied } from './hold.ts'
+import { reportStartupApply } from './hold.ts'
 
 export function run(options: RunFlags, screen: Screen, command: readonly string[]): Promise<number> {
   return exitAsProgram('run', command, screen, async (given) => {
@@ -28,7 +28,7 @@ export function run(options: RunFlags, screen: Screen, command: readonly string[
           interruption.release()
           if (options.project === undefined && ready.project !== undefined && hub.hub.projects.length > 1)
             screen.say(`plenum: using project ${ready.project}, the only project that your login can read`)
-          tell(`${hub.hub.name} (${hub.environment})`, ready, screen)
+          reportReady(`${hub.hub.name} (${hub.environment})`, ready, screen)
         },
       })
     } finally {
@@ -37,9 +37,9 @@ export function run(options: RunFlags, screen: Screen, command: readonly string[
   })
 }
 
-function tell(hub: string, { endpoint, login, report }: Ready, screen: Screen): void {
+function reportReady(hub: string, { endpoint, login, report }: Ready, screen: Screen): void {
   if (report === undefined) for (const warning of login.settings.warnings) warn(screen, warning)
-  else tellApplied(report, screen)
+  else reportStartupApply(report, screen)
   const who =
     login.own === undefined
       ? `role ${shortRoleName(login.role)}`

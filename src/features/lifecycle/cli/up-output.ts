@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { Paint } from '../../../core/plan/index.ts'
-import { findingLines, verifyDocument, verifySums } from '../../../core/verify/index.ts'
+import { findingLines, verifyDocument, verifySummaryLines } from '../../../core/verify/index.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
 import { table } from '../../../base/text/table.ts'
 
@@ -15,7 +15,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
   return [
     ...vaultLines(report),
     ...block('apply', [applySummary(report.apply), ...applyProblems(report, paint)]),
-    ...block('verify', [...verifySums(report.verify), ...findingLines(report.verify, paint)]),
+    ...block('verify', [...verifySummaryLines(report.verify), ...findingLines(report.verify, paint)]),
     ...block('web UI', ['run `plenum ui` to open the hub in your browser']),
     '',
     ...(report.teams === undefined ? airflowLines(report) : teamLines(report.teams, report.airflow)),

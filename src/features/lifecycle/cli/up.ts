@@ -3,19 +3,19 @@
  * With any Vault, it applies plenum.yaml, issues credentials, writes Airflow's settings and verifies the lookups.
  */
 import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
-import { callFor, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import { warnOfUntried } from '../../../core/reconcile/verify-roles.ts'
 import { untriedRoles, withoutUntried } from '../../../core/verify/index.ts'
 import { isAllWell, type UpReport } from '../../../core/reconcile/up-report.ts'
 import { bringUpHere, bringUpThere, placeToBringUp, type StartedHub } from '../up.ts'
 import { renderPlan } from '../../../core/plan/index.ts'
-import { reportFailureToParent, reportToParent, startDetached, warningParent } from './detached.ts'
+import { reportFailureToParent, reportToParent, startDetached, withWarningsToParent } from './detached.ts'
 import { keepHeapModest } from '../../../terminal/heap.ts'
 import { interruptible, watchInterruption } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { DEV_WARNING, renderUp, upDocument, upProblems } from './up-output.ts'
-import { mayApply } from '../../../terminal/apply-report.ts'
+import { confirmApply } from '../../../terminal/apply-report.ts'
 import type { UpFlags } from './options.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
@@ -56,10 +56,10 @@ async function upHere(
   const onHangup = options.reportToParent === true ? () => started?.reopenAudit() : undefined
   const interruption = watchInterruption(process, onHangup)
   const { overwrite, atOnce, port } = options
-  const observer = options.reportToParent === true ? warningParent(screen) : screen
+  const observer = options.reportToParent === true ? withWarningsToParent(screen) : screen
   try {
     started = await bringUpHere(hub, port, { overwrite, atOnce, observer, signal: interruption.signal })
-    tell(started.report, screen)
+    printUpReport(started.report, screen)
     await ready(started.report)
     screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)
     await interruption.arrived
@@ -83,9 +83,9 @@ async function upDetached(
     ...(atOnce === true ? ['--at-once'] : []),
     ...(debug === true ? ['--debug'] : []),
   ])
-  tell(report, screen)
+  printUpReport(report, screen)
   screen.say(
-    `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with \`${callFor('down', hub)}\`. Its data will not be deleted.`,
+    `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with \`${commandLineFor('down', hub)}\`. Its data will not be deleted.`,
   )
   return isAllWell(report) ? 0 : 1
 }
@@ -101,7 +101,7 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
       signal,
       async approve(plan) {
         screen.say(`${renderPlan(plan, { paint: screen.newsPaint, all: false, now: Date.now() })}\n`)
-        return mayApply(endpoint, plan, options, screen)
+        return confirmApply(endpoint, plan, options, screen)
       },
     }),
   )
@@ -109,12 +109,12 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
     screen.say('nothing was changed')
     return 1
   }
-  tell(report, screen)
+  printUpReport(report, screen)
   warnOfUntried(hub, untriedRoles(report.verify), screen)
   return isAllWell({ ...report, verify: withoutUntried(report.verify) }) ? 0 : 1
 }
 
-function tell(report: UpReport, screen: Screen): void {
+function printUpReport(report: UpReport, screen: Screen): void {
   screen.say(renderUp(report, screen.newsPaint))
   if (screen.quiet) for (const line of upProblems(report, screen.newsPaint)) screen.insist(line)
   screen.document(upDocument(report))

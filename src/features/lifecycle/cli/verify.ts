@@ -12,7 +12,7 @@ import { reportingToCi } from '../../../terminal/ci-report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { VerifyFlags } from './options.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { ReleaseReport } from '../../../core/kubernetes/release-findings.ts'
 import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
@@ -28,7 +28,7 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     const verified = await interruptible(async (signal) => {
       const kubectl = (await requestedKubectl(hub, options, signal)) ?? (await offerKubectl(hub, screen, signal))
       if (kubectl === undefined && (place.release ?? place.namespace) !== undefined)
-        throw wrongCall('--release and --namespace require access to the cluster', 'add --kubectl')
+        throw usageError('--release and --namespace require access to the cluster', 'add --kubectl')
       return verifyOpenHub(hub, { python, project, kubectl, ...place, observer, signal })
     })
     const { report, real, release } = verified

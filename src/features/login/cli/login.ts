@@ -1,5 +1,5 @@
 /** `plenum login`: selects the login method, prompts for credentials and reports who is logged in. */
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { describeHolder } from '../../../core/runtime/identity.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
@@ -92,7 +92,7 @@ function chooseMethod(hub: Hub, flags: LoginFlags, previous: LoginMethod | undef
 
 async function askUser({ hub }: LoginTarget, { mount }: LoginFlags, screen: Screen): Promise<LoginMethod> {
   if (screen.io.stdin.isTTY !== true)
-    throw wrongCall(
+    throw usageError(
       'a login method is required when not running in a terminal',
       'add --user NAME, --admin NAME, --invite, --oidc or --token',
     )
@@ -112,7 +112,7 @@ async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, s
     if (screen.io.stdin.isTTY === true)
       return askNewPassword(`New password for ${at.endpoint.address} (12 characters or more)`, screen.io)
     if (rest.length > 0) return sensitive(rest.join('\n'))
-    throw wrongCall(
+    throw usageError(
       'a new password is required when not running in a terminal',
       'pass --password-file FILE, or put the password on the line after the link; the link has not been used',
     )
@@ -135,7 +135,7 @@ async function readSecret(
     ? await askSecret(question, io, { hint: 'nothing was changed' })
     : await readValueFile(file, io, signal)
   if (secret.reveal().trim() !== '') return secret
-  throw wrongCall(`no ${noun} was provided`, 'enter it in a terminal, or pass it on standard input')
+  throw usageError(`no ${noun} was provided`, 'enter it in a terminal, or pass it on standard input')
 }
 
 function trim(text: string): string {

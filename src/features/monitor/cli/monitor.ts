@@ -2,7 +2,7 @@
 import { TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { Monitor } from '../monitor.ts'
 import { setUpMonitor, writeMonitoringFiles } from '../setup.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
@@ -20,7 +20,7 @@ const DAY = 86_400_000
 export function monitor(options: MonitorFlags, screen: Screen): Promise<number> {
   const { once = false, listen, sync = 'none', interval, fullEvery } = options
   if (!once && (options.window < 2 * interval || Math.max(interval, fullEvery) > DAY))
-    throw wrongCall(
+    throw usageError(
       'the monitor would miss failures with these intervals',
       '--window must be at least twice --interval, and --interval and --full-every must be at most 1d',
     )

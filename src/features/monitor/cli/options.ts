@@ -1,5 +1,5 @@
 /** The options of `plenum monitor`. */
-import { parseDuration, parsePlace } from '../../../terminal/arguments.ts'
+import { parseDuration, parseHostAndPort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
 import { AUDIT_LOG } from '../../../terminal/shared-options.ts'
@@ -10,10 +10,10 @@ export const MONITOR_OPTIONS = {
   '--listen <place>': {
     help: 'serve /healthz and /metrics at HOST:PORT, or none to disable',
     default: '127.0.0.1:9466',
-    parse: parsePlace,
+    parse: parseHostAndPort,
   },
   ...AUDIT_LOG,
-  '--sync <place>': { help: 'also monitor the `plenum sync` listening at HOST:PORT', parse: parsePlace },
+  '--sync <place>': { help: 'also monitor the `plenum sync` listening at HOST:PORT', parse: parseHostAndPort },
   '--skip <check...>': { help: 'checks to skip', choices: CHECKS },
   '--interval <duration>': {
     help: 'how often to check seal status, sync and the audit logs',

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { callsOfHub } from '../../../base/text/same-hub.ts'
+import { createHubFlagInserter } from '../../../base/text/hub-flags.ts'
 import { PLAIN } from '../../../terminal/screen.ts'
 import { ALERTS } from '../model/alerts.ts'
 import { alertFindings, notChecked, problem, section, SECTIONS } from '../model/status.ts'
 import { statusLines } from './status-lines.ts'
 
-const style = { paint: PLAIN, calls: callsOfHub({ environment: 'prod' }) }
+const style = { paint: PLAIN, calls: createHubFlagInserter({ environment: 'prod' }) }
 
 it('fits 80 by 24 with any number of problems, and names a command in each section', () => {
   const firing = ALERTS.map((alert) => ({

@@ -7,28 +7,28 @@
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import {
-  foldersAsked,
+  lookupFoldersOf,
   type Hub,
   type HubAccess,
   isMeantFor,
   OBJECT_KINDS,
-  placeOfRole,
+  locationOfRole,
   projectOfRole,
   readersOf,
 } from '../../../hub/index.ts'
-import { NO_SUCH } from '../../../core/verify/checks.ts'
+import { NONEXISTENT_ENTRY } from '../../../core/verify/checks.ts'
 import { type Sample, sample } from './metrics.ts'
 
 /** Returns a function that maps an audit record to the metric samples that it increments. */
-export function lookupJudge(hub: Hub, access: HubAccess): (record: AuditRecord) => Sample[] {
+export function createLookupClassifier(hub: Hub, access: HubAccess): (record: AuditRecord) => Sample[] {
   const readers = readersOf(access)
-  const logins = new Set(readers.map((role) => `auth/${placeOfRole(role).mount}/login`))
+  const logins = new Set(readers.map((role) => `auth/${locationOfRole(role).mount}/login`))
   const declared = new Map(hub.entries.map((entry) => [`${entry.kind}:${entry.id}`, entry]))
   const folders = new Map(
     readers.map((role) => [
       role.name,
       OBJECT_KINDS.flatMap((kind) =>
-        foldersAsked(hub, role.purpose, kind).map((folder, index, all) => ({
+        lookupFoldersOf(hub, role.purpose, kind).map((folder, index, all) => ({
           kind,
           purpose: role.purpose,
           team: projectOfRole(role),
@@ -48,7 +48,7 @@ export function lookupJudge(hub: Hub, access: HubAccess): (record: AuditRecord) 
     if (folder === undefined || (outcome === 'empty' && !folder.isLast)) return []
     const { kind, team, start, purpose } = folder
     const id = path.slice(start.length)
-    if (id === NO_SUCH) return []
+    if (id === NONEXISTENT_ENTRY) return []
     const entry = declared.get(`${kind}:${id}`)
     // A miss for another team's entry means that team isolation works. `plenum verify` also makes such lookups.
     if (outcome === 'empty' && entry !== undefined && !isMeantFor(purpose, entry)) return []

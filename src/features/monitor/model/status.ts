@@ -4,7 +4,7 @@
  * Invariant: a section is `ok` only if all of it was checked.
  */
 import { plural } from '../../../base/text/plural.ts'
-import { callsOfHub } from '../../../base/text/same-hub.ts'
+import { createHubFlagInserter } from '../../../base/text/hub-flags.ts'
 import type { StatusFinding, StatusSection } from '../../../hub/status-format.ts'
 import type { Firing } from './alerts.ts'
 
@@ -26,7 +26,7 @@ export const notChecked = (message: string): StatusFinding => ({ state: 'not-che
 
 /** Adds `-e` to the commands mentioned in the findings, as the terminal output of `plenum status` does. */
 export function withEnvironment(sections: readonly StatusSection[], environment: string): StatusSection[] {
-  const calls = callsOfHub({ environment })
+  const calls = createHubFlagInserter({ environment })
   return sections.map((one) => ({
     ...one,
     findings: one.findings.map(({ state, message, hint }) => ({

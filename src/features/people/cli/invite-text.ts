@@ -1,6 +1,6 @@
 /** Builds the instructions that the operator passes on to a teammate with an invite link. Pure. */
 import { isLoopback } from '../../../core/runtime/endpoint.ts'
-import { callFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
 
 /**
  * Returns the steps for redeeming an invite. `page` is the address of a shared web UI, which forwards requests to
@@ -8,7 +8,7 @@ import { callFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
  */
 export function inviteSteps(hub: OpenHub, name: string, vaultAddress: string, page: string | undefined): string[] {
   const intro = `Ask ${name} to run this in a clone of the hub and paste the link:`
-  const login = `  ${callFor('login --invite', hub)}`
+  const login = `  ${commandLineFor('login --invite', hub)}`
   const browser = `The link also works in a browser${page === undefined ? ' on a machine that runs `plenum ui`' : ''}.`
   if (hub.target.kind === 'remote') return [intro, login, browser]
   const isLocal = isLoopback(vaultAddress)
@@ -18,7 +18,7 @@ export function inviteSteps(hub: OpenHub, name: string, vaultAddress: string, pa
   const { port } = new URL(address)
   return [
     ...steps,
-    `That address is reachable only from this machine, and only while \`${callFor('up', hub)}\` is running. From another machine, ${name} first needs a tunnel:`,
+    `That address is reachable only from this machine, and only while \`${commandLineFor('up', hub)}\` is running. From another machine, ${name} first needs a tunnel:`,
     `  ssh -N -L ${port}:127.0.0.1:${port} THIS-MACHINE`,
     'For a team, a shared Vault is simpler: see docs/people.md.',
   ]

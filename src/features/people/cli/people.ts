@@ -2,7 +2,7 @@
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { ADMINISTRATORS } from '../../../hub/index.ts'
 import { PERSON_ROLES } from '../../../hub/people-roles.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { describeGrant } from '../../../core/people/grants.ts'
 import type { PersonChange } from '../../../core/people/person.ts'
 import { changeGroup, changePerson, listPeople, type PersonChanged } from '../people.ts'
@@ -47,7 +47,7 @@ function describePolicy(name: string): string {
 
 export function grant(kind: 'add' | 'change', name: string, options: AddFlags, screen: Screen): Promise<number> {
   const { role, right = role, project = [], allProjects = false } = options
-  if (right === undefined) throw wrongCall('missing --role <role>', `choose one of: ${PERSON_ROLES.join(', ')}`)
+  if (right === undefined) throw usageError('missing --role <role>', `choose one of: ${PERSON_ROLES.join(', ')}`)
   return changeAccess({ kind, right, projects: allProjects ? 'all' : project }, name, options, screen)
 }
 

@@ -1,8 +1,8 @@
 /** Formats promotion plans and environment comparisons for the terminal. Pure. */
-import type { ComparedEntry, EnvironmentComparison, SecretPlace } from '../../../hub/comparison.ts'
+import type { ComparedEntry, EnvironmentComparison, SecretLocation } from '../../../hub/comparison.ts'
 import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'
-import { changeRow, type Paint, renderRows, returnsHint, returnsText, type Row } from '../../../core/plan/index.ts'
+import { changeRow, type Paint, renderRows, revertsHint, revertsText, type Row } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -35,7 +35,7 @@ export function promotionText(plan: PromotionPlan, paint: Paint, all: boolean): 
 function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, 'text' | 'note' | 'hint'> {
   const { action, reason, follows, versions, gone, leavesHistory, fields, own, returns = [] } = step
   if (action === 'mark') return { text: 'value is up to date; only metadata will be written', note: '', hint: '' }
-  if (reason !== null && returns.length > 0) return { text: visible(reason), note: '', hint: returnsHint(returns) }
+  if (reason !== null && returns.length > 0) return { text: visible(reason), note: '', hint: revertsHint(returns) }
   if (reason !== null) {
     const hint =
       action === 'conflict'
@@ -51,7 +51,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     leavesHistory && `${to} keeps its own history`,
   ]
   const note = follows === 0 ? '' : `(version ${follows} -> ${follows + Math.max(1, versions.length)})`
-  return { text: visible(parts.filter(Boolean).join('; ')), note, hint: visible(returnsText(returns)) }
+  return { text: visible(parts.filter(Boolean).join('; ')), note, hint: visible(revertsText(returns)) }
 }
 
 export function comparisonText(
@@ -85,7 +85,7 @@ function cellText(cell: ComparedEntry['cells'][number]): string {
   return typeof cell === 'number' ? (cell + 9).toString(36).toUpperCase() : cell === 'missing' ? cell : '-'
 }
 
-function placesText(places: readonly SecretPlace[]): string {
+function placesText(places: readonly SecretLocation[]): string {
   const environments = new Map<string, string[]>()
   for (const { environment, kind, id, field } of places) {
     const name = kind === 'variable' ? `variable ${id}` : `${field} of ${kind} ${id}`

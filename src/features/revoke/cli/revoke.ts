@@ -1,7 +1,7 @@
 /** `plenum revoke`: performs, simulates (`--drill`), lifts or lists revocations, and reports the remaining steps. */
 import { shellQuote } from '../../../airflow/index.ts'
 import { plural } from '../../../base/text/plural.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { liftHint } from '../../../core/credentials/revocation-guards.ts'
 import { type Lifted, liftRevocation, listRevocations, type Revocation } from '../lift.ts'
@@ -20,7 +20,7 @@ import { NO_SCRIPT } from '../for-administrator.ts'
 
 export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
-  const wrong = (text: string) => wrongCall(text, 'see `plenum revoke --help`')
+  const wrong = (text: string) => usageError(text, 'see `plenum revoke --help`')
   if (atOnce && !lift) throw wrong('--at-once requires --lift')
   if (name === undefined && (drill || lift || yes || since !== undefined))
     throw wrong('missing name: specify a project, role, person or entry')
@@ -36,20 +36,20 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
   }
   return interruptible(async (signal) => {
     const how = { observer: screen, signal, approve: approving(options, screen) }
-    if (name === undefined) return sayList(await listRevocations(hub, how), screen)
+    if (name === undefined) return printRevocations(await listRevocations(hub, how), screen)
     if (lift) {
       const lifted = await liftRevocation(hub, name, { ...how, atOnce })
-      return lifted.outcome === 'declined' ? declined() : sayLifted(lifted, screen)
+      return lifted.outcome === 'declined' ? declined() : printLifted(lifted, screen)
     }
     const revoked = await revoke(hub, name, { ...how, isDrill: drill, since, auditLogs: auditLog })
-    return revoked === undefined ? declined() : sayRevoked(revoked, screen)
+    return revoked === undefined ? declined() : printRevoked(revoked, screen)
   }).catch((error: unknown) => {
     noScript()
     throw error
   })
 }
 
-function sayList(revocations: readonly Revocation[], screen: Screen): number {
+function printRevocations(revocations: readonly Revocation[], screen: Screen): number {
   screen.document({ revocations })
   if (revocations.length === 0) screen.say('no active revocations; see `plenum revoke --help` for usage')
   for (const { of, at, safeAt, isPending } of revocations)
@@ -59,11 +59,11 @@ function sayList(revocations: readonly Revocation[], screen: Screen): number {
   return 0
 }
 
-function sayLifted(lifted: Lifted, screen: Screen): number {
+function printLifted(lifted: Lifted, screen: Screen): number {
   screen.document(lifted)
   if (lifted.commands !== undefined) {
     const then = lifted.next.map((call) => `; then run \`${call}\` to issue new credentials`).join('')
-    return sayPending(
+    return printPendingScript(
       lifted.commands,
       'the revocation is NOT lifted yet: a confined token cannot write policies',
       then,
@@ -83,7 +83,7 @@ function sayLifted(lifted: Lifted, screen: Screen): number {
  * Prints the administrator's script and reports that it must be run. Only the script goes to stdout, so that it can be
  * saved or piped.
  */
-function sayPending(commands: string, text: string, then: string, screen: Screen): number {
+function printPendingScript(commands: string, text: string, then: string, screen: Screen): number {
   screen.verbatim(commands)
   screen.fail(text, `ask a Vault administrator to run the printed commands${then}`, 'administrator-needed')
   return 1
@@ -93,7 +93,7 @@ function secretIdRow({ role, accessor, createdAt, issuer, machine }: SuspectSecr
   return [role, accessor, isoSecond(createdAt), `issued by ${describeIssuer({ issuer, machine })}`]
 }
 
-function sayRevoked(revoked: Revoked, screen: Screen): number {
+function printRevoked(revoked: Revoked, screen: Screen): number {
   const { of, steps, secretIds, tokens, batchTokensEndAt, notEnded, reach, issued, readers, since } = revoked
   const isDrill = revoked.outcome === 'drill'
   const section = (head: string, lines: readonly string[]) =>
@@ -105,7 +105,7 @@ function sayRevoked(revoked: Revoked, screen: Screen): number {
     of.startsWith('role:') || of.startsWith('project:') ? ` (secret IDs: ${secretIds}, service tokens: ${tokens})` : ''
   screen.document({ ...revoked, readers: readers ?? null })
   if (revoked.commands !== undefined)
-    return sayPending(
+    return printPendingScript(
       revoked.commands,
       `${visible(of)} is NOT revoked yet: ${plural(secretIds, 'secret ID')} destroyed, but existing tokens still work, and nothing was rotated`,
       `; then run \`plenum revoke ${visible(shellQuote(of))}\` again to rotate the secrets and get the report`,

@@ -1,7 +1,7 @@
 /** `plenum rotate`: lists the rotation rules, rotates one entry, or rotates all entries that are due. */
 import { titleOf } from '../../../core/entries/entry.ts'
 import { nameOf } from '../../../core/entries/find.ts'
-import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
+import { type CommandError, usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import type { PlatformLogin } from '../../../hub/index.ts'
 import { type CheckOptions, checkRotations, needsAction } from '../check.ts'
@@ -22,7 +22,7 @@ const NO_RULES = 'no entry has a rotation rule; add one such as `rotate: { every
 
 export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
-  requireFitting(options, id)
+  requireCompatibleFlags(options, id)
   const hub = openHub(options, screen, 'unchecked')
   if (options.schedule !== undefined) return schedule(hub, options, screen)
   const approve: RotateOptions['approve'] = async (rotation, rule) => {
@@ -71,11 +71,11 @@ function needOfFolder({ hub }: OpenHub, { auditLog = [] }: RotateFlags): string 
   return auditLog.length > 0 ? 'the job reads audit logs from that folder' : undefined
 }
 
-function requireFitting(
+function requireCompatibleFlags(
   { due, schedule, wait, after, retired, abandon, ...flags }: RotateFlags,
   id: string | undefined,
 ): void {
-  const wrong = (message: string): CommandError => wrongCall(message, 'see `plenum rotate --help` for examples')
+  const wrong = (message: string): CommandError => usageError(message, 'see `plenum rotate --help` for examples')
   if (due === true && id !== undefined) throw wrong('specify an id or --due, not both')
   if (flags.tested === true && (flags.check !== true || id === undefined))
     throw wrong('--tested requires --check and an id')

@@ -28,7 +28,7 @@ interface Database {
 export function databaseRotator({ kind, connection, admin: adminConnection, users }: Database): Rotator {
   const own = dsnOf(kind, connection)
   const admin = adminConnection && dsnOf(kind, adminConnection)
-  if (admin !== undefined) requireInCharge(admin, own, users)
+  if (admin !== undefined) requireValidAdmin(admin, own, users)
   const server = new DatabaseServer(kind === 'postgres' ? POSTGRES : MYSQL, own, admin)
   const always: Rotator = {
     test: async (one) => void (await server.logIn(one)),
@@ -106,7 +106,7 @@ function scrambled({ login }: Credential): Credential {
   return { login, value: sensitive(`${randomBytes(24).toString('base64url')}${'aZ9-'.repeat(12)}`) }
 }
 
-function requireInCharge(admin: ServerDsn, own: ServerDsn, users: readonly string[]): void {
+function requireValidAdmin(admin: ServerDsn, own: ServerDsn, users: readonly string[]): void {
   if (JSON.stringify(admin.endpoints) !== JSON.stringify(own.endpoints))
     throw new ProviderError('the connection and its admin connection must have the same host and port')
   if (!users.includes(own.user ?? ''))

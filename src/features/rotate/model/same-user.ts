@@ -59,7 +59,7 @@ function fromSettings(pairs: readonly (readonly [string, string])[], type: strin
     {
       user,
       host,
-      port: Number(find(/^port$/)) || usualPort(type),
+      port: Number(find(/^port$/)) || defaultDatabasePort(type),
       password: find(/^(?:password|pwd)$/),
       engine: engineOf(type),
     },
@@ -74,12 +74,12 @@ function fromUrls(text: string): Login[] {
     if (user === undefined) return []
     return hosts.split(',').map((one) => {
       const [, host = one, port] = /^(.*):(\d+)$/.exec(one) ?? []
-      return { user, password, host, port: Number(port) || usualPort(scheme), engine: engineOf(scheme) }
+      return { user, password, host, port: Number(port) || defaultDatabasePort(scheme), engine: engineOf(scheme) }
     })
   })
 }
 
-export function usualPort(type: string): number | undefined {
+export function defaultDatabasePort(type: string): number | undefined {
   const engine = engineOf(type)
   return engine && { postgres: 5432, mysql: 3306 }[engine]
 }

@@ -26,7 +26,7 @@ export interface DevTlsOptions {
 }
 
 /** @throws {CommandError} if one of the files already exists. Other write errors are rethrown unchanged. */
-export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevTls> {
+export async function createDevTls({ folder, names }: DevTlsOptions): Promise<DevTls> {
   // Imported lazily because loading it takes about 250 ms, and only --dev-tls needs it.
   const { issueDevPair } = await import('../../../base/system/issue-certificate.ts')
   const commonName = hostname()
@@ -58,13 +58,14 @@ export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevT
     write(files.keyFile, pair.key, 0o600)
   } catch (error) {
     remove()
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') throw isThere(error, certDir)
+    if (error instanceof Error && 'code' in error && error.code === 'EEXIST')
+      throw devTlsFilesExistError(error, certDir)
     throw error
   }
   return { ...files, remove }
 }
 
-function isThere(cause: Error, folder: string): CommandError {
+function devTlsFilesExistError(cause: Error, folder: string): CommandError {
   return new CommandError(
     'server-dev-tls',
     `${folder} already contains vault-ca.pem, vault-cert.pem or vault-key.pem`,

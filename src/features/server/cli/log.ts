@@ -15,7 +15,7 @@ import {
   type LogEvent,
   type ServingEvent,
 } from '../../../terminal/server-events.ts'
-import { type LineStream, writeUnread } from './unblocked-writer.ts'
+import { type LineStream, createNonBlockingWriter } from './unblocked-writer.ts'
 
 export interface ServerLog {
   tell(event: ServingEvent): void
@@ -41,7 +41,10 @@ const SEVERITY: Readonly<Record<LogLevel, number>> = { trace: 0, debug: 1, info:
 export function openLog({ level, format, stream, now, exit }: LogOptions): ServerLog {
   const lineOf = (entry: LogEvent): string =>
     (format === 'json' ? jsonLine : textLine)(entry, new Date(now()).toISOString())
-  const lines = writeUnread(stream, { lost: (count) => lineOf(logEventOf({ kind: 'lines-lost', count })), exit })
+  const lines = createNonBlockingWriter(stream, {
+    lost: (count) => lineOf(logEventOf({ kind: 'lines-lost', count })),
+    exit,
+  })
   const isNew = onceAMinute(now)
   const levels = new Map<string, LogLevel>()
   let configured = level

@@ -2,11 +2,11 @@
  * The startup banner of `plenum server`. It follows the layout of `vault server` because scripts wait for specific
  * lines. Pure.
  */
-import type { Serving } from './settings.ts'
+import type { ServerSettings } from './settings.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
 export interface Started {
-  readonly serving: Serving
+  readonly serving: ServerSettings
   /** The address of each listener. */
   readonly addresses: readonly string[]
   /** Plenum's version. `vaultVersion` is the version of the Vault API that it implements. */
@@ -15,7 +15,7 @@ export interface Started {
 }
 
 /** The column at which Vault right-aligns the banner's labels. */
-const NAMES_END = 24
+const LABEL_WIDTH = 24
 
 export function startedMessage({ serving, addresses, version, vaultVersion }: Started): string {
   const { listeners, storageType, apiAddress, logLevel } = serving
@@ -30,7 +30,7 @@ export function startedMessage({ serving, addresses, version, vaultVersion }: St
     ['Storage', storageType],
     ['Version', `Plenum v${version}, Vault API v${vaultVersion}`],
   ]
-  const lines = facts.map(([name, value]) => `${name.padStart(NAMES_END)}: ${value}`)
+  const lines = facts.map(([name, value]) => `${name.padStart(LABEL_WIDTH)}: ${value}`)
   return [
     '==> Vault server configuration:',
     '',

@@ -10,7 +10,7 @@
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { CommandError } from '../../../base/findings/failure.ts'
-import { writeWhole } from '../../../base/system/whole-files.ts'
+import { writeAtomically } from '../../../base/system/atomic-write.ts'
 
 export interface PidFile {
   readonly path: string
@@ -34,7 +34,7 @@ export function writePidFile(path: string, pid: number): PidFile {
     })
   }
   const text = String(pid)
-  writeWhole(path, (tempFile) => {
+  writeAtomically(path, (tempFile) => {
     // A killed server with the same process ID may have left this temporary file behind.
     rmSync(tempFile, { force: true })
     writeFileSync(tempFile, text, { mode: 0o644, flag: 'wx' })

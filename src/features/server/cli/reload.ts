@@ -7,19 +7,19 @@
 import type { EmbeddedServer, Listener } from '../../../server/index.ts'
 import { describeFailure } from '../../../base/findings/failure.ts'
 import type { ServerLog } from './log.ts'
-import type { Serving } from './settings.ts'
+import type { ServerSettings } from './settings.ts'
 
-export interface Reloaded {
+export interface ReloadContext {
   readonly server: Pick<EmbeddedServer, 'renewTls'>
   readonly log: ServerLog
   /** The settings that the server was started with. */
-  readonly serving: Serving
+  readonly serving: ServerSettings
   /** Reloads the settings from the flags, the configuration and the files that it references. */
-  readonly settle: () => Serving
+  readonly settle: () => ServerSettings
 }
 
-export function reload({ server, log, serving, settle }: Reloaded): void {
-  let fresh: Serving
+export function reload({ server, log, serving, settle }: ReloadContext): void {
+  let fresh: ServerSettings
   try {
     fresh = settle()
   } catch (error) {
@@ -27,7 +27,7 @@ export function reload({ server, log, serving, settle }: Reloaded): void {
     return
   }
   log.setLevel(fresh.logLevel)
-  for (const what of changedForGood(serving, fresh)) log.tell({ kind: 'restart-needed', what })
+  for (const what of changesNeedingRestart(serving, fresh)) log.tell({ kind: 'restart-needed', what })
   for (const renewal of server.renewTls(fresh.listeners)) {
     const { address } = renewal
     if (renewal.kind === 'kept') log.tell({ kind: 'tls-kept', address, reason: renewal.error.message })
@@ -36,10 +36,10 @@ export function reload({ server, log, serving, settle }: Reloaded): void {
 }
 
 /** Returns the names of the changed settings that only take effect after a restart. */
-function changedForGood(before: Serving, now: Serving): string[] {
-  const parts: readonly (readonly [string, (serving: Serving) => unknown])[] = [
+function changesNeedingRestart(before: ServerSettings, now: ServerSettings): string[] {
+  const parts: readonly (readonly [string, (serving: ServerSettings) => unknown])[] = [
     ['the storage', ({ storage }) => storage],
-    ['the listen addresses', ({ listeners }) => listeners.map(placeOf)],
+    ['the listen addresses', ({ listeners }) => listeners.map(listenAddressOf)],
     ['the lease TTLs', ({ leaseTtl }) => leaseTtl],
     ['user lockout', ({ userLockout }) => userLockout],
     ['the PID file', ({ pidFile }) => pidFile],
@@ -50,6 +50,6 @@ function changedForGood(before: Serving, now: Serving): string[] {
   return parts.filter(([, of]) => JSON.stringify(of(before)) !== JSON.stringify(of(now))).map(([what]) => what)
 }
 
-function placeOf(listener: Listener): unknown {
+function listenAddressOf(listener: Listener): unknown {
   return listener.kind === 'unix' ? listener.path : [listener.host, listener.port, listener.tls !== undefined]
 }

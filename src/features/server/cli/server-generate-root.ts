@@ -11,11 +11,11 @@ import { resolve } from 'node:path'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { type Core, isStoreFolder, openCore, readKeyFile } from '../../../server/index.ts'
 import { configFolder } from '../../../core/runtime/config-folder.ts'
-import { CommandError, systemHint, wrongCall } from '../../../base/findings/failure.ts'
-import { findRun, nearestHub, noneFrom, shown } from '../../../core/runtime/open-hub.ts'
+import { CommandError, systemHint, usageError } from '../../../base/findings/failure.ts'
+import { findRun, nearestHub, hubNotFoundMessage, shown } from '../../../core/runtime/open-hub.ts'
 import { writeTo } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { settleServing } from './settings.ts'
+import { resolveServerSettings } from './settings.ts'
 import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/unseal-shares.ts'
 import type { GenerateRootFlags } from './options.ts'
 
@@ -26,12 +26,12 @@ interface StoreLocation {
 }
 
 export async function generateRoot(options: GenerateRootFlags, screen: Screen): Promise<number> {
-  refuseWrongCall(options)
-  const location = settlePlace(options)
+  checkGenerateRootFlags(options)
+  const location = resolveStoreLocation(options)
   if (!isStoreFolder(location.folder)) throw noStore(`no store found in ${shown(location.folder)}`)
   const out = options.out === undefined ? undefined : new PrivateFile(resolve(options.out))
   try {
-    const token = await makeToken(location, options, screen)
+    const token = await createRootToken(location, options, screen)
     if (out === undefined) {
       // Printing the secret to stdout is the purpose of this command.
       screen.print(token.reveal())
@@ -53,7 +53,7 @@ export async function generateRoot(options: GenerateRootFlags, screen: Screen): 
   return 0
 }
 
-async function makeToken(
+async function createRootToken(
   { folder, auditFolders }: StoreLocation,
   options: GenerateRootFlags,
   screen: Screen,
@@ -97,7 +97,7 @@ async function findKey(core: Core, { shares, keyFile }: GenerateRootFlags, scree
   const own = configFolder({ env: screen.io.env }).unsealKey(storeId)
   if (shares === undefined && existsSync(own)) return fromFile(own)
   if (screen.interactive) return { key: await keyFromTerminal(threshold, screen), from: SHARES }
-  throw wrongCall(
+  throw usageError(
     'no key file found for this store, and cannot prompt for unseal shares when not running in a terminal',
     'pass --shares FILE, --key-file FILE, or --shares - to read from stdin',
   )
@@ -112,25 +112,26 @@ async function unseal(core: Core, { key, from }: FoundKey): Promise<void> {
   }
 }
 
-function refuseWrongCall({ dev = false, shares, keyFile }: GenerateRootFlags): void {
+function checkGenerateRootFlags({ dev = false, shares, keyFile }: GenerateRootFlags): void {
   if (dev)
-    throw wrongCall(
+    throw usageError(
       'cannot generate a root token with --dev: a dev server has no stored data',
       'run `plenum server generate-root --help` to see the options',
     )
   if (shares !== undefined && keyFile !== undefined)
-    throw wrongCall('--shares and --key-file cannot be used together', 'pass only one of them')
+    throw usageError('--shares and --key-file cannot be used together', 'pass only one of them')
 }
 
 /** @throws {CommandError} if neither `--data` nor `--config` is passed and no hub is found */
-function settlePlace(options: GenerateRootFlags): StoreLocation {
+function resolveStoreLocation(options: GenerateRootFlags): StoreLocation {
   if (options.data === undefined && options.config === undefined) {
     // Outside a hub, the error should mention --data and --config, not just the missing plenum.yaml.
-    if (options.hub === undefined && nearestHub() === undefined) throw noStore(`no store specified, and ${noneFrom()}`)
+    if (options.hub === undefined && nearestHub() === undefined)
+      throw noStore(`no store specified, and ${hubNotFoundMessage()}`)
     const { vault, home } = findRun(options)
     return { folder: vault, auditFolders: [home] }
   }
-  const { storage, auditFolders } = settleServing(options)
+  const { storage, auditFolders } = resolveServerSettings(options)
   if (storage.kind === 'memory') throw noStore('the configuration uses in-memory storage, so there is no store on disk')
   return { folder: storage.folder, auditFolders }
 }

@@ -1,6 +1,6 @@
 /** `plenum server test`: reads requests from stdin and writes responses to stdout, one line of JSON each. */
 import { createInterface } from 'node:readline'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { findHub } from '../../../core/runtime/find-hub.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { writeTo } from '../../../terminal/io.ts'
@@ -9,7 +9,7 @@ import { Calls, PROTOCOL } from '../../../testing/calls.ts'
 
 export async function serveTests(options: GlobalOptions, { io }: Screen): Promise<number> {
   if (io.stdin.isTTY === true)
-    throw wrongCall(
+    throw usageError(
       'this command expects JSON on stdin from a test framework and cannot be run interactively',
       'see docs/testing.md',
     )

@@ -7,17 +7,17 @@ import { isIP } from 'node:net'
 import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
 import { type EmbeddedServer, type LocalServer, startServer, VAULT_VERSION } from '../../../server/index.ts'
 import { enableSecretsEngine, revokeSelf, staticToken, VaultClient } from '../../../vault/index.ts'
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { keepHeapModest } from '../../../terminal/heap.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { writeTo } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { type DevTls, makeDevTls } from './dev-tls.ts'
+import { type DevTls, createDevTls } from './dev-tls.ts'
 import { openLog, type ServerLog } from './log.ts'
 import type { ServingEvent } from '../../../terminal/server-events.ts'
 import { type PidFile, writePidFile } from './pid-file.ts'
 import { reload } from './reload.ts'
-import { settleServing } from './settings.ts'
+import { resolveServerSettings } from './settings.ts'
 import { devBanner, startedMessage, type DevSecrets } from './output.ts'
 import { userLockoutOf } from '../../../core/runtime/user-lockout.ts'
 import { readVersion } from '../../../base/system/version.ts'
@@ -29,16 +29,16 @@ export async function server(options: ServerFlags, screen: Screen): Promise<numb
   const { devTls: withTls = false, devTlsCertDir: folder, devTlsSan: names = [] } = options
   if (!withTls) {
     if (folder === undefined && names.length === 0) return serve(options, undefined, screen)
-    throw wrongCall(`--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} requires --dev-tls`, 'add --dev-tls')
+    throw usageError(`--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} requires --dev-tls`, 'add --dev-tls')
   }
   const unfit = names.find((name) => isIP(name) === 0 && !/^[\w*.-]+$/.test(name))
   if (unfit !== undefined) {
-    throw wrongCall(
+    throw usageError(
       `invalid --dev-tls-san ${unfit}: expected a DNS name or an IP address`,
       'repeat the option for each name: --dev-tls-san vault.internal --dev-tls-san 10.0.0.7',
     )
   }
-  const devTls = await makeDevTls({ folder, names })
+  const devTls = await createDevTls({ folder, names })
   try {
     return await serve({ ...options, dev: true }, devTls, screen)
   } finally {
@@ -48,7 +48,7 @@ export async function server(options: ServerFlags, screen: Screen): Promise<numb
 
 async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: Screen): Promise<number> {
   const { dev = false, auditPrefix = false } = options
-  const serving = settleServing(options, devTls)
+  const serving = resolveServerSettings(options, devTls)
   const { storage, listeners, auditFolders, leaseTtl } = serving
   const logFormat = serving.logFormat ?? (screen.io.stderr.isTTY === true ? 'standard' : 'json')
   const log = openLog({
@@ -62,7 +62,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
   const say = (text: string): void => {
     if (logFormat === 'standard' && !['warn', 'error'].includes(serving.logLevel)) screen.say(text)
   }
-  const early = holdBack(log)
+  const early = bufferLog(log)
   let onHangup = (): void => undefined
   const interruption = watchInterruption(process, () => {
     early.tell({ kind: 'hangup' })
@@ -98,7 +98,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
         const made = await core.initialize({ shares: 1, threshold: 1 })
         for (const share of made.keys) await core.unsealWithKey(share)
         key = made.keys.map((share) => share.toString('base64')).join('\n')
-        token = await fillDev(local, sensitive(made.rootToken), options)
+        token = await setUpDevServer(local, sensitive(made.rootToken), options)
       },
       report: early.tell,
       loggers: log.loggers,
@@ -107,13 +107,14 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
     if (serving.pidFile !== undefined) pidFile = writePidFile(serving.pidFile, process.pid)
     onHangup = () => {
       started.core.reopenAudit()
-      reload({ server: started, log, serving, settle: () => settleServing(options, devTls) })
+      reload({ server: started, log, serving, settle: () => resolveServerSettings(options, devTls) })
     }
     screen.print(startedMessage({ serving, addresses: started.addresses, version, vaultVersion: VAULT_VERSION }))
     const { initialized, sealed } = started.core
     early.tell({ kind: 'started', version, initialized, sealed })
-    if (token === undefined) tellSealed(started, screen, say)
-    else tellOpen(started, { unsealKey: key, rootToken: token, authorityFile: devTls?.authorityFile }, screen, say)
+    if (token === undefined) reportSealedServer(started, screen, say)
+    else
+      reportDevServer(started, { unsealKey: key, rootToken: token, authorityFile: devTls?.authorityFile }, screen, say)
     early.release()
     await interruption.arrived
     log.tell({ kind: 'stopping' })
@@ -143,7 +144,7 @@ function removePidFile(file: PidFile, log: ServerLog): void {
 }
 
 /** Buffers log entries until `release` is called, so that the startup banner is printed before the log. */
-function holdBack(log: ServerLog): { readonly tell: ServerLog['tell']; release(): void } {
+function bufferLog(log: ServerLog): { readonly tell: ServerLog['tell']; release(): void } {
   let held: ServingEvent[] | undefined = []
   return {
     tell: (event) => (held === undefined ? log.tell(event) : void held.push(event)),
@@ -154,7 +155,11 @@ function holdBack(log: ServerLog): { readonly tell: ServerLog['tell']; release()
   }
 }
 
-function tellSealed({ address, addresses, core }: EmbeddedServer, screen: Screen, say: (text: string) => void): void {
+function reportSealedServer(
+  { address, addresses, core }: EmbeddedServer,
+  screen: Screen,
+  say: (text: string) => void,
+): void {
   screen.document({ address, addresses, initialized: core.initialized, sealed: true })
   const next = core.initialized
     ? 'unseal it with `vault operator unseal`'
@@ -162,7 +167,7 @@ function tellSealed({ address, addresses, core }: EmbeddedServer, screen: Screen
   say(`the server is sealed: export VAULT_ADDR=${address} and ${next}. Press Ctrl-C to stop it (data is kept).`)
 }
 
-function tellOpen(
+function reportDevServer(
   { address, addresses }: EmbeddedServer,
   secrets: DevSecrets,
   screen: Screen,
@@ -185,7 +190,7 @@ const IN_PROCESS = 'http://127.0.0.1'
  * Sets up the server like `vault server -dev`: mounts KV version 2 (or 1) at `secret/` and, if requested, creates a
  * root token with the given ID. Returns the root token.
  */
-async function fillDev(
+async function setUpDevServer(
   local: LocalServer,
   first: Sensitive<string>,
   { devRootTokenId: wantedToken, devKvV1 = false }: Pick<ServerFlags, 'devRootTokenId' | 'devKvV1'>,

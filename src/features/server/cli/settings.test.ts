@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { settleServing } from './settings.ts'
+import { resolveServerSettings } from './settings.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-settings-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -15,7 +15,10 @@ it.each([
   ['UTF-16 of Windows PowerShell', Buffer.from(`\uFEFF${CONFIG}`, 'utf16le')],
 ])('a configuration is read: %s', (_, bytes) => {
   writeFileSync(file, bytes)
-  expect(settleServing({ config: [file] })).toMatchObject({ storage: { folder: '/srv/köln' }, logLevel: 'warn' })
+  expect(resolveServerSettings({ config: [file] })).toMatchObject({
+    storage: { folder: '/srv/köln' },
+    logLevel: 'warn',
+  })
 })
 
 it.each([
@@ -27,5 +30,7 @@ it.each([
   ['a file that is too large', Buffer.alloc(1024 * 1024 + 1, '#'), `${file} is larger than 1 MB`],
 ])('a configuration is refused: %s', (_, bytes, message) => {
   writeFileSync(file, bytes)
-  expect(() => settleServing({ config: [file] })).toThrow(expect.objectContaining({ code: 'server-config', message }))
+  expect(() => resolveServerSettings({ config: [file] })).toThrow(
+    expect.objectContaining({ code: 'server-config', message }),
+  )
 })

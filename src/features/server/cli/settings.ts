@@ -22,7 +22,7 @@ import type { ServerFlags } from './options.ts'
 
 export type DevTlsFiles = Pick<DevTls, 'certificateFile' | 'keyFile'>
 
-export interface Serving extends Pick<ServerConfig, 'leaseTtl' | 'userLockout' | 'apiAddress'> {
+export interface ServerSettings extends Pick<ServerConfig, 'leaseTtl' | 'userLockout' | 'apiAddress'> {
   readonly storage: ServerOptions['storage']
   /** Vault's name for this kind of storage. */
   readonly storageType: string
@@ -45,14 +45,14 @@ const DEFAULT_RESERVE_MIB = 64
  * Resolves the server's settings. `devTls` provides the certificate files for the `--dev` listener.
  * @throws {CommandError | ProblemsError} for invalid options, or with all the problems found in a configuration file.
  */
-export function settleServing(options: ServerFlags, devTls?: DevTlsFiles): Serving {
+export function resolveServerSettings(options: ServerFlags, devTls?: DevTlsFiles): ServerSettings {
   const { auditFolder } = options
   const config = mergeConfigs((options.config ?? []).flatMap(filesOf).map(readConfigFile))
-  const { storage, storageType } = settleStorage(options, config)
+  const { storage, storageType } = resolveStorage(options, config)
   return {
     storage,
     storageType,
-    listeners: settleListeners(options, config, devTls),
+    listeners: resolveListeners(options, config, devTls),
     auditFolders: [...config.auditFolders, ...(auditFolder === undefined ? [] : [auditFolder])].map((one) =>
       resolve(one),
     ),
@@ -124,10 +124,10 @@ function mergeConfigs(configs: readonly ServerConfig[]): ServerConfig {
   }
 }
 
-function settleStorage(
+function resolveStorage(
   { data, dev = false }: ServerFlags,
   { storage }: ServerConfig,
-): Pick<Serving, 'storage' | 'storageType'> {
+): Pick<ServerSettings, 'storage' | 'storageType'> {
   const memory = { storage: { kind: 'memory' }, storageType: 'inmem' } as const
   const refuse = (message: string): CommandError =>
     new CommandError('server-storage', message, {
@@ -148,7 +148,7 @@ function settleStorage(
   return { storage: { kind: 'lmdb', folder: resolve(storage.path) }, storageType: storage.type }
 }
 
-function settleListeners(
+function resolveListeners(
   { port, dev = false, devListenAddress }: ServerFlags,
   { listeners }: ServerConfig,
   devTls: DevTlsFiles | undefined,

@@ -22,7 +22,7 @@ export interface StatusReport {
   readonly details: Details
 }
 
-const WHY_NO_MORE: Readonly<Record<Exclude<Details['kind'], 'known'>, string>> = {
+const NO_DETAILS_REASONS: Readonly<Record<Exclude<Details['kind'], 'known'>, string>> = {
   sealed: 'not available while the server is sealed',
   'no-token': 'set VAULT_TOKEN to a token that can read sys/plenum/status',
   denied: 'the token is invalid or is not allowed to read sys/plenum/status',
@@ -36,7 +36,7 @@ export function statusText({ address, source, seal, details }: StatusReport, pai
     ['store', seal.storageType ?? 'unknown'],
     ...(details.kind === 'known'
       ? knownRows(details.status, seal, paint)
-      : [['API', `Vault ${seal.version}`] as const, ['details', paint.dim(WHY_NO_MORE[details.kind])] as const]),
+      : [['API', `Vault ${seal.version}`] as const, ['details', paint.dim(NO_DETAILS_REASONS[details.kind])] as const]),
   ]
   const lines = table(rows, { colored: true }).map((line) => `  ${line}`)
   return [`plenum server status: ${visible(address)} (${source})`, '', ...lines].join('\n')
@@ -126,7 +126,7 @@ export function statusDocument({ address, seal, details }: StatusReport): unknow
     progress,
     api_version: version,
     storage_type: storageType ?? null,
-    ...(details.kind === 'known' ? detailsDocument(details.status) : { details: WHY_NO_MORE[details.kind] }),
+    ...(details.kind === 'known' ? detailsDocument(details.status) : { details: NO_DETAILS_REASONS[details.kind] }),
   }
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest'
-import { writeUnread } from './unblocked-writer.ts'
+import { createNonBlockingWriter } from './unblocked-writer.ts'
 
 /** A stream that takes one text and then sleeps until it is woken. */
 function sleeping() {
@@ -26,7 +26,7 @@ const lost = (count: number): string => `${count} lost\n`
 describe('lines that nobody reads', () => {
   it('are kept, and then written together and in order', () => {
     const { taken, stream, wake } = sleeping()
-    const lines = writeUnread(stream, { lost, exit: () => undefined })
+    const lines = createNonBlockingWriter(stream, { lost, exit: () => undefined })
     for (const line of ['1\n', '2\n', '3\n']) lines.write(line)
     expect(taken).toEqual(['1\n'])
     wake()
@@ -38,7 +38,7 @@ describe('lines that nobody reads', () => {
 
   it('are dropped and counted if too many are waiting', () => {
     const { taken, stream, wake } = sleeping()
-    const lines = writeUnread(stream, { lost, most: 4, exit: () => undefined })
+    const lines = createNonBlockingWriter(stream, { lost, most: 4, exit: () => undefined })
     // The last line would fit, but is dropped too, so that all missing lines are missing in one place.
     for (const line of ['1\n', '2\n', 'three\n', 'four\n', '5\n']) lines.write(line)
     wake()
@@ -51,14 +51,14 @@ describe('lines that nobody reads', () => {
   it('do not keep the process from ending', async () => {
     const exit = vi.fn()
     const { stream, wake } = sleeping()
-    const lines = writeUnread(stream, { lost, exit, patience: 5 })
+    const lines = createNonBlockingWriter(stream, { lost, exit, patience: 5 })
     lines.write('1\n')
     lines.close()
     await new Promise((resolve) => setTimeout(resolve, 30))
     expect(exit).toHaveBeenCalledOnce()
 
     const other = sleeping()
-    const quick = writeUnread(other.stream, { lost, exit, patience: 5 })
+    const quick = createNonBlockingWriter(other.stream, { lost, exit, patience: 5 })
     quick.write('1\n')
     quick.close()
     other.wake()

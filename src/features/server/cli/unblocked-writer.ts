@@ -17,7 +17,7 @@ export interface Lines {
   close(): void
 }
 
-export interface UnreadOptions {
+export interface NonBlockingWriterOptions {
   /** Returns the line that reports how many lines were dropped. */
   readonly lost: (count: number) => string
   /** The maximum number of characters to buffer. Default: 256 * 1024. */
@@ -28,9 +28,9 @@ export interface UnreadOptions {
   readonly patience?: number
 }
 
-export function writeUnread(
+export function createNonBlockingWriter(
   stream: LineStream,
-  { lost, most = 256 * 1024, exit, patience = 1000 }: UnreadOptions,
+  { lost, most = 256 * 1024, exit, patience = 1000 }: NonBlockingWriterOptions,
 ): Lines {
   let waiting = ''
   let dropped = 0

@@ -1,5 +1,5 @@
 /** `plenum env`: lists a project's variables, writes them to a file, or prints them. */
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { envText } from '../env-text.ts'
 import { readVariables, writeEnvFile } from '../env.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -9,12 +9,12 @@ import { withServer } from './with-server.ts'
 export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options
   if (out !== undefined && options.format === undefined)
-    throw wrongCall(
+    throw usageError(
       '--out requires --format, because each format quotes values differently',
       'pass --format shell, compose or systemd',
     )
   if (out === undefined && !reveal && options.format !== undefined)
-    throw wrongCall(
+    throw usageError(
       '--format requires --out or --reveal',
       'pass --out FILE to write the values to a file, or --reveal to print them',
     )

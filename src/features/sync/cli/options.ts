@@ -1,5 +1,5 @@
 /** The options of `plenum sync`. */
-import { parseDuration, parseMoment, parsePlace, parsePort } from '../../../terminal/arguments.ts'
+import { parseDuration, parseMoment, parseHostAndPort, parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
 import { DATABASE, PROJECT_RULES } from '../../../terminal/shared-options.ts'
@@ -16,7 +16,7 @@ export const SYNC_OPTIONS = {
   '--listen <place>': {
     help: 'HOST:PORT to serve /healthz and /metrics on, or none',
     default: '127.0.0.1:9464',
-    parse: parsePlace,
+    parse: parseHostAndPort,
   },
   // The choices are repeated here because importing `CONFLICT_RULES` would load sync, the hub and both clients on every
   // command's startup.

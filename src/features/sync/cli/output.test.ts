@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { type ConflictWhat, type LeftWhy, type Outcome, OUTCOME_KINDS, type SyncEvent } from '../model/index.ts'
+import { type SyncConflictKind, type SkipReason, type Outcome, OUTCOME_KINDS, type SyncEvent } from '../model/index.ts'
 import { countText, eventJson, healthText, objectLine, seconds } from './output.ts'
 
 const plain = (text: string): string => text
 const PAINT = { good: plain, bad: plain, warn: plain, dim: plain, bold: plain }
 const line = (outcome: Outcome, address = 'variable:symbols'): string => objectLine(address, outcome, PAINT)
 
-const WHATS: readonly ConflictWhat[] = ['both-changed', 'never-in-step', 'deleted-in-vault', 'deleted-in-airflow']
-const WHYS: readonly (LeftWhy | 'secret-in-vault')[] = [
+const WHATS: readonly SyncConflictKind[] = ['both-changed', 'never-in-step', 'deleted-in-vault', 'deleted-in-airflow']
+const WHYS: readonly (SkipReason | 'secret-in-vault')[] = [
   'vault-ahead',
   'deleted-in-vault',
   'kept',

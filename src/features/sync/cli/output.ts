@@ -1,10 +1,10 @@
 /** Formats sync events as text or JSON, one line per event. Pure. */
 import type { Paint, Row } from '../../../core/plan/index.ts'
-import type { ConflictWhat, Health, LeftWhy, Outcome, OutcomeKind, SyncEvent } from '../model/index.ts'
+import type { SyncConflictKind, Health, SkipReason, Outcome, OutcomeKind, SyncEvent } from '../model/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
 
-const CONFLICTS: Readonly<Record<ConflictWhat, string>> = {
+const CONFLICTS: Readonly<Record<SyncConflictKind, string>> = {
   'both-changed': 'changed in both Airflow and Vault since they were last in sync',
   'goes-back': 'the row in Airflow contains a secret that was revoked or replaced in Vault',
   'never-in-step': 'Airflow and Vault already had different values before the first sync',
@@ -12,7 +12,7 @@ const CONFLICTS: Readonly<Record<ConflictWhat, string>> = {
   'deleted-in-airflow': 'changed in Vault, deleted in Airflow',
 }
 
-const LEFT: Readonly<Record<LeftWhy | 'secret-in-vault', string>> = {
+const LEFT: Readonly<Record<SkipReason | 'secret-in-vault', string>> = {
   'vault-ahead': 'changed only in Vault, or kept in Vault after its row was deleted: Airflow uses the value from Vault',
   'deleted-in-vault': 'deleted only in Vault: delete it in Airflow too, or save it again in Airflow',
   kept: 'deleted in Airflow, but kept in Vault because sync did not create it',
@@ -27,9 +27,10 @@ const OUTCOME_TEXTS: OutcomeTexts = {
   'in-step': () => 'in sync',
   nothing: () => 'nothing to do',
   created: ({ version, project }) => `created, version ${version}, project ${project}`,
-  updated: ({ version, conflict }) => `updated to version ${version}${decided(conflict, 'Airflow')}`,
-  deleted: ({ version, conflict }) => `deleted (version ${version} can be undeleted)${decided(conflict, 'Airflow')}`,
-  recorded: ({ conflict }) => `in sync${decided(conflict, 'Vault')}`,
+  updated: ({ version, conflict }) => `updated to version ${version}${conflictWinnerSuffix(conflict, 'Airflow')}`,
+  deleted: ({ version, conflict }) =>
+    `deleted (version ${version} can be undeleted)${conflictWinnerSuffix(conflict, 'Airflow')}`,
+  recorded: ({ conflict }) => `in sync${conflictWinnerSuffix(conflict, 'Vault')}`,
   described: () => 'description or team changed',
   'carried-back': ({ version, fields }) => `copied version ${version} from Vault to Airflow: ${fields.join(', ')}`,
   left: ({ why }) => LEFT[why],
@@ -39,14 +40,14 @@ const OUTCOME_TEXTS: OutcomeTexts = {
   failed: ({ text }) => text,
 }
 
-function decided(conflict: ConflictWhat | undefined, winner: string): string {
+function conflictWinnerSuffix(conflict: SyncConflictKind | undefined, winner: string): string {
   return conflict === undefined ? '' : `; ${winner} wins (${CONFLICTS[conflict]})`
 }
 
 type Sign = Pick<Row, 'sign' | 'tone'>
 
 /** How each kind of outcome is displayed. `counted` is the label after the count in the summary line. */
-const LOOKS: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> = {
+const OUTCOME_STYLES: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> = {
   'in-step': { sign: '=', tone: 'dim', counted: 'in sync' },
   nothing: { sign: '=', tone: 'dim', counted: 'without a row' },
   created: { sign: '+', tone: 'good', counted: 'created' },
@@ -64,7 +65,7 @@ const LOOKS: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> 
 
 export function objectLine(address: string, outcome: Outcome, paint: Paint): string {
   const words = OUTCOME_TEXTS[outcome.kind] as (outcome: Outcome) => string
-  return lineOf(address, LOOKS[outcome.kind], words(outcome), paint)
+  return lineOf(address, OUTCOME_STYLES[outcome.kind], words(outcome), paint)
 }
 
 function lineOf(address: string, { sign, tone }: Sign, words: string, paint: Paint): string {
@@ -91,7 +92,7 @@ export function countText(outcomes: Iterable<readonly [string, Outcome]>): strin
     counts.set(name, (counts.get(name) ?? 0) + 1)
     all += 1
   }
-  const parts = [...counts].map(([kind, count]) => `${count} ${LOOKS[kind].counted}`)
+  const parts = [...counts].map(([kind, count]) => `${count} ${OUTCOME_STYLES[kind].counted}`)
   return `${plural(all, 'entry', 'entries')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
 }
 

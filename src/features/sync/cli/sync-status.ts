@@ -1,8 +1,8 @@
 /**
  * `plenum sync --status`: fetches and shows the status of a running sync. Does not need a hub, Vault or the database.
  */
-import { askSync } from '../fetch-status.ts'
-import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
+import { fetchSyncHealth } from '../fetch-status.ts'
+import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
@@ -11,10 +11,10 @@ import type { SyncFlags } from './options.ts'
 /** Returns exit status 1 if sync is failing or if any entries need attention. */
 export async function syncStatus({ listen }: SyncFlags, screen: Screen): Promise<number> {
   if (listen === 'none') {
-    throw wrongCall('--status cannot be used with --listen none', 'pass the --listen HOST:PORT of the running sync')
+    throw usageError('--status cannot be used with --listen none', 'pass the --listen HOST:PORT of the running sync')
   }
   const url = urlOf(listen)
-  const health = await askSync(url)
+  const health = await fetchSyncHealth(url)
   if (health === undefined) {
     throw new CommandError('sync-not-running', `no running plenum sync found at ${url}`, {
       hint: 'start it with `plenum sync`, or pass --listen HOST:PORT if it listens on another address',

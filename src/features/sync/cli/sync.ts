@@ -3,7 +3,7 @@
  * `--dry-run` only shows what a pass would do. `--status` and `--undelete` are implemented in separate files.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
-import { describeFailure, wrongCall } from '../../../base/findings/failure.ts'
+import { describeFailure, usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { followDatabase, isInStep, type SyncCall, syncOnce } from '../sync.ts'
 import { ReportFilter, type Outcome, type SyncEvent, SyncStatus } from '../model/index.ts'
@@ -25,14 +25,14 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
   if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
   if (options.undelete !== undefined) return (await import('./sync-undelete.ts')).undelete(options, screen)
   try {
-    if (options.since !== undefined) throw wrongCall('--since requires --undelete')
+    if (options.since !== undefined) throw usageError('--since requires --undelete')
     const hub = openHub(options, screen, 'unchecked')
     if (options.schedule !== undefined) {
       const port = options.listen === 'none' ? undefined : options.listen.port
       return await writeService(hub, { ...(await describeSyncService(options, screen.argv)), port }, options, screen)
     }
     return await interruptible(async (signal) => {
-      const reporter = new Teller(screen)
+      const reporter = new SyncReporter(screen)
       const call: SyncCall = {
         options,
         onOutcome: (address, outcome) => reporter.outcome(address, outcome),
@@ -67,7 +67,7 @@ async function follow(
   hub: OpenHub,
   call: SyncCall,
   { interval, fullEvery, listen }: SyncFlags,
-  reporter: Teller,
+  reporter: SyncReporter,
   screen: Screen,
 ): Promise<number> {
   keepHeapSmall()
@@ -100,7 +100,7 @@ async function follow(
  * Reports sync events as text or JSON and forwards them to listeners. Repeated outcomes and findings are reported only
  * once.
  */
-class Teller {
+class SyncReporter {
   readonly #screen: Screen
   readonly #filter = new ReportFilter()
   readonly #listeners: ((event: SyncEvent) => void)[] = []

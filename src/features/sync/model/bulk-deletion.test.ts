@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Step } from './follow.ts'
-import { type GoneAnswer, isMass, judge, RowsGoneError } from './bulk-deletion.ts'
+import { type BulkDeletionChoice, isBulkDeletion, checkBulkDeletion, RowsGoneError } from './bulk-deletion.ts'
 import { KEY, rowOf } from './memory-vault.helper.ts'
 import { digestOf } from './record.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -16,7 +16,7 @@ describe('a mass', () => {
     [5, 2],
     [5, 500],
   ])('is not what people delete by hand: %d gone, %d as before', (gone, inStep) => {
-    expect(isMass(gone, inStep)).toBe(false)
+    expect(isBulkDeletion(gone, inStep)).toBe(false)
   })
 
   it.each([
@@ -28,7 +28,7 @@ describe('a mass', () => {
     [6, 10_000],
     [400, 0],
   ])('is more than a few, or nearly all: %d gone, %d as before', (gone, inStep) => {
-    expect(isMass(gone, inStep)).toBe(true)
+    expect(isBulkDeletion(gone, inStep)).toBe(true)
   })
 })
 
@@ -63,7 +63,7 @@ const same = (address: string): Step => step(address, { kind: 'nothing' })
 const changed = (address: string): Step => step(address, { kind: 'write', over: 3, conflict: undefined })
 
 function setOf(steps: readonly Step[], untouched = 0): string {
-  const judgement = judge(steps, untouched, undefined)
+  const judgement = checkBulkDeletion(steps, untouched, undefined)
   if (judgement.kind === 'go') throw new Error('it goes')
   return judgement.set
 }
@@ -71,31 +71,31 @@ function setOf(steps: readonly Step[], untouched = 0): string {
 describe('a pass', () => {
   it('takes all its steps while little is gone', () => {
     const steps = [gone('a'), same('b'), same('c'), changed('d')]
-    expect(judge(steps, 0, undefined)).toEqual({ kind: 'go', steps })
-    expect(judge([gone('a'), gone('b')], 1, undefined).kind).toBe('go')
+    expect(checkBulkDeletion(steps, 0, undefined)).toEqual({ kind: 'go', steps })
+    expect(checkBulkDeletion([gone('a'), gone('b')], 1, undefined).kind).toBe('go')
   })
 
   it('stops for a mass, and counts all objects that sync follows', () => {
     const steps = [gone('a'), gone('b'), gone('c'), gone('d'), same('e'), changed('f')]
-    expect(judge(steps, 0, undefined)).toMatchObject({ kind: 'stop', gone: steps.slice(0, 4), followed: 6 })
+    expect(checkBulkDeletion(steps, 0, undefined)).toMatchObject({ kind: 'stop', gone: steps.slice(0, 4), followed: 6 })
   })
 
   it('does not take changed rows for a sign of the same database: another one may have the same names', () => {
-    expect(judge([gone('a'), gone('b'), changed('c'), changed('d')], 0, undefined).kind).toBe('stop')
+    expect(checkBulkDeletion([gone('a'), gone('b'), changed('c'), changed('d')], 0, undefined).kind).toBe('stop')
   })
 
   it('stays stopped for what is left of a mass, and not for a version that was written since', () => {
-    expect(judge([gone('a', { held: 3 })], 100, undefined)).toMatchObject({ kind: 'stop', followed: 101 })
-    expect(judge([gone('a', { held: 2 })], 100, undefined).kind).toBe('go')
+    expect(checkBulkDeletion([gone('a', { held: 3 })], 100, undefined)).toMatchObject({ kind: 'stop', followed: 101 })
+    expect(checkBulkDeletion([gone('a', { held: 2 })], 100, undefined).kind).toBe('go')
   })
 
   it('goes on when the answer names this very set: deletes it, or keeps it and does the rest', () => {
     const steps = [gone('a'), gone('b'), changed('c')]
     const set = setOf(steps)
     expect(set).toMatch(/^[\da-f]{8}$/)
-    const answer = (meant: GoneAnswer['meant']): GoneAnswer => ({ set, meant })
-    expect(judge(steps, 0, answer('delete'))).toEqual({ kind: 'go', steps })
-    const kept = judge(steps, 0, answer('keep'))
+    const answer = (meant: BulkDeletionChoice['meant']): BulkDeletionChoice => ({ set, meant })
+    expect(checkBulkDeletion(steps, 0, answer('delete'))).toEqual({ kind: 'go', steps })
+    const kept = checkBulkDeletion(steps, 0, answer('keep'))
     expect(kept.kind === 'go' && kept.steps.map(({ decision }) => decision)).toEqual([
       { kind: 'keep', version: 3 },
       { kind: 'keep', version: 3 },
@@ -111,14 +111,14 @@ describe('a pass', () => {
       [gone('a'), gone('b', { version: 4 })],
       [gone('a'), gone('c')],
     ]) {
-      expect(judge(other, 0, { set, meant: 'delete' }).kind).toBe('stop')
+      expect(checkBulkDeletion(other, 0, { set, meant: 'delete' }).kind).toBe('stop')
     }
   })
 })
 
 describe('the stop', () => {
   it('says what is gone, where, and how to answer; and no value', () => {
-    const judgement = judge([gone('a'), gone('b'), gone('c'), gone('d')], 1, undefined)
+    const judgement = checkBulkDeletion([gone('a'), gone('b'), gone('c'), gone('d')], 1, undefined)
     if (judgement.kind === 'go') throw new Error('it goes')
     const { set } = judgement
     const error = new RowsGoneError('PostgreSQL db/airflow', judgement, { set: 'deadbeef', meant: 'delete' })

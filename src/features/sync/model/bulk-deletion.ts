@@ -14,24 +14,24 @@ import type { Step } from './follow.ts'
  * The number of entries that can be deleted at once without confirmation, provided that enough others remain. Users
  * plausibly delete this many by hand.
  */
-export const FEW = 5
+export const MAX_UNCONFIRMED_DELETIONS = 5
 
 /**
- * Returns whether the deletions need confirmation: there are more than `FEW`, or at least two that make up over three
+ * Returns whether the deletions need confirmation: there are more than `MAX_UNCONFIRMED_DELETIONS`, or at least two that make up over three
  * quarters of all entries. `inStep` is the number of rows that match Vault, which is evidence that the database is
  * still the same one.
  */
-export function isMass(gone: number, inStep: number): boolean {
-  return gone > FEW || (gone > 1 && gone > 3 * inStep)
+export function isBulkDeletion(gone: number, inStep: number): boolean {
+  return gone > MAX_UNCONFIRMED_DELETIONS || (gone > 1 && gone > 3 * inStep)
 }
 
 /** The user's decision about one specific set of deletions (`--delete-gone` or `--keep-gone`). */
-export interface GoneAnswer {
+export interface BulkDeletionChoice {
   readonly set: string
   readonly meant: 'delete' | 'keep'
 }
 
-export type Judgement =
+export type BulkDeletionCheck =
   | { readonly kind: 'go'; readonly steps: readonly Step[] }
   /**
    * The pass must stop. `gone` lists the blocked deletions, and `followed` is the number of synced entries, including
@@ -42,12 +42,17 @@ export type Judgement =
 /**
  * Decides whether a pass may execute its steps. `untouched` is the number of in-sync rows that the pass did not check.
  */
-export function judge(steps: readonly Step[], untouched: number, answer: GoneAnswer | undefined): Judgement {
+export function checkBulkDeletion(
+  steps: readonly Step[],
+  untouched: number,
+  answer: BulkDeletionChoice | undefined,
+): BulkDeletionCheck {
   const gone = steps.filter(({ decision }) => decision.kind === 'delete')
   const inStep = untouched + steps.filter(isInSync).length
-  if (!gone.some(isHeld) && !isMass(gone.length, inStep)) return { kind: 'go', steps }
+  if (!gone.some(isHeld) && !isBulkDeletion(gone.length, inStep)) return { kind: 'go', steps }
   const set = setOf(gone)
-  if (answer?.set === set) return { kind: 'go', steps: answer.meant === 'delete' ? steps : steps.map(kept) }
+  if (answer?.set === set)
+    return { kind: 'go', steps: answer.meant === 'delete' ? steps : steps.map(keepInsteadOfDelete) }
   const changed = steps.filter(({ decision }) => decision.kind === 'write').length
   return { kind: 'stop', gone, followed: gone.length + inStep + changed, set }
 }
@@ -64,7 +69,7 @@ export function isHeld({ subject: { object } }: Step): boolean {
   return object.kind === 'present' && object.record.held === object.version
 }
 
-function kept({ subject, decision }: Step): Step {
+function keepInsteadOfDelete({ subject, decision }: Step): Step {
   return { subject, decision: decision.kind === 'delete' ? { kind: 'keep', version: decision.version } : decision }
 }
 
@@ -89,8 +94,8 @@ export class RowsGoneError extends Error {
 
   constructor(
     database: string,
-    { gone, followed, set }: Extract<Judgement, { kind: 'stop' }>,
-    answer: GoneAnswer | undefined,
+    { gone, followed, set }: Extract<BulkDeletionCheck, { kind: 'stop' }>,
+    answer: BulkDeletionChoice | undefined,
   ) {
     super(
       `${database}: the rows of ${gone.length} of ${followed} synced entries are missing; nothing was written to Vault`,

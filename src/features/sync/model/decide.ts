@@ -42,7 +42,7 @@ export interface Situation {
 }
 
 /** The reason why an entry is left unchanged even though Airflow and Vault differ. */
-export type LeftWhy =
+export type SkipReason =
   /** The entry changed only in Vault, or was deliberately kept in Vault after its row was deleted. */
   | 'vault-ahead'
   /** The entry was deleted only in Vault. */
@@ -54,7 +54,7 @@ export type LeftWhy =
   /** The entry belongs to another hub. */
   | 'other-hub'
 
-export type ConflictWhat =
+export type SyncConflictKind =
   /** The value changed in both Airflow and Vault. */
   | 'both-changed'
   /** Airflow and Vault already had different values before the first sync. */
@@ -71,14 +71,14 @@ export type Decision =
   | { readonly kind: 'look'; readonly version: number }
   | { readonly kind: 'nothing' }
   | { readonly kind: 'create' }
-  | { readonly kind: 'write'; readonly over: number; readonly conflict: ConflictWhat | undefined }
-  | { readonly kind: 'delete'; readonly version: number; readonly conflict: ConflictWhat | undefined }
+  | { readonly kind: 'write'; readonly over: number; readonly conflict: SyncConflictKind | undefined }
+  | { readonly kind: 'delete'; readonly version: number; readonly conflict: SyncConflictKind | undefined }
   /** Only sync's record is updated, because Airflow and Vault already match or `vault-wins` leaves both unchanged. */
   | {
       readonly kind: 'record'
       readonly digest: Digest
       readonly version: number
-      readonly conflict: ConflictWhat | undefined
+      readonly conflict: SyncConflictKind | undefined
     }
   /**
    * The user chose to keep the entry although its row was deleted (`bulk-deletion.ts`). It counts as `vault-ahead` from
@@ -87,8 +87,8 @@ export type Decision =
   | { readonly kind: 'keep'; readonly version: number }
   /** Only the description or team differs, so only the metadata is updated. */
   | { readonly kind: 'describe' }
-  | { readonly kind: 'leave'; readonly why: LeftWhy }
-  | { readonly kind: 'conflict'; readonly what: ConflictWhat }
+  | { readonly kind: 'leave'; readonly why: SkipReason }
+  | { readonly kind: 'conflict'; readonly what: SyncConflictKind }
 
 type Present = Extract<VaultObject, { kind: 'present' }>
 type PresentRow = Extract<RowState, { kind: 'present' }>
@@ -118,21 +118,21 @@ function withRow(row: PresentRow, object: Present, situation: Situation): Decisi
   if (base.kind === 'look') return base
   const isRowChanged = base.kind === 'none' || base.digest !== row.digest
   const isVaultChanged = base.kind === 'none' || base.version !== object.version
-  if (object.isDeleted) return overDeleted(row, object, base, situation)
+  if (object.isDeleted) return decideForDeleted(row, object, base, situation)
   const inStep = { kind: 'record', digest: row.digest, version: object.version, conflict: undefined } as const
   if (!isVaultChanged) {
     if (base.digest === GONE) {
       // The entry was kept in Vault after its row was deleted. The row has now reappeared, probably with the same
       // value.
-      const kept = lookedAt(object.version, situation)
+      const kept = digestOfVersion(object.version, situation)
       if (kept.kind === 'look') return kept
       if (kept.digest === row.digest) return inStep
     }
     if (isRowChanged) return { kind: 'write', over: object.version, conflict: undefined }
     if (!base.isSettled || object.record.held !== undefined) return inStep
-    return describes(row, object) ? NOTHING : { kind: 'describe' }
+    return isRowMetadataInSync(row, object) ? NOTHING : { kind: 'describe' }
   }
-  const now = lookedAt(object.version, situation)
+  const now = digestOfVersion(object.version, situation)
   if (now.kind === 'look') return now
   if (now.digest === row.digest) return inStep
   if (!isRowChanged) return { kind: 'leave', why: 'vault-ahead' }
@@ -142,7 +142,7 @@ function withRow(row: PresentRow, object: Present, situation: Situation): Decisi
   })
 }
 
-function overDeleted(
+function decideForDeleted(
   row: PresentRow,
   object: Present,
   base: Exclude<Base, { kind: 'look' }>,
@@ -187,7 +187,7 @@ function baseOf(object: Present, situation: Situation): Base {
   }
   if (synced?.version === version) return { kind: 'known', ...synced, isSettled: true }
   if (!isDeleted && mine.some(({ digest }) => digest !== GONE)) {
-    const now = lookedAt(version, situation)
+    const now = digestOfVersion(version, situation)
     if (now.kind === 'look') return now
     const { digest } = now
     if (digest !== undefined && mine.some((claim) => claim.digest === digest)) {
@@ -202,17 +202,17 @@ function baseOf(object: Present, situation: Situation): Base {
 function importedBase(custom: Present['custom'], situation: Situation): Base {
   const written = custom[HUB] === situation.hub ? writtenVersion(custom) : undefined
   if (written === undefined) return { kind: 'none' }
-  const then = lookedAt(written, situation)
+  const then = digestOfVersion(written, situation)
   if (then.kind === 'look') return then
   const { digest } = then
   return digest === undefined ? { kind: 'none' } : { kind: 'known', digest, version: written, isSettled: false }
 }
 
-type Looked =
+type VersionDigest =
   | { readonly kind: 'look'; readonly version: number }
   | { readonly kind: 'digest'; readonly digest: Digest | undefined }
 
-function lookedAt(version: number, { looked }: Situation): Looked {
+function digestOfVersion(version: number, { looked }: Situation): VersionDigest {
   return looked.has(version) ? { kind: 'digest', digest: looked.get(version) } : { kind: 'look', version }
 }
 
@@ -220,13 +220,13 @@ function lookedAt(version: number, { looked }: Situation): Looked {
  * Returns whether the description and team in Vault match the row. Always true for an entry without Plenum's marks,
  * because sync does not write those keys to such an entry.
  */
-function describes({ metadata }: PresentRow, { custom }: Present): boolean {
+function isRowMetadataInSync({ metadata }: PresentRow, { custom }: Present): boolean {
   if (!isMarked(custom)) return true
-  return DESCRIBING.every((key) => custom[key] === metadata[key])
+  return ROW_METADATA_KEYS.every((key) => custom[key] === metadata[key])
 }
 
 /** The custom_metadata keys that are copied from the row. */
-export const DESCRIBING = ['description', 'team'] as const
+export const ROW_METADATA_KEYS = ['description', 'team'] as const
 
 /** Applies the conflict rule to a write that would reinstate a revoked or replaced secret. */
 export function asConflict(over: number, digest: Digest, rule: ConflictRule): Exclude<Decision, { kind: 'look' }> {
@@ -238,11 +238,11 @@ export function asConflict(over: number, digest: Digest, rule: ConflictRule): Ex
 }
 
 function byRule(
-  what: ConflictWhat,
+  what: SyncConflictKind,
   rule: ConflictRule,
   sides: {
-    readonly airflow: (conflict: ConflictWhat) => Decision
-    readonly vault: (conflict: ConflictWhat) => Decision
+    readonly airflow: (conflict: SyncConflictKind) => Decision
+    readonly vault: (conflict: SyncConflictKind) => Decision
   },
 ): Decision {
   switch (rule) {

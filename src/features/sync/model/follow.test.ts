@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ConflictRule } from './decide.ts'
-import { type AirflowRow, executeDecision, decideAbout, type Following, type Subject } from './follow.ts'
+import { type AirflowRow, executeDecision, decideAbout, type EntrySyncContext, type Subject } from './follow.ts'
 import { KEY, MemoryVault, rowOf, vaultError } from './memory-vault.helper.ts'
 import type { Outcome } from './outcome.ts'
 import { digestOf, GONE } from './record.ts'
@@ -11,7 +11,7 @@ const NO_ROW: AirflowRow = { kind: 'absent' }
 const digest = (value: string): string => digestOf(X, sensitive({ value }), KEY)
 
 async function follow(vault: MemoryVault, row: AirflowRow, rule: ConflictRule = 'report'): Promise<Outcome> {
-  const following: Following = { vault, hub: 'hub', rule, key: KEY }
+  const following: EntrySyncContext = { vault, hub: 'hub', rule, key: KEY }
   const object = await vault.look(X)
   const subject: Subject = { address: X, path: X, row, object, isDeclaredElsewhere: false }
   vault.asked.length = 0

@@ -10,7 +10,7 @@ import { recordsPatch } from '../../../core/store/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type CustomMetadata, isMarkedFor, marksOf, WRITTEN_VERSION } from '../../../hub/index.ts'
 import type { FingerprintKey, Sensitive } from '../../../base/sensitive/index.ts'
-import { asConflict, type ConflictRule, type Decision, decide, DESCRIBING, type RowState } from './decide.ts'
+import { asConflict, type ConflictRule, type Decision, decide, ROW_METADATA_KEYS, type RowState } from './decide.ts'
 import type { Outcome } from './outcome.ts'
 import { claimChanges, type Digest, digestOf, GONE, type MetadataChanges, RELEASED, settledChanges } from './record.ts'
 import type { SyncVault, VaultObject } from './vault-object.ts'
@@ -43,7 +43,7 @@ export interface Step {
   readonly decision: Exclude<Decision, { kind: 'look' }>
 }
 
-export interface Following {
+export interface EntrySyncContext {
   readonly vault: SyncVault
   readonly hub: string
   readonly rule: ConflictRule
@@ -62,14 +62,16 @@ export interface RowWrite extends Pick<Subject, 'address' | 'path'> {
 }
 
 /** Decides what to do with one entry, reading each Vault version that `decide` requests. @throws {VaultError} */
-export async function decideAbout(subject: Subject, following: Following): Promise<Step['decision']> {
+export async function decideAbout(subject: Subject, following: EntrySyncContext): Promise<Step['decision']> {
   const { address, path, row, object, isDeclaredElsewhere } = subject
   const { vault, hub, rule, key } = following
   const looked = new Map<number, Digest | undefined>()
   for (;;) {
     const decision = decide({ row, object, isDeclaredElsewhere, hub, rule, looked })
     if (decision.kind === 'write' && decision.conflict === undefined && row.kind === 'present')
-      return (await goesBack(subject, row, following)) ? asConflict(decision.over, row.digest, rule) : decision
+      return (await reinstatesOldSecret(subject, row, following))
+        ? asConflict(decision.over, row.digest, rule)
+        : decision
     if (decision.kind !== 'look') return decision
     const value = await vault.readValue(path, decision.version)
     looked.set(decision.version, value === undefined ? undefined : digestOf(address, value, key))
@@ -82,10 +84,10 @@ export async function decideAbout(subject: Subject, following: Following): Promi
  * replaced in Vault, and saving any other field would reinstate it. Reinstating a revoked value always counts as
  * unintentional.
  */
-async function goesBack(
+async function reinstatesOldSecret(
   { address, path, object }: Subject,
   row: RowWrite['row'],
-  { vault, key, readReturns }: Following,
+  { vault, key, readReturns }: EntrySyncContext,
 ): Promise<boolean> {
   if (readReturns === undefined || object.kind !== 'present') return false
   const { version, record } = object
@@ -102,7 +104,7 @@ async function goesBack(
 export async function executeDecision(
   decision: Step['decision'],
   { path, row, object }: Subject,
-  { vault, hub }: Following,
+  { vault, hub }: EntrySyncContext,
 ): Promise<Outcome> {
   const custom = object.kind === 'present' ? object.custom : {}
   const isHeld = object.kind === 'present' && object.record.held !== undefined
@@ -140,8 +142,12 @@ export async function executeDecision(
       if (!(await vault.patchMetadata(path, claimChanges(custom, over, { version, digest: row.digest })))) return RACED
       const record = await vault.write(path, row.data, over)
       if (record === false) return RACED
-      const changes = { ...settled(version, row.digest), ...describing(row.metadata, custom, hub) }
-      await vault.patchMetadata(path, { ...recordsPatch(custom, record), ...changes, ...written(version, custom, hub) })
+      const changes = { ...settled(version, row.digest), ...rowMetadataChanges(row.metadata, custom, hub) }
+      await vault.patchMetadata(path, {
+        ...recordsPatch(custom, record),
+        ...changes,
+        ...writtenVersionChanges(version, custom, hub),
+      })
       return { kind: 'updated', version, conflict }
     }
     case 'delete': {
@@ -153,7 +159,7 @@ export async function executeDecision(
     }
     case 'record': {
       const { version, digest, conflict } = decision
-      const metadata = row.kind === 'present' ? describing(row.metadata, custom, hub) : {}
+      const metadata = row.kind === 'present' ? rowMetadataChanges(row.metadata, custom, hub) : {}
       if (!(await vault.patchMetadata(path, { ...settled(version, digest), ...metadata }))) return RACED
       return { kind: 'recorded', conflict }
     }
@@ -163,7 +169,7 @@ export async function executeDecision(
     }
     case 'describe': {
       if (row.kind !== 'present') return { kind: 'nothing' }
-      if (!(await vault.patchMetadata(path, describing(row.metadata, custom, hub)))) return RACED
+      if (!(await vault.patchMetadata(path, rowMetadataChanges(row.metadata, custom, hub)))) return RACED
       return { kind: 'described' }
     }
   }
@@ -175,13 +181,17 @@ const RACED: Outcome = { kind: 'raced' }
  * Returns the metadata changes that update the description and team. Returns no changes if the entry is not marked as
  * belonging to this hub.
  */
-function describing(metadata: Readonly<Record<string, string>>, custom: CustomMetadata, hub: string): MetadataChanges {
+function rowMetadataChanges(
+  metadata: Readonly<Record<string, string>>,
+  custom: CustomMetadata,
+  hub: string,
+): MetadataChanges {
   if (!isMarkedFor(custom, hub)) return {}
-  const different = DESCRIBING.filter((key) => custom[key] !== metadata[key])
+  const different = ROW_METADATA_KEYS.filter((key) => custom[key] !== metadata[key])
   return Object.fromEntries(different.map((key): [string, string | null] => [key, metadata[key] ?? null]))
 }
 
 /** Marks the version as written by Plenum, so that `plenum plan` does not report it as drift. */
-function written(version: number, custom: CustomMetadata, hub: string): MetadataChanges {
+function writtenVersionChanges(version: number, custom: CustomMetadata, hub: string): MetadataChanges {
   return isMarkedFor(custom, hub) ? { [WRITTEN_VERSION]: String(version) } : {}
 }

@@ -6,7 +6,7 @@
  */
 import fc from 'fast-check'
 import type { ConflictRule } from './decide.ts'
-import { type GoneAnswer, RowsGoneError } from './bulk-deletion.ts'
+import { type BulkDeletionChoice, RowsGoneError } from './bulk-deletion.ts'
 import type { Passes } from './pass.ts'
 import { World } from './world.helper.ts'
 
@@ -16,7 +16,7 @@ export type Event =
   | { readonly kind: 'kill'; readonly instance: number; readonly arrives: boolean }
   | { readonly kind: 'pass'; readonly instance: number; readonly full: boolean }
   | { readonly kind: 'reset' | 'undelete' }
-  | { readonly kind: 'answer'; readonly instance: number; readonly meant: GoneAnswer['meant'] }
+  | { readonly kind: 'answer'; readonly instance: number; readonly meant: BulkDeletionChoice['meant'] }
 
 const ID = fc.nat(1)
 type InVault = 'vault-edit' | 'vault-same' | 'vault-drop'
@@ -24,7 +24,10 @@ type InVault = 'vault-edit' | 'vault-same' | 'vault-drop'
 /**
  * `people`: what people do in Vault, besides editing and deleting rows. `answers`: how they may answer a stop of sync.
  */
-export function events(people: readonly InVault[], answers: readonly GoneAnswer['meant'][]): fc.Arbitrary<Event[]> {
+export function events(
+  people: readonly InVault[],
+  answers: readonly BulkDeletionChoice['meant'][],
+): fc.Arbitrary<Event[]> {
   const choices: fc.WeightedArbitrary<Event>[] = [
     { weight: 3, arbitrary: fc.record({ kind: fc.constantFrom('edit', 'edit', 'drop'), id: ID }) },
     ...people.map((kind) => ({ weight: 1, arbitrary: fc.record({ kind: fc.constant(kind), id: ID }) })),
@@ -48,7 +51,7 @@ class Driver {
   readonly #instances: (Passes | undefined)[] = [undefined, undefined]
   readonly #busy = [false, false]
   /** The answer with which each instance was started. */
-  readonly #answers: (GoneAnswer | undefined)[] = []
+  readonly #answers: (BulkDeletionChoice | undefined)[] = []
   /** The name of the set of deletions at which sync last stopped. */
   #stop: string | undefined
 
@@ -107,7 +110,7 @@ class Driver {
   }
 
   /** Answers the last stop, if there is one, by starting a new process with the answer. */
-  #answer(instance: number, meant: GoneAnswer['meant']): void {
+  #answer(instance: number, meant: BulkDeletionChoice['meant']): void {
     if (this.#busy[instance] === true || this.#stop === undefined) return
     const answer = { set: this.#stop, meant }
     this.#answers[instance] = answer

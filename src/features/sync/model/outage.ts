@@ -14,10 +14,10 @@ export interface Outage {
 }
 
 /** Vault errors that affect a single entry. Any other error is treated as a Vault outage. */
-const OF_ONE_OBJECT: ReadonlySet<VaultErrorCode> = new Set(['vault-denied', 'vault-bad-request', 'vault-too-large'])
+const PER_ENTRY_ERRORS: ReadonlySet<VaultErrorCode> = new Set(['vault-denied', 'vault-bad-request', 'vault-too-large'])
 
 export function isOutage({ code }: VaultError): boolean {
-  return !OF_ONE_OBJECT.has(code)
+  return !PER_ENTRY_ERRORS.has(code)
 }
 
 /** Converts an error to an outage. Returns undefined if waiting would not help, as with a bug or an interruption. */

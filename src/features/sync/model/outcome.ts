@@ -1,20 +1,20 @@
 /** The result of one pass for one entry, as plain data that contains no secret values. */
-import type { ConflictWhat, LeftWhy } from './decide.ts'
+import type { SyncConflictKind, SkipReason } from './decide.ts'
 
 export type Outcome =
   | { readonly kind: 'in-step' }
   /** There was nothing to do: sync ignores the row, or the entry exists in neither Airflow nor Vault. */
   | { readonly kind: 'nothing' }
   | { readonly kind: 'created'; readonly version: number; readonly project: string }
-  | { readonly kind: 'updated'; readonly version: number; readonly conflict: ConflictWhat | undefined }
-  | { readonly kind: 'deleted'; readonly version: number; readonly conflict: ConflictWhat | undefined }
+  | { readonly kind: 'updated'; readonly version: number; readonly conflict: SyncConflictKind | undefined }
+  | { readonly kind: 'deleted'; readonly version: number; readonly conflict: SyncConflictKind | undefined }
   /** Only sync's own record was written. */
-  | { readonly kind: 'recorded'; readonly conflict: ConflictWhat | undefined }
+  | { readonly kind: 'recorded'; readonly conflict: SyncConflictKind | undefined }
   | { readonly kind: 'described' }
   /** With `--both-ways`, the value in Vault was copied to Airflow's row. */
   | { readonly kind: 'carried-back'; readonly version: number; readonly fields: readonly string[] }
-  | { readonly kind: 'left'; readonly why: LeftWhy | 'secret-in-vault' }
-  | { readonly kind: 'conflict'; readonly what: ConflictWhat }
+  | { readonly kind: 'left'; readonly why: SkipReason | 'secret-in-vault' }
+  | { readonly kind: 'conflict'; readonly what: SyncConflictKind }
   /**
    * The row was part of a bulk deletion. The entry stays in Vault until the user confirms or rejects the deletion
    * (`bulk-deletion.ts`).
@@ -56,7 +56,7 @@ export function isFollowed({ kind }: Outcome): boolean {
 }
 
 /** Returns whether the outcome needs the user's attention. */
-export function isUpstreamFailure({ kind }: Outcome): boolean {
+export function outcomeNeedsAttention({ kind }: Outcome): boolean {
   return kind === 'conflict' || kind === 'failed' || kind === 'held'
 }
 

@@ -6,7 +6,7 @@
  * path.
  */
 import { isCopy } from '../../../hub/index.ts'
-import type { Following, Subject } from './follow.ts'
+import type { EntrySyncContext, Subject } from './follow.ts'
 import { type Digest, digestOf, GONE } from './record.ts'
 
 /** Evidence about which team owns a row, other than the target entry itself. */
@@ -22,7 +22,7 @@ export interface Ownership {
 }
 
 type Stored = Pick<Subject, 'address' | 'path' | 'object'>
-type Reading = Pick<Following, 'vault' | 'key'>
+type Reading = Pick<EntrySyncContext, 'vault' | 'key'>
 
 /**
  * Returns whether sync wrote a version at this path, or found a version that was equal to the row.
@@ -40,7 +40,7 @@ export async function wasSynced(stored: Stored, reading: Reading): Promise<boole
  * Returns an error message if the row may belong to another team, or undefined if it is safe to sync.
  * @throws {VaultError}
  */
-export async function ownershipDoubt(
+export async function findOwnershipProblem(
   subject: Subject,
   { isDeclared, rules, rivals }: Ownership,
   reading: Reading,

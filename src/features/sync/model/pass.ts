@@ -14,13 +14,13 @@
  *
  * State kept in memory between passes is only a cache. A new process reaches the same results.
  */
-import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
+import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import type { Finding } from '../../../sources/read/found.ts'
 import { VaultError } from '../../../vault/index.ts'
-import { executeDecision, decideAbout, type Following, type Step, type Subject } from './follow.ts'
-import { type GoneAnswer, isHeld, judge, RowsGoneError } from './bulk-deletion.ts'
-import { isFollowed, isSettled, isUpstreamFailure, type Outcome } from './outcome.ts'
-import { type Ownership, ownershipDoubt, wasSynced } from './ownership.ts'
+import { executeDecision, decideAbout, type EntrySyncContext, type Step, type Subject } from './follow.ts'
+import { type BulkDeletionChoice, isHeld, checkBulkDeletion, RowsGoneError } from './bulk-deletion.ts'
+import { isFollowed, isSettled, outcomeNeedsAttention, type Outcome } from './outcome.ts'
+import { type Ownership, findOwnershipProblem, wasSynced } from './ownership.ts'
 import { heldChanges } from './record.ts'
 import type { AirflowContent, RowDigests } from './tables.ts'
 import { isOutage } from './outage.ts'
@@ -53,14 +53,14 @@ export interface SyncSides {
 }
 
 export interface PassOptions {
-  readonly following: Following
+  readonly following: EntrySyncContext
   readonly sides: SyncSides
   /** If true, outcomes are reported but nothing is written. */
   readonly isDryRun: boolean
   /** The user's decision about a bulk deletion, from `--delete-gone` or `--keep-gone`. */
-  readonly answer?: GoneAnswer | undefined
+  readonly answer?: BulkDeletionChoice | undefined
   /** The maximum number of entries to process concurrently. */
-  readonly concurrency: Bound
+  readonly concurrency: ConcurrencyLimit
   readonly onOutcome: (address: string, outcome: Outcome) => void
   readonly signal: AbortSignal
 }
@@ -148,19 +148,19 @@ export class Passes {
   }
 
   #hasProblems(): boolean {
-    return [...this.#seen.values()].some(({ outcome }) => isUpstreamFailure(outcome))
+    return [...this.#seen.values()].some(({ outcome }) => outcomeNeedsAttention(outcome))
   }
 
   #candidates(digests: RowDigests['rows'], withTroubles: boolean): string[] {
     const changed = [...digests].filter(([address, digest]) => this.#seen.get(address)?.row !== digest)
     const rest = [...this.#seen].filter(([address, { row, outcome }]) => {
       if ((row === '') !== !digests.has(address)) return true
-      return !isSettled(outcome) || (withTroubles && isUpstreamFailure(outcome))
+      return !isSettled(outcome) || (withTroubles && outcomeNeedsAttention(outcome))
     })
     return [...new Set([...changed, ...rest].map(([address]) => address))]
   }
 
-  async #look(addresses: readonly string[]): Promise<Looked> {
+  async #look(addresses: readonly string[]): Promise<VaultEntryStates> {
     const { following, sides, concurrency, onOutcome, signal } = this.#options
     const objects = new Map<string, VaultObject>()
     const refused = new Set<string>()
@@ -178,7 +178,7 @@ export class Passes {
     return { objects, refused }
   }
 
-  async #follow(addresses: readonly string[], looked: Looked, content: AirflowContent): Promise<void> {
+  async #follow(addresses: readonly string[], looked: VaultEntryStates, content: AirflowContent): Promise<void> {
     const { concurrency, signal, onOutcome } = this.#options
     const steps = await this.#guarded(await this.#decide(addresses, looked, content), content)
     await mapBounded(steps, concurrency, async (step) => {
@@ -193,7 +193,7 @@ export class Passes {
 
   async #decide(
     addresses: readonly string[],
-    { objects, refused }: Looked,
+    { objects, refused }: VaultEntryStates,
     content: AirflowContent,
   ): Promise<readonly Step[]> {
     const { sides, concurrency, signal, onOutcome } = this.#options
@@ -235,13 +235,13 @@ export class Passes {
     // Without this check, one team could forge sync records to fake a bulk deletion, which stops sync for every team.
     if (decision.kind === 'delete' && !(await wasSynced(subject, following)))
       return { subject, decision: { kind: 'leave', why: 'kept' } }
-    return (await ownershipDoubt(subject, ownership, following)) ?? { subject, decision }
+    return (await findOwnershipProblem(subject, ownership, following)) ?? { subject, decision }
   }
 
   /** Returns the steps to execute, unless they include an unconfirmed bulk deletion. @throws {RowsGoneError} */
   async #guarded(steps: readonly Step[], content: AirflowContent): Promise<readonly Step[]> {
     const { sides, answer } = this.#options
-    const check = judge(steps, this.#countUntouched(steps, content), answer)
+    const check = checkBulkDeletion(steps, this.#countUntouched(steps, content), answer)
     if (check.kind === 'go') return check.steps
     await this.#hold(check.gone)
     throw new RowsGoneError(sides.database, check, answer)
@@ -280,7 +280,7 @@ export class Passes {
         const version = subject.object.kind === 'present' ? subject.object.version : 0
         return await sides.carryBack(subject, version, content)
       }
-      if (isDryRun) return foreseen(step)
+      if (isDryRun) return dryRunOutcome(step)
       const outcome = await executeDecision(decision, subject, following)
       // Copies are refreshed after every outcome, because a killed sync may have updated the original but not its
       // copies.
@@ -315,7 +315,7 @@ export class Passes {
 
 const NOTHING_NEW: PassResult = { kind: 'changes', looked: 0, findings: undefined }
 
-interface Looked {
+interface VaultEntryStates {
   /** The entries in Vault, by address. An entry is missing if it did not exist when the folder was listed. */
   readonly objects: ReadonlyMap<string, VaultObject>
   /** The addresses of entries whose metadata Vault refused to return. */
@@ -323,7 +323,7 @@ interface Looked {
 }
 
 /** Returns the outcome that a step would have, for a dry run. */
-function foreseen({ decision, subject: { row, object } }: Step): Outcome {
+function dryRunOutcome({ decision, subject: { row, object } }: Step): Outcome {
   const newest = object.kind === 'present' ? object.version : 0
   switch (decision.kind) {
     case 'create':

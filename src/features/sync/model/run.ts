@@ -40,7 +40,7 @@ export interface RunOptions {
 }
 
 /** How often to recheck conflicting and failed entries, in ms, in case a user has fixed them. */
-const TROUBLES_EVERY_MS = 15_000
+const RECHECK_PROBLEMS_EVERY_MS = 15_000
 
 /** Runs passes until `signal` aborts. @throws any error that retrying cannot fix. */
 export async function runSync(options: RunOptions): Promise<void> {
@@ -52,7 +52,7 @@ export async function runSync(options: RunOptions): Promise<void> {
   while (!signal.aborted) {
     const began = now()
     const isFull = fullAt === undefined || began - fullAt >= fullEveryMs
-    const withTroubles = began - troublesAt >= TROUBLES_EVERY_MS
+    const withTroubles = began - troublesAt >= RECHECK_PROBLEMS_EVERY_MS
     try {
       const result = isFull ? await passes.full() : await passes.changes(withTroubles)
       if (isFull) fullAt = began

@@ -1,7 +1,7 @@
 /** An Airflow and a Vault in memory, for tests of whole passes. */
 import type { ConflictRule } from './decide.ts'
 import type { AirflowRow } from './follow.ts'
-import type { GoneAnswer } from './bulk-deletion.ts'
+import type { BulkDeletionChoice } from './bulk-deletion.ts'
 import { KEY, MemoryVault, rowOf } from './memory-vault.helper.ts'
 import type { Outcome } from './outcome.ts'
 import { Passes, type PassOptions } from './pass.ts'
@@ -29,7 +29,7 @@ export class Stage {
   }: {
     readonly isDryRun?: boolean
     readonly rule?: ConflictRule
-    readonly answer?: GoneAnswer
+    readonly answer?: BulkDeletionChoice
   }): Passes {
     const { vault, rows } = this
     const digests = (): Map<string, string> =>

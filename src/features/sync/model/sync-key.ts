@@ -13,7 +13,7 @@ export class SyncKeyError extends Error {
     "restore the secret's first version with `vault kv undelete` or `vault kv rollback`, or delete it permanently so that sync creates a new key and compares everything again"
 }
 
-export interface SyncKeyPlace {
+export interface SyncKeyLocation {
   readonly client: VaultClient
   readonly mount: string
   /** The key's path, relative to the mount. */
@@ -26,7 +26,7 @@ export interface SyncKeyPlace {
  * Reads the key, creating it if it does not exist. In a dry run, returns undefined instead of creating it.
  * @throws {VaultError | SyncKeyError}
  */
-export async function syncKey(place: SyncKeyPlace, isDryRun: boolean): Promise<FingerprintKey | undefined> {
+export async function syncKey(place: SyncKeyLocation, isDryRun: boolean): Promise<FingerprintKey | undefined> {
   const { client, mount, path, randomBytes, signal } = place
   const present = await readKey(place)
   if (present !== undefined || isDryRun) return present
@@ -46,7 +46,7 @@ export async function syncKey(place: SyncKeyPlace, isDryRun: boolean): Promise<F
   return key
 }
 
-async function readKey({ client, mount, path, signal }: SyncKeyPlace): Promise<FingerprintKey | undefined> {
+async function readKey({ client, mount, path, signal }: SyncKeyLocation): Promise<FingerprintKey | undefined> {
   const read = await readSecret(client, mount, path, { signal })
   if (read.kind === 'absent') return undefined
   const key = read.kind === 'found' ? read.data.reveal()['key'] : undefined

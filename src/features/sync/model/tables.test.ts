@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { Fernet } from '../../../airflow/index.ts'
 import { type AirflowDatabase, emptiedColumns, type RawRow } from '../../../airflow/db/index.ts'
 import { createRowReader } from '../../../sources/read/airflow-db/index.ts'
-import { selectObjects } from '../../../sources/read/select.ts'
+import { selectEntriesToImport } from '../../../sources/read/select.ts'
 import { fingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
 import { digestOf } from './record.ts'
 import { type AirflowContent, readContent, readRowDigests, readTablesDigest } from './tables.ts'
@@ -52,8 +52,8 @@ function contentOf(rows: readonly RawRow[], except: readonly string[] = [], keep
   const options = {
     reader: createRowReader(sensitive(`${NEW},${OLD}`)),
     key: KEY,
-    select: (reading: Parameters<typeof selectObjects>[0][number]) =>
-      selectObjects([reading], {
+    select: (reading: Parameters<typeof selectEntriesToImport>[0][number]) =>
+      selectEntriesToImport([reading], {
         only: [],
         except,
         withDefaults: false,

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { vaultError } from './memory-vault.helper.ts'
 import { inStep, type Stage } from './stage.helper.ts'
-import { bringBack, type DeletedObject, findDeleted, inPasses, lastBulkDeletion } from './undelete.ts'
+import { restoreDeletedEntry, type DeletedObject, findDeleted, groupByPass, lastBulkDeletion } from './undelete.ts'
 
 const find = ({ vault }: Stage): Promise<readonly DeletedObject[]> =>
   findDeleted([...vault.secrets.keys()], { vault, pathOf: (address) => address, concurrency: 2 })
 
 async function undelete(stage: Stage): Promise<void> {
   const { vault } = stage
-  for (const one of await find(stage)) await bringBack(one, vault, (path, version) => vault.undelete(path, version))
+  for (const one of await find(stage))
+    await restoreDeletedEntry(one, vault, (path, version) => vault.undelete(path, version))
 }
 
 describe('what sync deleted', () => {
@@ -63,8 +64,8 @@ function deletedAt(seconds: number, count = 1): DeletedObject[] {
 describe('passes', () => {
   it('are told apart by the time between deletions', () => {
     const deleted = [...deletedAt(0, 3), ...deletedAt(9), ...deletedAt(30), ...deletedAt(3600, 2)]
-    expect(inPasses(deleted).map(({ length }) => length)).toEqual([4, 1, 2])
-    expect(inPasses([])).toEqual([])
+    expect(groupByPass(deleted).map(({ length }) => length)).toEqual([4, 1, 2])
+    expect(groupByPass([])).toEqual([])
   })
 
   it.each([
@@ -73,7 +74,7 @@ describe('passes', () => {
     ['the last several of a small hub', [1, 3, 1], 3],
     ['a single one, where there is nothing else', [1, 1], 1],
   ])('the last mass is %s', (_, sizes, expected) => {
-    const passes = inPasses(sizes.flatMap((size, index) => deletedAt(index * 100, size)))
+    const passes = groupByPass(sizes.flatMap((size, index) => deletedAt(index * 100, size)))
     const mass = lastBulkDeletion(passes)
     expect(mass?.length).toBe(expected)
     expect(mass).toBe(passes.findLast(({ length }) => length === expected))

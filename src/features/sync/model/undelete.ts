@@ -6,8 +6,8 @@
  * Invariant: the row's deletion is recorded before the version is restored, so a later pass does not mistake the
  * missing row for a new deletion.
  */
-import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
-import { FEW } from './bulk-deletion.ts'
+import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
+import { MAX_UNCONFIRMED_DELETIONS } from './bulk-deletion.ts'
 import { GONE, settledChanges } from './record.ts'
 import type { SyncVault, VaultObject } from './vault-object.ts'
 
@@ -27,16 +27,16 @@ export type DeletedTogether = readonly [DeletedObject, ...DeletedObject[]]
 /** Deletions less than this many ms apart are treated as part of the same pass. */
 const BETWEEN_PASSES_MS = 10_000
 
-export interface Looking {
+export interface FindDeletedOptions {
   readonly vault: Pick<SyncVault, 'look'>
   readonly pathOf: (address: string) => string | undefined
-  readonly concurrency: Bound
+  readonly concurrency: ConcurrencyLimit
 }
 
 /** Returns the entries whose latest version was deleted by sync, sorted by deletion time. @throws {VaultError} */
 export async function findDeleted(
   addresses: readonly string[],
-  { vault, pathOf, concurrency }: Looking,
+  { vault, pathOf, concurrency }: FindDeletedOptions,
 ): Promise<readonly DeletedObject[]> {
   const found = await mapBounded(addresses, concurrency, async (address) => {
     const path = pathOf(address)
@@ -54,7 +54,7 @@ function deletedBySync(address: string, path: string, object: VaultObject): Dele
 }
 
 /** Groups deletions by the pass that made them, oldest first. `deleted` must be sorted by deletion time. */
-export function inPasses(deleted: readonly DeletedObject[]): readonly DeletedTogether[] {
+export function groupByPass(deleted: readonly DeletedObject[]): readonly DeletedTogether[] {
   const passes: [DeletedObject, ...DeletedObject[]][] = []
   for (const one of deleted) {
     const last = passes.at(-1)
@@ -65,18 +65,22 @@ export function inPasses(deleted: readonly DeletedObject[]): readonly DeletedTog
 }
 
 /**
- * Returns the last pass that deleted more than `FEW` entries. Falls back to the last pass that deleted several, and
+ * Returns the last pass that deleted more than `MAX_UNCONFIRMED_DELETIONS` entries. Falls back to the last pass that deleted several, and
  * then to the last pass.
  */
 export function lastBulkDeletion(passes: readonly DeletedTogether[]): DeletedTogether | undefined {
-  return passes.findLast(({ length }) => length > FEW) ?? passes.findLast(({ length }) => length > 1) ?? passes.at(-1)
+  return (
+    passes.findLast(({ length }) => length > MAX_UNCONFIRMED_DELETIONS) ??
+    passes.findLast(({ length }) => length > 1) ??
+    passes.at(-1)
+  )
 }
 
 /**
  * Restores a deleted entry. This requires the `undelete` permission, which sync's role does not have.
  * @throws {VaultError}
  */
-export async function bringBack(
+export async function restoreDeletedEntry(
   { path, version, isSettled }: DeletedObject,
   vault: Pick<SyncVault, 'patchMetadata'>,
   undelete: (path: string, version: number) => Promise<void>,

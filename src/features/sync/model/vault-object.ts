@@ -68,7 +68,7 @@ export function vaultOf(
       if (read === undefined) return { kind: 'absent' }
       const { currentVersion: version, customMetadata: custom, versions } = read
       const newest = versions.find((one) => one.version === version)
-      const isDeleted = version > 0 && !stands(newest, now())
+      const isDeleted = version > 0 && !isReadableVersion(newest, now())
       const deletedAt = isDeleted && newest?.destroyed === false ? newest.deletedAt : undefined
       return { kind: 'present', version, isDeleted, deletedAt, custom, record: recordOf(custom) }
     },
@@ -96,7 +96,7 @@ export function vaultOf(
 }
 
 /** Returns whether the version is readable. Its deletion time may be in the future (`delete_version_after`). */
-function stands(version: SecretVersion | undefined, now: number): boolean {
+function isReadableVersion(version: SecretVersion | undefined, now: number): boolean {
   if (version === undefined || version.destroyed) return false
   return version.deletedAt === undefined || version.deletedAt > now
 }

@@ -7,9 +7,9 @@
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type FingerprintKey, fingerprintKey, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { ConflictRule } from './decide.ts'
-import { bringBack, findDeleted } from './undelete.ts'
+import { restoreDeletedEntry, findDeleted } from './undelete.ts'
 import type { AirflowRow } from './follow.ts'
-import type { GoneAnswer } from './bulk-deletion.ts'
+import type { BulkDeletionChoice } from './bulk-deletion.ts'
 import { Passes, type SyncSides } from './pass.ts'
 import { digestOf, type MetadataChanges, recordOf } from './record.ts'
 import type { AirflowContent } from './tables.ts'
@@ -71,7 +71,7 @@ export class World {
   #counter = 0
 
   /** @returns the passes of a new instance; every request of it waits in `waiting`. */
-  instance(number: number, rule: ConflictRule, answer?: GoneAnswer): Passes {
+  instance(number: number, rule: ConflictRule, answer?: BulkDeletionChoice): Passes {
     const vault = this.#vaultFor(number)
     return new Passes({
       following: { vault, hub: 'hub', rule, key: this.key },
@@ -85,7 +85,7 @@ export class World {
   }
 
   /** To be called before each pass. */
-  begins(instance: number, answer: GoneAnswer | undefined): void {
+  begins(instance: number, answer: BulkDeletionChoice | undefined): void {
     const mayGo = answer?.meant === 'delete' ? this.#stops.get(answer.set) : undefined
     this.#passes.set(instance, {
       kept: new Map(this.#kept),
@@ -116,7 +116,7 @@ export class World {
     const vault = this.#vaultFor(PERSON)
     const deleted = await findDeleted([...this.secrets.keys()], { vault, pathOf: (id) => id, concurrency: 4 })
     for (const one of deleted) {
-      await bringBack(one, vault, (id, version) => this.#ask(PERSON, () => this.#undelete(id, version)))
+      await restoreDeletedEntry(one, vault, (id, version) => this.#ask(PERSON, () => this.#undelete(id, version)))
     }
   }
 

@@ -43,7 +43,7 @@ export async function writeBack(
   if (row.kind !== 'present' || raw === undefined) return LEFT
   const value = await vault.readValue(path, version)
   if (value === undefined) return LEFT
-  const change = backChange(raw, row.data, value, context)
+  const change = planWriteBack(raw, row.data, value, context)
   if (change.kind === 'secret') return { kind: 'left', why: 'secret-in-vault' }
   const outcome: Outcome = { kind: 'carried-back', version, fields: change.fields }
   if (isDryRun) return outcome
@@ -60,7 +60,7 @@ export async function writeBack(
   return outcome
 }
 
-type BackChange =
+type WriteBackPlan =
   | { readonly kind: 'change'; readonly columns: Columns; readonly fields: readonly string[] }
   | { readonly kind: 'secret' }
 
@@ -68,12 +68,12 @@ type BackChange =
  * Returns the column values that make the row match Vault, or `secret` if the change may contain a secret. Pure, except
  * for `encrypt`.
  */
-export function backChange(
+export function planWriteBack(
   raw: RawRow,
   before: Sensitive<JsonObject>,
   after: SecretData,
   { encrypt, isSecret }: Pick<WriteBackContext, 'encrypt' | 'isSecret'>,
-): BackChange {
+): WriteBackPlan {
   const kind = raw.table
   const old = flattenData(kind, before)
   const now = flattenData(kind, after)
@@ -107,11 +107,11 @@ function variableColumns(after: SecretData, encrypt: Encrypt): Columns {
     : { val: encrypt(text), is_encrypted: true }
 }
 
-const CLEAR = ['conn_type', 'description', 'host', 'login', 'schema', 'port'] as const
+const PLAINTEXT_COLUMNS = ['conn_type', 'description', 'host', 'login', 'schema', 'port'] as const
 
 function connectionColumns(fields: readonly string[], after: SecretData, encrypt: Encrypt): Columns {
   const columns: Record<string, string | number | boolean | null> = {}
-  for (const name of CLEAR) {
+  for (const name of PLAINTEXT_COLUMNS) {
     if (!fields.includes(name)) continue
     const value = after.reveal()[name]
     columns[name] = typeof value === 'number' ? value : (textField(value) ?? null)

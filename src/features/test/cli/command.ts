@@ -1,5 +1,5 @@
 /** `plenum test`: checks that connections work by connecting with them. */
-import { wrongCall } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -13,12 +13,12 @@ const MAX_TIMEOUT_MS = 3_600_000
 export async function test(options: TestFlags, screen: Screen, given: readonly string[]): Promise<number> {
   const { all = false, project, airflow: python, timeout: timeoutMs, httpPath, allowUnverified = false } = options
   if (given.length === 0 && !all && project === undefined)
-    throw wrongCall(
+    throw usageError(
       'no connection specified',
       'pass a connection ID, --all or --project <name>; run `plenum list` to see the IDs',
     )
-  if (given.length > 0 && all) throw wrongCall('--all cannot be combined with connection IDs', 'pass one or the other')
-  if (timeoutMs > MAX_TIMEOUT_MS) throw wrongCall('--timeout is too long', 'the maximum is 1h')
+  if (given.length > 0 && all) throw usageError('--all cannot be combined with connection IDs', 'pass one or the other')
+  if (timeoutMs > MAX_TIMEOUT_MS) throw usageError('--timeout is too long', 'the maximum is 1h')
   const ids = given.length === 0 ? undefined : given
   const hub = openHub(options, screen, 'unchecked')
   const tested = await interruptible((signal) =>

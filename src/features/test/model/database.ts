@@ -70,7 +70,7 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['iam']))
     return { kind: 'unsupported', reason: 'the connection logs in with a cloud token (extra.iam)' }
-  const fault = hostFault(given)
+  const fault = checkDatabaseHost(given)
   if (fault !== undefined) return { kind: 'invalid', verdict: fault }
   if (!/^[\w.:-]+$/.test(fieldOf(subject, 'host')) || !isFalsy(extra['unix_socket']))
     return { kind: 'unsupported', reason: 'the built-in login test requires a single host name or IP address' }
@@ -90,7 +90,7 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
  * Returns a failure if the host is malformed in a way that the PostgreSQL and MySQL drivers would report as an unknown
  * host name.
  */
-export function hostFault(subject: Subject): Verdict | undefined {
+export function checkDatabaseHost(subject: Subject): Verdict | undefined {
   const { type } = subject
   if (type !== 'postgres' && type !== 'mysql') return undefined
   if (fieldOf(subject, type === 'postgres' ? 'extra.hostaddr' : 'extra.unix_socket') !== '') return undefined

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { addressOf, shownAddress } from './address.ts'
-import { classifyMessage, isForHook, judgePassed, judgeUsable, localKeysOf } from './hooks.ts'
+import { classifyMessage, isForHook, verdictOfPassedHook, checkHookUsable, localKeysOf } from './hooks.ts'
 import { outcomeOf, passed } from './result.ts'
 import { subjectOf } from './subject.ts'
 
@@ -21,7 +21,7 @@ it.each([
   ['postgres', { kind: 'no-provider' }, 'unverified'],
   ['mysql', { kind: 'failed', hook: 'MySqlHook', message: sensitive("No module named 'MySQLdb'") }, 'unverified'],
 ])('reports a working login as ok only if a task can get its hook: %s, %o', (type, answer, status) => {
-  expect(judgeUsable(subject(type), outcomeOf('builtin', passed('logged in')), answer).status).toBe(status)
+  expect(checkHookUsable(subject(type), outcomeOf('builtin', passed('logged in')), answer).status).toBe(status)
 })
 
 it.each([
@@ -61,7 +61,9 @@ it.each([
   ['SmtpHook', { password: 'unused' }],
   ['GoogleBaseHook', { extra: { is_anonymous: true } }],
 ])('does not take a pass of %s with %j for a login', (tester, fields) => {
-  expect(judgePassed(subject('any', fields), { kind: 'passed', hook: tester, tester }).status).toBe('unverified')
+  expect(verdictOfPassedHook(subject('any', fields), { kind: 'passed', hook: tester, tester }).status).toBe(
+    'unverified',
+  )
 })
 
 it.each([

@@ -2,12 +2,12 @@
 import { isFalsy } from '../../../airflow/connection.ts'
 import { formOf } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
-import { hostFault } from './database.ts'
+import { checkDatabaseHost } from './database.ts'
 import { planRequest } from './http.ts'
 import { FAILURES, failed, PASSWORD_NOT_USED, passed, type TestOutcome, unverified, type Verdict } from './result.ts'
 import { fieldOf, hasSecret, type Subject } from './subject.ts'
 
-export type HookAnswer =
+export type HookResult =
   /** `tester` is the class that defines `test_connection`. `usedPassword` is known only for PostgreSQL. */
   | { readonly kind: 'passed'; readonly hook: string; readonly tester: string; readonly usedPassword?: boolean }
   /** The message may contain a secret. */
@@ -31,7 +31,7 @@ export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
 }
 
 /** Hooks whose test requests an endpoint that needs no login on most servers. */
-const WITHOUT_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHook', 'VespaHook'])
+const HOOKS_NOT_CHECKING_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHook', 'VespaHook'])
 /** Hooks that ignore the password if the connection has no login. */
 const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 
@@ -48,7 +48,7 @@ const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mys
 export function isForHook(subject: Subject): boolean {
   const { type, fields } = subject
   if (type === 'http') return planRequest(subject).kind === 'request'
-  if (type === 'sqlite' || hostFault(subject) !== undefined) return false
+  if (type === 'sqlite' || checkDatabaseHost(subject) !== undefined) return false
   return (
     ANONYMOUS_TYPES.has(type) ||
     hasSecret(subject) ||
@@ -84,13 +84,13 @@ export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): s
     .sort()
 }
 
-export function judgePassed(
+export function verdictOfPassedHook(
   subject: Subject,
-  { tester, usedPassword }: Extract<HookAnswer, { kind: 'passed' }>,
+  { tester, usedPassword }: Extract<HookResult, { kind: 'passed' }>,
 ): Verdict {
   const hasPassword = fieldOf(subject, 'password') !== ''
   if (usedPassword === false && hasPassword) return PASSWORD_NOT_USED
-  if (WITHOUT_LOGIN.has(tester)) return unverified("the hook's test passed, but it does not check the login")
+  if (HOOKS_NOT_CHECKING_LOGIN.has(tester)) return unverified("the hook's test passed, but it does not check the login")
   if (NEEDING_LOGIN.has(tester) && hasPassword && fieldOf(subject, 'login') === '')
     return unverified('connected, but the hook ignores the password because the connection has no login')
   if (tester === 'GoogleBaseHook' && subject.extra.reveal()['is_anonymous'])
@@ -102,7 +102,7 @@ export function judgePassed(
  * Combines the results of the two HTTP tests. Both must pass, because the hook's test also passes on a public page and
  * the built-in test does not exercise the hook.
  */
-export function judgeHttp(builtin: TestOutcome, hook: TestOutcome, answer: HookAnswer): TestOutcome {
+export function combineHttpOutcomes(builtin: TestOutcome, hook: TestOutcome, answer: HookResult): TestOutcome {
   if (builtin.status === 'ok') return hook.status === 'ok' ? { ...hook, message: builtin.message } : hook
   // The hook fails on statuses such as 404, which do not show that the connection is wrong.
   const isStatus = answer.kind === 'failed' && /^4\d\d:/.test(answer.message.reveal())
@@ -110,10 +110,10 @@ export function judgeHttp(builtin: TestOutcome, hook: TestOutcome, answer: HookA
 }
 
 /** Downgrades an `ok` outcome if the login works but a task that calls `get_hook()` on the connection would fail. */
-export function judgeUsable(
+export function checkHookUsable(
   { type, storedType }: Subject,
   outcome: TestOutcome,
-  asked: HookAnswer | 'no-consent' | undefined,
+  asked: HookResult | 'no-consent' | undefined,
 ): TestOutcome {
   if (outcome.status !== 'ok') return outcome
   const answer = asked === 'no-consent' ? undefined : asked

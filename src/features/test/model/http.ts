@@ -157,7 +157,7 @@ const OTHER_PATH = 'pass --http-path <path> to test an endpoint that requires a 
  * Returns the verdict for an HTTP status. `anonymous` is the status of the same request without credentials, which is
  * sent only after a success.
  */
-export function judgeResponse(request: HttpRequest, status: number, anonymous?: number): Verdict {
+export function verdictOfHttpStatus(request: HttpRequest, status: number, anonymous?: number): Verdict {
   if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)
   if (request.hasUnsentPassword && (isDenied(status) || !hasCredentials(request)))
     return unverified(

@@ -1,10 +1,10 @@
 /** The options of `plenum ui`. */
 import { InvalidArgumentError } from 'commander'
-import { type ListenPlace, parsePlace, parsePort } from '../../../terminal/arguments.ts'
+import { type HostAndPort, parseHostAndPort, parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 
-function parseListen(text: string): ListenPlace {
-  const place = /\d$/.test(text) ? parsePlace(text) : 'none'
+function parseListen(text: string): HostAndPort {
+  const place = /\d$/.test(text) ? parseHostAndPort(text) : 'none'
   if (place === 'none') throw new InvalidArgumentError('Expected HOST:PORT or PORT.')
   return place
 }

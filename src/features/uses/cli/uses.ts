@@ -14,7 +14,7 @@ export async function uses(options: UsesOptions, screen: Screen, id: string | un
   const report = await interruptible((signal) => listUses({ ...options, id, observer: screen, signal }))
   const { entries, duplicates, unchecked } = report
   if (entries.length === 0) screen.say('no connections or variables are used or defined')
-  else screen.print(id === undefined ? overview(entries) : entries.map(places).join('\n\n'))
+  else screen.print(id === undefined ? overview(entries) : entries.map(formatUses).join('\n\n'))
   for (const names of duplicates ?? []) screen.print(`\nsame credential:\n  ${names.map(visible).join('\n  ')}`)
   if (duplicates?.length === 0) screen.say('no duplicate credentials found')
   if (entries.some(({ state }) => state === 'unused'))
@@ -39,7 +39,7 @@ function overview(entries: readonly Needed[]): string {
   return table([['KIND', 'ID', 'STATE', 'DEFINED IN', 'USED BY'], ...rows]).join('\n')
 }
 
-function places(one: Needed): string {
+function formatUses(one: Needed): string {
   const rows = one.uses.map(({ file, line, column, by, how, atParseTime, dags }) => [
     `${file}:${line}:${column}`,
     by,

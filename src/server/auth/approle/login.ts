@@ -13,7 +13,7 @@ import {
   invalidRequest,
   type JsonObject,
   type LogicalError,
-  type LoginFlaw,
+  type LoginFailureReason,
   type LogicalRequest,
   type LogicalResponse,
   permissionDenied,
@@ -90,6 +90,6 @@ function tokenCidrs(role: Role, secretId: SecretId | undefined): readonly string
   return secretId !== undefined && secretId.tokenCidrs.length > 0 ? secretId.tokenCidrs : role.token.boundCidrs
 }
 
-function wrongCredentials(flaw?: LoginFlaw): LogicalError {
+function wrongCredentials(flaw?: LoginFailureReason): LogicalError {
   return invalidCredentials('invalid role or secret ID', flaw)
 }

@@ -7,7 +7,7 @@
 import { LRUCache } from 'lru-cache'
 import { invalidRequest } from '../../logical/index.ts'
 import type { Storage, Write } from '../../storage/index.ts'
-import { Turns } from '../../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import { Salt } from '../../token/index.ts'
 import { decodeRole, encodeRole, type Role } from './role.ts'
 
@@ -22,7 +22,7 @@ const TURN = 'roles'
 export class RoleStore {
   readonly #storage: Storage
   readonly #random: (bytes: number) => Buffer
-  readonly #turns = new Turns()
+  readonly #turns = new KeyedMutex()
   readonly #roles = new LRUCache<string, Role>({ max: CACHED })
   /** Maps role IDs to role names. */
   readonly #names = new LRUCache<string, string>({ max: CACHED })

@@ -8,7 +8,7 @@
 import { LRUCache } from 'lru-cache'
 import { internalError } from '../../logical/index.ts'
 import { type Storage, namesInSlices, sortInSlices, type Write } from '../../storage/index.ts'
-import { Turns } from '../../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import type { Salt } from '../../token/index.ts'
 import { keyedName } from './keyed-name.ts'
 import type { Role } from './role.ts'
@@ -34,7 +34,7 @@ export interface SecretIdStoreOptions {
 
 export class SecretIdStore {
   readonly #options: SecretIdStoreOptions
-  readonly #turns = new Turns()
+  readonly #turns = new KeyedMutex()
   readonly #cache = new LRUCache<string, SecretId>({ max: CACHED })
 
   constructor(options: SecretIdStoreOptions) {

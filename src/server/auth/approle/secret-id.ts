@@ -62,10 +62,10 @@ export function planSecretId(
   checkSubset(tokenCidrs, role.token.boundCidrs)
   const numUses = intField(data, 'num_uses') ?? role.secretIdNumUses
   if (numUses < 0) throw invalidRequest('num_uses cannot be negative')
-  if (isMore(numUses, role.secretIdNumUses))
+  if (exceedsLimit(numUses, role.secretIdNumUses))
     throw invalidRequest("num_uses cannot be higher than the role's secret_id_num_uses")
   const ttl = durationField(data, 'ttl') ?? role.secretIdTtl
-  if (isMore(ttl, role.secretIdTtl)) throw invalidRequest("ttl cannot be longer than the role's secret_id_ttl")
+  if (exceedsLimit(ttl, role.secretIdTtl)) throw invalidRequest("ttl cannot be longer than the role's secret_id_ttl")
   const seconds = Math.min(ttl, o.maxTtl)
   return {
     accessor: o.accessor,
@@ -92,7 +92,7 @@ export function checkSubset(own: readonly string[], role: readonly string[]): vo
 }
 
 /** Checks whether `wanted` exceeds `limit`. 0 means unlimited, so it exceeds any finite limit. */
-function isMore(wanted: number, limit: number): boolean {
+function exceedsLimit(wanted: number, limit: number): boolean {
   return limit > 0 && (wanted === 0 || wanted > limit)
 }
 

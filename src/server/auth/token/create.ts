@@ -40,7 +40,7 @@ export interface CreationRequest {
   readonly roleName?: string
 }
 
-export interface CreationSurroundings {
+export interface TokenCreationContext {
   readonly policyExists: (name: string) => boolean
   readonly roleNamed: (name: string) => TokenRole | undefined
   readonly leaseTtl: LeaseTtl
@@ -82,7 +82,7 @@ export const CREATION_FIELDS: Fields = {
  * Validates a creation request and returns the token to create.
  * @throws {LogicalError} 400 if the request is invalid or asks for more than the caller is allowed
  */
-export function planCreation(request: CreationRequest, context: CreationSurroundings): PlannedCreation {
+export function planCreation(request: CreationRequest, context: TokenCreationContext): PlannedCreation {
   const { data, caller, sudo } = request
   if (caller.type === 'batch') throw invalidRequest('batch tokens cannot create more tokens')
   if (caller.numUses !== 0) throw invalidRequest('restricted use token cannot generate child tokens')
@@ -133,7 +133,7 @@ export function planCreation(request: CreationRequest, context: CreationSurround
   return { token, entityAlias, warnings }
 }
 
-function findRole({ roleName }: CreationRequest, { roleNamed }: CreationSurroundings): TokenRole | undefined {
+function findRole({ roleName }: CreationRequest, { roleNamed }: TokenCreationContext): TokenRole | undefined {
   if (roleName === undefined) return undefined
   const role = roleNamed(roleName)
   if (role === undefined) throw invalidRequest(`unknown role ${roleName}`)
@@ -141,7 +141,7 @@ function findRole({ roleName }: CreationRequest, { roleNamed }: CreationSurround
 }
 
 /** Maps the requested token type to the effective type, for each role token type. */
-const TYPE_UNDER: Readonly<Record<RoleTokenType, (wanted: string) => string>> = {
+const EFFECTIVE_TOKEN_TYPE: Readonly<Record<RoleTokenType, (wanted: string) => string>> = {
   service: () => 'service',
   batch: () => 'batch',
   'default-service': (wanted) => wanted,
@@ -150,7 +150,7 @@ const TYPE_UNDER: Readonly<Record<RoleTokenType, (wanted: string) => string>> = 
 
 function readType(data: JsonObject, role: TokenRole | undefined): 'service' | 'batch' {
   const wanted = stringField(data, 'type') ?? ''
-  const type = role === undefined ? wanted : TYPE_UNDER[role.type](wanted)
+  const type = role === undefined ? wanted : EFFECTIVE_TOKEN_TYPE[role.type](wanted)
   if (type === '' || type === 'service') return 'service'
   if (type !== 'batch') throw invalidRequest("invalid 'token_type' value")
   // `renewable` is not rejected, because the Vault CLI sends it for every token. Batch tokens are never renewable
@@ -277,7 +277,7 @@ function readEntityAlias(text: string, role: TokenRole | undefined): string | un
 
 function leaseOf(
   { ttl, explicitMaxTtl, period }: Durations,
-  { leaseTtl, now }: CreationSurroundings,
+  { leaseTtl, now }: TokenCreationContext,
 ): ReturnType<typeof calculateTtl> {
   return calculateTtl({
     increment: ttl,

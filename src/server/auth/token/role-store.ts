@@ -5,7 +5,7 @@
  * updated after each commit. The role name can be part of the storage key because the barrier encrypts paths.
  */
 import { LRUCache } from 'lru-cache'
-import { Turns } from '../../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import { decodeTokenRole, encodeTokenRole, type TokenRole } from './role.ts'
 
@@ -14,7 +14,7 @@ const CACHED = 1000
 
 export class TokenRoleStore {
   readonly #storage: Storage
-  readonly #turns = new Turns()
+  readonly #turns = new KeyedMutex()
   readonly #roles = new LRUCache<string, TokenRole>({ max: CACHED })
 
   /** `storage` must be a view used only by this store. */

@@ -7,7 +7,7 @@
  * Vault stores bcrypt hashes. They cannot be imported, because Node has no bcrypt.
  */
 import { scrypt, timingSafeEqual } from 'node:crypto'
-import { Turns } from '../../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../../base/concurrency/index.ts'
 
 /** scrypt cost parameters. `n` must be a power of two. Hashing needs 128 * n * r bytes of memory. */
 export interface PasswordCost {
@@ -32,7 +32,7 @@ const HASH_BYTES = 32
  * occupy only two of them. The limit is process-wide, like the thread pool.
  */
 const LANES = 2
-const turns = new Turns()
+const turns = new KeyedMutex()
 let next = 0
 
 export async function hashPassword(

@@ -3,13 +3,13 @@
  *
  * Invariant: changes to a user are serialized, so a check of the old state is still valid at commit time.
  */
-import { Turns } from '../../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import { decodeUser, encodeUser, type User } from './user.ts'
 
 export class UserStore {
   readonly #storage: Storage
-  readonly #turns = new Turns()
+  readonly #turns = new KeyedMutex()
 
   constructor(storage: Storage) {
     this.#storage = storage

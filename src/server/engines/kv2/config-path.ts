@@ -1,6 +1,6 @@
 /** The `config` endpoint: mount-wide settings. */
 import type { Description, LogicalRequest, LogicalResponse } from '../../logical/index.ts'
-import { configAnswer } from './answers.ts'
+import { configResponse } from './responses.ts'
 import type { Engine, Operations } from './operations.ts'
 import { SETTING_FIELDS, settingsParameter } from './settings.ts'
 
@@ -11,7 +11,7 @@ export const CONFIG: Description = {
 
 export function configOperations(engine: Engine): Operations {
   return {
-    read: () => ({ kind: 'data', data: configAnswer(engine.config.current) }),
+    read: () => ({ kind: 'data', data: configResponse(engine.config.current) }),
     update: (request) => update(engine, request),
   }
 }

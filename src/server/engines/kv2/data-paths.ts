@@ -14,7 +14,7 @@ import {
   type LogicalRequest,
   type LogicalResponse,
 } from '../../logical/index.ts'
-import { object, versionAnswer } from './answers.ts'
+import { object, versionResponse } from './responses.ts'
 import { attributed } from './attribution.ts'
 import { type Engine, KEY_PATH, type Operations } from './operations.ts'
 import type { KeyState } from './key-store.ts'
@@ -126,7 +126,7 @@ function find(engine: Engine, path: string, wanted: number): StoredVersion | und
   if (opened === undefined) return undefined
   const { state, document } = opened
   const version = chosen(state.meta)
-  const metadata = versionAnswer(state.meta, version)
+  const metadata = versionResponse(state.meta, version)
   return metadata === undefined ? undefined : { state, version, document, metadata }
 }
 
@@ -173,7 +173,7 @@ async function store(
   const transition = attributed(request, meta, addVersion(meta, engine.config.current, engine.now()))
   await engine.keys.change(path, transition, text)
   const { next } = transition
-  const answer = versionAnswer(next, next.currentVersion)
+  const answer = versionResponse(next, next.currentVersion)
   if (answer === undefined) throw new Error('the version that was just added is missing')
   return { kind: 'data', data: answer }
 }

@@ -14,7 +14,7 @@ import {
   type Operation,
   parameterWarnings,
   unsupportedOperation,
-  warned,
+  appendWarnings,
 } from '../../logical/index.ts'
 import { type Storage, StorageKeyError, inSlices } from '../../storage/index.ts'
 import { CONFIG, configOperations } from './config-path.ts'
@@ -23,7 +23,7 @@ import { KeyStore } from './key-store.ts'
 import { DETAILED_METADATA, detailedMetadataOperations, METADATA, metadataOperations } from './metadata-paths.ts'
 import { MountConfigStore } from './mount-config.ts'
 import type { Engine, Operations } from './operations.ts'
-import { Turns } from '../../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import { type Unversioned, Upgrade } from './upgrade.ts'
 import { DELETE, deleteOperations, DESTROY, destroyOperations, UNDELETE, undeleteOperations } from './version-paths.ts'
 
@@ -123,7 +123,7 @@ function refuseUnstorablePath(error: unknown): never {
 function createEngine({ storage, now }: Kv2Options): Engine {
   const keys = new KeyStore(storage)
   const config = new MountConfigStore(storage)
-  const writers = new Turns()
+  const writers = new KeyedMutex()
   const exclusively = <T>(path: string, work: () => Promise<T>) => writers.run(path, work)
   return {
     keys,
@@ -152,7 +152,7 @@ function run(
   if ((operation === 'update' || operation === 'patch') && request.path.endsWith('/')) {
     throw invalidRequest("cannot write to a path ending in '/'")
   }
-  return warned(handler(request, path ?? ''), parameterWarnings(request, declared, { path }))
+  return appendWarnings(handler(request, path ?? ''), parameterWarnings(request, declared, { path }))
 }
 
 /** The `vault kv` subcommand to suggest for each operation. A patch to an invalid path gets an error instead. */

@@ -41,14 +41,14 @@ interface Opened {
 /** Selects the version whose document to load. Returns `undefined` to load none. */
 type PickVersion = (meta: KeyMetadata) => number | undefined
 
-/** Cache size per mount, in bytes as estimated by `weigh`. */
+/** Cache size per mount, in bytes as estimated by `estimateKeyStateBytes`. */
 const CACHE_BYTES = 48 * 1024 * 1024
 /** Number of missing paths to cache. Creating a key looks it up twice: for the policy check and for check-and-set. */
 const ABSENT_PATHS = 1024
 
 export class KeyStore {
   readonly #storage: Storage
-  readonly #states = new LRUCache<string, KeyState>({ maxSize: CACHE_BYTES, sizeCalculation: weigh })
+  readonly #states = new LRUCache<string, KeyState>({ maxSize: CACHE_BYTES, sizeCalculation: estimateKeyStateBytes })
   readonly #absent = new QuickLRU<string, true>({ maxSize: ABSENT_PATHS })
 
   constructor(storage: Storage) {
@@ -73,7 +73,7 @@ export class KeyStore {
     const fresh = this.find(path)
     if (fresh === undefined) return undefined
     const again = this.#withDocument(path, fresh, pick)
-    if (again === undefined) throw contradiction(path)
+    if (again === undefined) throw inconsistentKeyError(path)
     return again
   }
 
@@ -132,7 +132,7 @@ export class KeyStore {
   #load(path: string): KeyState | undefined {
     // A commit can land between reading the metadata and the mark, so retry once if they do not match.
     const found = this.#metadata(path) ?? this.#metadata(path)
-    if (found === undefined) throw contradiction(path)
+    if (found === undefined) throw inconsistentKeyError(path)
     if (found === 'absent') {
       this.#absent.set(path, true)
       return undefined
@@ -171,7 +171,7 @@ export class KeyStore {
   }
 }
 
-function contradiction(path: string): KvStorageError {
+function inconsistentKeyError(path: string): KvStorageError {
   const what = `the stored records of secret ${JSON.stringify(path)} are inconsistent`
   return new KvStorageError(`${what} (one was lost or rolled back): restore the store from a backup`)
 }
@@ -179,7 +179,7 @@ function contradiction(path: string): KvStorageError {
 /**
  * Estimates a key's memory use. Each document counts its JSON, the values parsed for the audit log, and their hashes.
  */
-function weigh({ meta, documents }: KeyState): number {
+function estimateKeyStateBytes({ meta, documents }: KeyState): number {
   let bytes = 600 + meta.versions.size * 120 + (meta.customMetadata?.size ?? 0) * 200
   for (const { text } of documents.values()) bytes += 500 + text.length * 6
   return bytes

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseCustomMetadata, patchCustomMetadata } from './custom-metadata.ts'
 import { fieldsOf, openDriver } from './driver.helper.ts'
-import { durationText } from './answers.ts'
+import { durationText } from './responses.ts'
 
 const many = (count: number, from = 0) =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [`k${index + from}`, 'v']))

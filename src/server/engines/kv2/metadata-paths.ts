@@ -12,7 +12,7 @@ import {
   PAGE_FIELDS,
 } from '../../logical/index.ts'
 import { pageOf, scanPage, inSlices } from '../../storage/index.ts'
-import { keyAnswer, object } from './answers.ts'
+import { keyResponse, object } from './responses.ts'
 import { parseCustomMetadata, patchCustomMetadata } from './custom-metadata.ts'
 import { type Engine, KEY_PATH, type Operations } from './operations.ts'
 import { casWarnings, clearedSettings, SETTING_FIELDS, settingsParameter } from './settings.ts'
@@ -42,7 +42,7 @@ export function metadataOperations(engine: Engine): Operations {
     read: (_, path) => {
       const meta = engine.keys.find(path)?.meta
       if (meta === undefined) return { kind: 'none' }
-      return { kind: 'data', data: keyAnswer(meta) }
+      return { kind: 'data', data: keyResponse(meta) }
     },
     update: (request, path) => update(engine, request, path),
     patch: (request, path) => patch(engine, request, path),
@@ -73,7 +73,7 @@ async function detailed(engine: Engine, folder: string, keys: readonly string[])
   const info = object({})
   for await (const key of inSlices(keys)) {
     const meta = engine.keys.find(folder + key)?.meta
-    if (meta !== undefined) info[key] = keyAnswer(meta)
+    if (meta !== undefined) info[key] = keyResponse(meta)
   }
   return { kind: 'list', keys, more: object({ key_info: info }) }
 }

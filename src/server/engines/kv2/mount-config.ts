@@ -1,12 +1,12 @@
 /** The mount-wide settings, stored at `config`. They are read once, cached, and replaced after each durable write. */
 import type { Storage } from '../../storage/index.ts'
 import { CONFIG_KEY, decodeConfig, encodeConfig } from './codec.ts'
-import { Turns } from '../../../base/concurrency/index.ts'
+import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import { DEFAULT_CONFIG, type MountConfig } from './versions.ts'
 
 export class MountConfigStore {
   readonly #storage: Storage
-  readonly #writers = new Turns()
+  readonly #writers = new KeyedMutex()
   #config: MountConfig | undefined
 
   constructor(storage: Storage) {

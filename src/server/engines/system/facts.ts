@@ -11,9 +11,9 @@ export interface FactsPort {
   versions(): readonly { readonly version: string; readonly installed: number }[]
   /** Returns the startup configuration, without secrets or key file paths. */
   config(): JsonObject
-  underWay(): readonly RequestUnderWay[]
+  underWay(): readonly InFlightRequest[]
   /** Returns the response counts since the process started. */
-  answers(): readonly AnswerCount[]
+  answers(): readonly ResponseCount[]
   /** Returns the number of logins that issued a token. */
   logins(): number
   /** Returns duration summaries for authenticated requests, unauthenticated requests (`logins`) and audit writes. */
@@ -34,7 +34,7 @@ export interface FactsPort {
   host(): JsonObject
 }
 
-export interface RequestUnderWay {
+export interface InFlightRequest {
   readonly id: string
   /** The request's start time, in Unix milliseconds. */
   readonly start: number
@@ -46,7 +46,7 @@ export interface RequestUnderWay {
 }
 
 /** The number of responses for one operation and status class. `status` is the class, for example `2xx`. */
-export interface AnswerCount {
+export interface ResponseCount {
   readonly operation: string
   readonly status: string
   readonly count: number

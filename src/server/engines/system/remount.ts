@@ -15,8 +15,8 @@ interface Migration {
 }
 
 /** Maximum number of migration statuses to keep. Clients only poll recent ones. */
-const MAX_KEPT = 1000
-const OWN = /^(?:sys|cubbyhole|identity|auth\/token)\/$/
+const MAX_MIGRATION_STATUSES = 1000
+const BUILT_IN_MOUNT_PATH = /^(?:sys|cubbyhole|identity|auth\/token)\/$/
 
 export function remountRoutes(host: SystemHost): Route[] {
   const done = new Map<string, Migration>()
@@ -25,7 +25,7 @@ export function remountRoutes(host: SystemHost): Route[] {
     const from = mountPath(data, 'from')
     const to = mountPath(data, 'to')
     if (from === to) throw invalidRequest("'from' and 'to' are the same path")
-    if (OWN.test(from)) throw invalidRequest(`cannot remount ${JSON.stringify(from)}`)
+    if (BUILT_IN_MOUNT_PATH.test(from)) throw invalidRequest(`cannot remount ${JSON.stringify(from)}`)
     if (from.startsWith('auth/') !== to.startsWith('auth/')) {
       throw invalidRequest('cannot remount a secrets engine to an auth path, or an auth method to a secrets path')
     }
@@ -33,7 +33,7 @@ export function remountRoutes(host: SystemHost): Route[] {
     const id = host.uuid()
     done.set(id, { from, to })
     const [oldest] = done.keys()
-    if (done.size > MAX_KEPT && oldest !== undefined) done.delete(oldest)
+    if (done.size > MAX_MIGRATION_STATUSES && oldest !== undefined) done.delete(oldest)
     return {
       kind: 'data',
       data: { migration_id: id },

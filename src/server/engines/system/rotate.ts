@@ -7,7 +7,7 @@ import type { KeysPort } from './host.ts'
 const MIN_OPERATIONS = 1_000_000
 const MAX_OPERATIONS = 3_865_470_566
 /** The minimum rotation interval, in seconds. */
-const SHORTEST_INTERVAL = 24 * 3600
+const MIN_ROTATION_INTERVAL = 24 * 3600
 
 export function rotateRoutes(keys: KeysPort): Route[] {
   return [
@@ -60,8 +60,8 @@ async function writeConfig(keys: KeysPort, { data }: LogicalRequest): Promise<Lo
   const maxOperations = intField(data, 'max_operations') ?? now.maxOperations
   const interval = durationField(data, 'interval') ?? now.interval / 1000
   const enabled = boolField(data, 'enabled') ?? now.enabled
-  if (interval !== 0 && interval < SHORTEST_INTERVAL)
-    throw invalidRequest(`interval must be greater or equal to ${goDuration(SHORTEST_INTERVAL)}`)
+  if (interval !== 0 && interval < MIN_ROTATION_INTERVAL)
+    throw invalidRequest(`interval must be greater or equal to ${goDuration(MIN_ROTATION_INTERVAL)}`)
   if (maxOperations < MIN_OPERATIONS || maxOperations > MAX_OPERATIONS)
     throw invalidRequest(`max_operations must be in the range [${MIN_OPERATIONS},${MAX_OPERATIONS}]`)
   await keys.setRotation({ enabled, maxOperations, interval: interval * 1000 })

@@ -46,7 +46,7 @@ export type NeededEntry = { readonly id: string; readonly files: readonly string
 )
 
 /** The location of a read in the original code. */
-export interface ReadPlace {
+export interface ReadLocation {
   readonly path: string
   /** The 1-based line number. */
   readonly line: number
@@ -58,7 +58,7 @@ export interface CodeEdits {
   /** Only the files that changed, with their new text. */
   readonly files: readonly CodeFile[]
   /** The reads that were edited. `what` here and `why` in `left` are complete sentences. */
-  readonly made: readonly (ReadPlace & { readonly what: string })[]
-  readonly left: readonly (ReadPlace & { readonly why: string })[]
+  readonly made: readonly (ReadLocation & { readonly what: string })[]
+  readonly left: readonly (ReadLocation & { readonly why: string })[]
   readonly needs: readonly NeededEntry[]
 }

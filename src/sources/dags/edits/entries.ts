@@ -2,7 +2,7 @@
  * Decides, across the whole project, which values become connections and which become variables. A value is moved only
  * if every read of it can be edited, so that the code never reads two copies of the same secret.
  */
-import { namesSecret, objectOfName } from '../names.ts'
+import { suggestsSecret, objectOfName } from '../names.ts'
 import type { Move } from './moves.ts'
 import type { Read } from './reads.ts'
 import type { EditOptions, NeededEntry, NeededField, ValueSource } from './contract.ts'
@@ -38,7 +38,7 @@ const FIELDS = {
   schema: ['database', 'db', 'db_name', 'dbname', 'schema'],
 } as const
 
-export const isWantedInVault = (name: string): boolean => namesSecret(name) || objectOfName(name) !== undefined
+export const belongsInVault = (name: string): boolean => suggestsSecret(name) || objectOfName(name) !== undefined
 
 const partOf = ([{ read }]: Value): string => PART.exec(read.name.toLowerCase())?.[2] ?? ''
 const stemOf = ([{ read }]: Value): string => PART.exec(read.name.toLowerCase())?.[1] ?? ''
@@ -70,7 +70,7 @@ export function entriesFor(
       needs.push({ kind: 'connection', id, connType: 'generic', fields, files: filesOf(members.flat()) })
   }
   const single = values.filter(
-    ([one]) => one.read.kind === 'environment' && isWantedInVault(one.read.name) && !targets.has(one),
+    ([one]) => one.read.kind === 'environment' && belongsInVault(one.read.name) && !targets.has(one),
   )
   for (const [id, [value, ...rivals]] of groupBy(
     single,

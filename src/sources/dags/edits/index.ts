@@ -6,12 +6,12 @@
 import type { CodeFile, Use } from '../facts.ts'
 import { pythonParser } from '../parser.ts'
 import { isCodeFile, readDagCode } from '../read.ts'
-import { type Candidate, entriesFor, isWantedInVault, type Value } from './entries.ts'
+import { type Candidate, entriesFor, belongsInVault, type Value } from './entries.ts'
 import { projectOf } from './project.ts'
 import { type Reason, REASONS } from './reasons.ts'
 import { type Edit, spliced, splicesOf } from './rewrite.ts'
-import { mayMean, type Outcome, type Ready, survey } from './survey.ts'
-import type { CodeEdits, EditOptions, NeededEntry, ReadPlace } from './contract.ts'
+import { mayReferTo, type Outcome, type StandaloneEdit, survey } from './survey.ts'
+import type { CodeEdits, EditOptions, NeededEntry, ReadLocation } from './contract.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
 export type { CodeEdits, EditOptions, NeededEntry, ValueSource } from './contract.ts'
@@ -52,14 +52,21 @@ export async function editDagCode(files: readonly CodeFile[], options: EditOptio
     if (broken.length > 0) continue
     return {
       files: edited,
-      made: [...edits].map(([use, edit]) => ({ ...placeOf(use), what: 'what' in edit ? edit.what : described(edit) })),
+      made: [...edits].map(([use, edit]) => ({
+        ...placeOf(use),
+        what: 'what' in edit ? edit.what : describeEdit(edit),
+      })),
       left: [...left].map(([use, reason]) => ({ ...placeOf(use), why: REASONS[reason] })),
       needs,
     }
   }
 }
 
-const placeOf = ({ file, line, id }: Use): ReadPlace => ({ path: file, line, name: id.includes('*') ? undefined : id })
+const placeOf = ({ file, line, id }: Use): ReadLocation => ({
+  path: file,
+  line,
+  name: id.includes('*') ? undefined : id,
+})
 const isCandidate = (outcome: Outcome): outcome is Candidate => typeof outcome !== 'string' && 'read' in outcome
 
 function decide(
@@ -67,9 +74,9 @@ function decide(
   files: readonly CodeFile[],
   uses: readonly Use[],
   options: EditOptions,
-): { edits: Map<Use, Edit | Ready>; left: Map<Use, Reason>; needs: NeededEntry[] } {
+): { edits: Map<Use, Edit | StandaloneEdit>; left: Map<Use, Reason>; needs: NeededEntry[] } {
   const values = groupBy([...outcomes.values()].filter(isCandidate), ({ read }) => `${read.kind} ${read.name}`)
-  const blockers = new Map([...values].map(([key, value]) => [key, bondOf(value, files, uses, options)]))
+  const blockers = new Map([...values].map(([key, value]) => [key, reasonNotMovable(value, files, uses, options)]))
   // An id that the code already requests may exist in a database that was not read, and a new Vault entry would shadow
   // it.
   const asked = (kind: Use['kind']): string[] => uses.filter((use) => use.kind === kind).map(({ id }) => id)
@@ -85,10 +92,10 @@ function decide(
       variables: new Set([...(options.taken?.variables ?? []), ...asked('variable').filter(isOtherValue)]),
     },
   )
-  const edits = new Map<Use, Edit | Ready>()
+  const edits = new Map<Use, Edit | StandaloneEdit>()
   const left = new Map<Use, Reason>()
   for (const [use, outcome] of outcomes) {
-    const isFault = use.kind === 'environment' ? isWantedInVault(use.id) : use.atParseTime
+    const isFault = use.kind === 'environment' ? belongsInVault(use.id) : use.atParseTime
     if (typeof outcome === 'string') {
       if (isFault) left.set(use, outcome)
     } else if (!isCandidate(outcome)) edits.set(use, outcome)
@@ -100,7 +107,7 @@ function decide(
 }
 
 /** Returns the reason why a value cannot be moved, or undefined if it can. */
-function bondOf(
+function reasonNotMovable(
   value: Value,
   files: readonly CodeFile[],
   uses: readonly Use[],
@@ -114,7 +121,8 @@ function bondOf(
   if (kind === 'connection' || !/^\w+$/.test(name)) return 'form'
   if (kind === 'environment' && READ_BY_OTHERS.test(name)) return 'child'
   if (!(kind === 'environment' ? options.environment : options.variables)?.has(name)) return 'value'
-  if (uses.filter((use) => use.id !== '*' && mayMean(use, { kind, id: name })).length > value.length) return 'elsewhere'
+  if (uses.filter((use) => use.id !== '*' && mayReferTo(use, { kind, id: name })).length > value.length)
+    return 'elsewhere'
   if (kind === 'variable') return undefined
   const mentioning = (options.readers ?? files).filter(({ text }) => text.includes(name))
   const inShell = new RegExp(`\\$\\{*${name}\\b`)
@@ -127,7 +135,7 @@ function bondOf(
   return spelled.length > value.length ? 'elsewhere' : undefined
 }
 
-function described({ read, target, tasks, templates }: Edit): string {
+function describeEdit({ read, target, tasks, templates }: Edit): string {
   if (target?.field) return `${read.name} is now read from the ${target.field} field of the connection ${target.id}.`
   if (target) return `${read.name} is now read from the variable ${target.id}.`
   if (tasks.length + templates.length === 0) return `Removed an unused read of the connection ${read.name}.`

@@ -124,13 +124,13 @@ function assigned(project: Project, module: Module, read: Read, node: Node, assi
       ({ local, statement: line }) => holds(task, line) && node.text.startsWith(`${local}.`),
     )
     if (body === undefined || to === undefined || hides) return 'form'
-    if (mayChange(read, use) && !startsTask(module, task)) return 'shared'
+    if (mayMutate(read, use) && !startsTask(module, task)) return 'shared'
     const lead = { ...to, block: body.startIndex }
     tasks.set(task.startIndex, { how: 'copied', scope: task.startIndex, lead, to, before, after })
   }
   if (
     tasks.size > 1 &&
-    uses.some((use) => mayChange(read, use)) &&
+    uses.some((use) => mayMutate(read, use)) &&
     !uses.every((use) => isInOwnProcess(project, module, use))
   )
     return 'shared'
@@ -166,7 +166,7 @@ const isExported = (project: Project, module: Module, name: string): boolean =>
   module.spelled('__all__').length > 0 || !everyUseElsewhere(project, module, name, () => false)
 
 /** Checks whether this use may mutate a dict or connection, or pass it to code that does. */
-function mayChange(read: Read, use: Node): boolean {
+function mayMutate(read: Read, use: Node): boolean {
   if (read.kind !== 'connection') return read.isJson || /[[{]/.test(read.fallback ?? '')
   const attribute = parentAs(use, 'attribute', 'object')
   return attribute === undefined || isBound(attribute) || attribute.text.includes('.set_')

@@ -14,7 +14,7 @@ export interface Edit extends Candidate {
   readonly target: Target | undefined
 }
 
-const HOMES = {
+const IMPORT_MODULES = {
   2: { Variable: 'airflow.models', BaseHook: 'airflow.hooks.base' },
   3: { Variable: 'airflow.sdk', Connection: 'airflow.sdk' },
 } as const
@@ -38,8 +38,8 @@ export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3
   }
   const fetch = (id: string, quote: string): string =>
     airflow === 2 || airflowClass(module, 'BaseHook')
-      ? `${imported('BaseHook', HOMES[2].BaseHook)}.get_connection(${quote}${id}${quote})`
-      : `${imported('Connection', HOMES[3].Connection)}.get(${quote}${id}${quote})`
+      ? `${imported('BaseHook', IMPORT_MODULES[2].BaseHook)}.get_connection(${quote}${id}${quote})`
+      : `${imported('Connection', IMPORT_MODULES[3].Connection)}.get(${quote}${id}${quote})`
 
   const splices: Splice[] = []
   const sites = edits.flatMap((edit) => edit.tasks.map((site) => ({ edit, site })))
@@ -65,7 +65,7 @@ export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3
     if (target === undefined) return text
     // Pass the default positionally, because its keyword differs between Airflow's two `Variable` classes.
     if (target.field === undefined)
-      return `${imported('Variable', HOMES[airflow].Variable)}.get(${quote}${target.id}${quote}${fallback === undefined ? '' : `, ${fallback}`})`
+      return `${imported('Variable', IMPORT_MODULES[airflow].Variable)}.get(${quote}${target.id}${quote}${fallback === undefined ? '' : `, ${fallback}`})`
     const connection = fetched.get(site) ?? fetch(target.id, quote)
     if (target.field === 'port') return `str(${connection}.port)`
     return `${connection}.${target.field.replace(/^extra\.(.*)/, `extra_dejson.get(${quote}$1${quote})`)}`
@@ -75,7 +75,7 @@ export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3
     splices.push(site.how === 'in-place' ? { ...site.span, text } : line(site.to, site.before + text + site.after))
   }
   return [
-    ...[...imports].sort().map((code) => line({ at: importPlace(module), indent: '' }, code)),
+    ...[...imports].sort().map((code) => line({ at: importOffset(module), indent: '' }, code)),
     ...splices,
     ...templateSplices(edits),
     ...edits.flatMap(({ removal }) => (removal ? [{ ...removal, text: '' }] : [])),
@@ -122,7 +122,7 @@ function freeName(module: Module, candidateNames: readonly string[]): string {
 }
 
 /** Returns the offset for a new import: after the last Airflow or wildcard import, or else after the last import. */
-function importPlace({ imports, text, root }: Module): number {
+function importOffset({ imports, text, root }: Module): number {
   const lines = imports.filter(
     ({ statement }) => statement.parent?.type === 'module' && text[(linesOf(text, statement)?.end ?? 0) - 1] === '\n',
   )

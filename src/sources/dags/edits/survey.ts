@@ -13,19 +13,19 @@ import type { EditOptions } from './contract.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
 /** A finished edit that does not depend on any other file. */
-export interface Ready {
+export interface StandaloneEdit {
   readonly splices: readonly Splice[]
   readonly what: string
 }
 
-export type Outcome = Candidate | Ready | Reason
+export type Outcome = Candidate | StandaloneEdit | Reason
 
 const GENERATED =
   /auto-?generated|@generated|do not (?:edit|modify)|generated (?:file|code|automatically)|(?:#|"""|(?:file|dag|code) (?:is|was)|automatically)\s*generated/i
-const OWN_JINJA =
+const CUSTOM_JINJA =
   /render_template_as_native_obj(?!\s*=\s*False)|jinja_environment_kwargs|template_undefined|user_defined_macros[^]*["'](?:var|conn)["']/
 /** If at least this many files differ only in their strings and numbers, they are assumed to be generated. */
-const MANY = 10
+const MIN_GENERATED_FILES = 10
 
 export function survey(project: Project, uses: readonly Use[], options: EditOptions): Map<Use, Outcome> {
   const byFile = groupBy(
@@ -34,9 +34,9 @@ export function survey(project: Project, uses: readonly Use[], options: EditOpti
   )
   const files = project.python.filter(({ path }) => byFile.has(path))
   const shapes = groupBy(files, ({ text }) => text.replaceAll(/"[^"\n]*"|'[^'\n]*'|\d+/g, ''))
-  const alike = new Set([...shapes.values()].filter(({ length }) => length >= MANY).flat())
+  const alike = new Set([...shapes.values()].filter(({ length }) => length >= MIN_GENERATED_FILES).flat())
   const written = uses.filter(({ how }) => how === 'written')
-  const hasOwnJinja = project.python.some(({ text }) => OWN_JINJA.test(text))
+  const hasOwnJinja = project.python.some(({ text }) => CUSTOM_JINJA.test(text))
 
   const outcomeOf = (module: Module, use: Use, node: Node | undefined): Outcome => {
     if (options.stays?.(use)) return 'accepted'
@@ -44,7 +44,7 @@ export function survey(project: Project, uses: readonly Use[], options: EditOpti
     if (node === undefined || read?.name !== use.id || read.kind !== use.kind) return 'form'
     if (read.name.startsWith('AIRFLOW_CONN_'))
       return (project.importersOf(module).length === 0 && defaultConnection(module, node)) || 'replaced'
-    if (written.some((write) => mayMean(write, use))) return 'written'
+    if (written.some((write) => mayReferTo(write, use))) return 'written'
     if (read.kind === 'environment' && loadsWithoutAirflow(project, module)) return 'outside'
     const move = moveOf(project, module, read, node, use.atParseTime)
     if (typeof move === 'string') return move
@@ -72,7 +72,7 @@ export function survey(project: Project, uses: readonly Use[], options: EditOpti
 }
 
 /** Checks whether `use`, whose id may be partly computed, could refer to the value with this kind and id. */
-export function mayMean(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): boolean {
+export function mayReferTo(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): boolean {
   if (use.kind === 'environment' && kind !== 'environment')
     return use.id === `AIRFLOW_${kind === 'variable' ? 'VAR' : 'CONN'}_${id.toUpperCase()}`
   if (use.kind !== kind || !use.id.includes('*')) return use.kind === kind && use.id === id
@@ -83,7 +83,7 @@ export function mayMean(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): boole
 /** Checks whether the file creates its own DAG, with all arguments visible and no custom Jinja settings. */
 const hasPlainDag = (project: Project, file: CodeFile): boolean =>
   /\bDAG\(|@dag\b/.test(file.text) &&
-  !OWN_JINJA.test(file.text) &&
+  !CUSTOM_JINJA.test(file.text) &&
   !/\*\*(?!kwargs|context)\w/.test(file.text) &&
   project.importersOf(file).length === 0
 

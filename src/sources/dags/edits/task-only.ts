@@ -12,7 +12,7 @@ const TASK = /^(?:task(?:\.(?:python|branch|short_circuit|sensor|bash))?|setup|t
 const RUNS_CALLABLE =
   /^airflow\..*\.(?:PythonOperator|BranchPythonOperator|ShortCircuitOperator|PythonSensor)(?:\.partial)?$/
 
-const proven = new WeakMap<Project, Map<string, boolean>>()
+const taskOnlyCache = new WeakMap<Project, Map<string, boolean>>()
 
 /** Returns the outermost enclosing function that only runs in tasks. */
 export function taskFunctionOf(project: Project, module: Module, node: Node): Node | undefined {
@@ -38,7 +38,7 @@ export function runsInTask(project: Project, module: Module, node: Node): boolea
 /** Checks whether only Airflow calls the function, which means that it runs once per process. */
 export function startsTask(module: Module, definition: Node): boolean {
   const uses = usesOf(module, definition)
-  return isTask(module, definition) || (uses.length > 0 && uses.every((use) => isHandedOver(module, use)))
+  return isTask(module, definition) || (uses.length > 0 && uses.every((use) => isPythonCallable(module, use)))
 }
 
 function isTask(module: Module, definition: Node): boolean {
@@ -47,17 +47,17 @@ function isTask(module: Module, definition: Node): boolean {
 }
 
 function isTaskOnly(project: Project, module: Module, definition: Node): boolean {
-  const known = proven.get(project) ?? new Map<string, boolean>()
+  const known = taskOnlyCache.get(project) ?? new Map<string, boolean>()
   const key = `${module.path} ${definition.startIndex}`
   if (!known.has(key)) {
     // Cache `false` first, so that mutually recursive functions do not count as task-only.
-    proven.set(project, known.set(key, false))
-    known.set(key, prove(project, module, definition))
+    taskOnlyCache.set(project, known.set(key, false))
+    known.set(key, checkTaskOnly(project, module, definition))
   }
   return known.get(key) === true
 }
 
-function prove(project: Project, module: Module, definition: Node): boolean {
+function checkTaskOnly(project: Project, module: Module, definition: Node): boolean {
   const staysWrapped = (user: Module, use: Node): boolean =>
     project.dagCode.has(user.path) &&
     !/^(?:function|__wrapped__)$/.test(field(parentAs(use, 'attribute', 'object'), 'attribute')?.text ?? '')
@@ -78,7 +78,7 @@ function prove(project: Project, module: Module, definition: Node): boolean {
     if (user === module && holds(definition, use)) return true
     isUsed = true
     const called = parentAs(parentAs(use, 'attribute', 'object') ?? use, 'call', 'function')
-    return isHandedOver(user, use) || (called !== undefined && runsInTask(project, user, use))
+    return isPythonCallable(user, use) || (called !== undefined && runsInTask(project, user, use))
   })
   // Airflow can also find a hook by its conn_type, and calls these methods from its web server.
   return isAccepted && isUsed && !/\bdef (?:test_connection|get_connection_form_widgets)\b/.test(definition.text)
@@ -100,7 +100,7 @@ const everyUse = (
   (scopesOf(definition).length > 0 ||
     everyUseElsewhere(project, module, field(definition, 'name')?.text ?? '', accepts))
 
-function isHandedOver(module: Module, use: Node): boolean {
+function isPythonCallable(module: Module, use: Node): boolean {
   const argument = parentAs(use, 'keyword_argument', 'value')
   const operator = fullName(module, field(argument?.parent?.parent, 'function'))
   return field(argument, 'name')?.text === 'python_callable' && RUNS_CALLABLE.test(operator)

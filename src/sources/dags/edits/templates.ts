@@ -26,7 +26,7 @@ const CONNECTION_FIELD = /^(?:host|port|login|password|schema)$/
 const SIMPLE_TEXT = /^(["'])[\w .,:/@=+-]*\1$/
 
 export function templateSite(module: Module, read: Read, use: Node): TemplateSite | Reason {
-  const { value, steps } = taken(read, use)
+  const { value, steps } = accessChainOf(read, use)
   const slot = parentAs(value, 'interpolation', 'expression')
   const string = slot?.parent ?? undefined
   let whole = string ?? value
@@ -40,7 +40,7 @@ export function templateSite(module: Module, read: Read, use: Node): TemplateSit
     return 'shape'
   const name = field(argument, 'name')?.text ?? ''
   const operator = OPERATORS.get(/^airflow\..*\.(\w+)$/.exec(fullName(module, field(call, 'function')))?.[1] ?? '')
-  if (operator?.fields === undefined || !Object.hasOwn(operator.fields, name) || isUnusual(module, call, name))
+  if (operator?.fields === undefined || !Object.hasOwn(operator.fields, name) || maySeeRawTemplate(module, call, name))
     return 'operator'
   if (!KEY.test(read.name) || /^(?:get|var)$/i.test(read.name)) return 'form'
   if (slot && (slot.childCount !== 3 || !/^f["']/i.test(string?.text ?? ''))) return 'text'
@@ -89,7 +89,7 @@ export function jinjaOf({ kind, name, isJson, fallback }: Read, { steps, quote }
  * Extends a use to include accesses such as `CFG["a"]["b"]` and `conn.host`. Returns the outermost node and the
  * accessed keys.
  */
-function taken(read: Read, use: Node): { value: Node; steps: string[] } {
+function accessChainOf(read: Read, use: Node): { value: Node; steps: string[] } {
   let value = use
   const steps: string[] = []
   const attribute = read.kind === 'connection' ? parentAs(use, 'attribute', 'object') : undefined
@@ -140,7 +140,7 @@ function argumentOf(node: Node): Node | undefined {
  * Checks whether the code may read the argument back or run the operator directly, in which case it would see the
  * unrendered template.
  */
-const isUnusual = (module: Module, call: Node, name: string): boolean =>
+const maySeeRawTemplate = (module: Module, call: Node, name: string): boolean =>
   keywordOf(call, 'templates_exts') !== undefined ||
   [name, 'template_fields', 'template_ext'].some((one) => isAttribute(module, one)) ||
   (!scopesOf(call).every((scope) => buildsDag(module, scope)) &&

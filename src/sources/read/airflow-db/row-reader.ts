@@ -7,7 +7,7 @@
 import { isEmptied, type RawRow } from '../../../airflow/db/index.ts'
 import { Fernet, FernetError, type JsonObject } from '../../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { DEEPEST } from '../../../base/text/index.ts'
+import { MAX_NESTING_DEPTH } from '../../../base/text/index.ts'
 import { type Finding, type FoundEntry, ImportError, type Note, type Origin, type Problem } from '../found.ts'
 import { keptTypeNotes } from '../kept-type.ts'
 import { type ExtraReading, readExtra } from '../extra-text.ts'
@@ -59,12 +59,12 @@ class RowProblem extends Error {
   }
 }
 
-function rowPlace({ table, rowId }: Pick<RawRow, 'table' | 'rowId'>): Origin {
+function rowOrigin({ table, rowId }: Pick<RawRow, 'table' | 'rowId'>): Origin {
   return { source: 'airflow-db', where: `${table} row ${rowId}`, place: { kind: 'row', table, rowId } }
 }
 
 function findingOf(row: RawRow, { severity, code, text, hint }: Problem): Finding {
-  return { severity, code, where: rowPlace(row).where, id: row.key === '' ? undefined : row.key, text, hint }
+  return { severity, code, where: rowOrigin(row).where, id: row.key === '' ? undefined : row.key, text, hint }
 }
 
 function connection(row: RawRow, cipher: Cipher): FoundEntry {
@@ -90,7 +90,7 @@ function connection(row: RawRow, cipher: Cipher): FoundEntry {
     data: sensitive(Object.fromEntries(filled) as JsonObject),
     description: textIn(row, 'description'),
     team: teamOf(row),
-    origin: rowPlace(row),
+    origin: rowOrigin(row),
     notes,
   }
 }
@@ -104,7 +104,7 @@ function variable(row: RawRow, cipher: Cipher): FoundEntry {
     data: sensitive({ value }),
     description: textIn(row, 'description'),
     team: teamOf(row),
-    origin: rowPlace(row),
+    origin: rowOrigin(row),
     notes: [],
   }
 }
@@ -134,7 +134,7 @@ function typeNotes(type: string): Note[] {
   return notes
 }
 
-const HIGHEST_PORT = 65_535
+const MAX_PORT = 65_535
 
 function portOf(port: RawRow['columns'][string], notes: Note[]): number | undefined {
   if (port === null || port === '') return undefined
@@ -142,10 +142,10 @@ function portOf(port: RawRow['columns'][string], notes: Note[]): number | undefi
   if (typeof number !== 'number' || !Number.isSafeInteger(number)) throw new RowProblem(BAD_PORT)
   if (typeof port === 'string')
     notes.push({ kind: 'normalised', text: 'the port is a string in the database and is imported as a number' })
-  if (number < 0 || number > HIGHEST_PORT) {
+  if (number < 0 || number > MAX_PORT) {
     notes.push({
       kind: 'dialect',
-      text: `port ${number} is outside the range 0 to ${HIGHEST_PORT} (imported unchanged)`,
+      text: `port ${number} is outside the range 0 to ${MAX_PORT} (imported unchanged)`,
     })
   }
   return number
@@ -244,7 +244,7 @@ function unreadableBytes(columns: readonly string[]): Problem {
 const BAD_EXTRA: Readonly<Record<BadExtra['why'], string>> = {
   text: 'not valid JSON, so Airflow 3 cannot use the connection',
   json: 'valid JSON but not an object, so Airflow 3 cannot use the connection',
-  deep: `nested more than ${DEEPEST} levels deep`,
+  deep: `nested more than ${MAX_NESTING_DEPTH} levels deep`,
 }
 
 function badExtra(why: BadExtra['why']): Problem {

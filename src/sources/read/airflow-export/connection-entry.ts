@@ -119,14 +119,15 @@ function extraText(node: YamlNode | undefined, plain: PlainReading): string | un
   return node.kind === 'scalar' && !node.isPlain ? node.text : compactJson(node, plain)
 }
 
-const OWN_TEXT = 'the extra field is imported as a string, because parsing it would lose digits from its numbers'
+const EXTRA_KEPT_AS_STRING =
+  'the extra field is imported as a string, because parsing it would lose digits from its numbers'
 
 /** Keeps `extra` as a string if parsing it would change a number, such as `1.0` to `1`. */
 function keepingNumbers(written: WrittenConnection, extra: string | undefined): WrittenConnection {
   if (written.kind === 'refused' || extra === undefined) return written
   const own = readExtra(extra)
   if (own.kind !== 'text' || typeof written.data.reveal()['extra'] === 'string') return written
-  const notes: Note[] = [...written.notes, { kind: 'normalised', text: OWN_TEXT }]
+  const notes: Note[] = [...written.notes, { kind: 'normalised', text: EXTRA_KEPT_AS_STRING }]
   return { ...written, data: written.data.map((fields) => ({ ...fields, extra: own.value })), notes }
 }
 

@@ -48,14 +48,14 @@ function readEntry(entry: Entry, kind: ExportKind, file: Entries, variables: Var
 }
 
 function factsOf({ shown }: TextFile, all: Entries, kind: ExportKind, { wrapped }: VariableFile): string[] {
-  const facts = [`${shown}: ${plural(all.entries.length, kind.replace(/s$/, ''))} as ${SPELLED[all.format]}`]
+  const facts = [`${shown}: ${plural(all.entries.length, kind.replace(/s$/, ''))} as ${FORMAT_LABELS[all.format]}`]
   if (kind === 'variables' && wrapped > 0) {
     facts.push(`${shown}: ${wrapped} with a description (Airflow 2 would import it as part of the value)`)
   }
   return facts
 }
 
-const SPELLED: Readonly<Record<ExportFormat, string>> = { json: 'JSON', yaml: 'YAML', env: 'id=value lines' }
+const FORMAT_LABELS: Readonly<Record<ExportFormat, string>> = { json: 'JSON', yaml: 'YAML', env: 'id=value lines' }
 
 const NO_ID: Problem = {
   severity: 'error',

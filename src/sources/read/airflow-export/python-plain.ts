@@ -37,7 +37,7 @@ function integer(text: string): string | undefined {
   const value =
     sixty === undefined
       ? (whole(decimal, '') ?? whole(binary, '0b') ?? whole(hex, '0x') ?? whole(octal, '0o'))
-      : inBase60(sixty.split(':').map((part) => BigInt(without(part))))
+      : inBase60(sixty.split(':').map((part) => BigInt(withoutUnderscores(part))))
   if (value === undefined) return undefined
   return sign === '-' && value !== 0n ? `-${value}` : `${value}`
 }
@@ -47,7 +47,7 @@ function integer(text: string): string | undefined {
  * `0_` is 0.
  */
 function whole(digits: string | undefined, prefix: string): bigint | undefined {
-  const plain = digits === undefined ? undefined : without(digits)
+  const plain = digits === undefined ? undefined : withoutUnderscores(digits)
   if (plain === undefined || (plain === '' && prefix !== '0o')) return undefined
   return plain === '' ? 0n : BigInt(`${prefix}${plain}`)
 }
@@ -62,9 +62,9 @@ function float(text: string): string | undefined {
   const groups = FLOAT.exec(text)?.groups
   if (groups === undefined) return undefined
   const { sign, sixty, decimal } = groups
-  if (decimal !== undefined) return jsonFloat(without(decimal))
+  if (decimal !== undefined) return jsonFloat(withoutUnderscores(decimal))
   let value = 0
-  for (const part of without(sixty ?? '').split(':')) value = value * 60 + Number(part)
+  for (const part of withoutUnderscores(sixty ?? '').split(':')) value = value * 60 + Number(part)
   return jsonFloat(`${sign}${Number.isInteger(value) ? `${value}.0` : value}`)
 }
 
@@ -80,6 +80,6 @@ function jsonFloat(text: string): string {
     .replace(/^(-?)0+(?=\d)/, '$1')
 }
 
-function without(digits: string): string {
+function withoutUnderscores(digits: string): string {
   return digits.replaceAll('_', '')
 }

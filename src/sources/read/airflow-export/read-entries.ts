@@ -27,7 +27,7 @@ export function readEntries(file: TextFile, findings: Finding[]): Entries | unde
   const tree = treeOf(shown, text, format, findings)
   if (tree === undefined) return undefined
   if (tree.node.kind !== 'map') {
-    findings.push(shapeless(shown, 'the file is not an Airflow export: expected a mapping from ids to values'))
+    findings.push(notAnExport(shown, 'the file is not an Airflow export: expected a mapping from ids to values'))
     return undefined
   }
   const entries = [...tree.node.entries].map(([id, { node, span }]): Entry => {
@@ -42,7 +42,7 @@ function envEntries(file: TextFile, decoded: DecodedText, findings: Finding[]): 
   const entries = readEnvLines(file, decoded, own)
   if (entries.some(({ id }) => /^(?:export\s+)?AIRFLOW_(?:_|CONN_|VAR_)/.test(id))) {
     const message = 'the file is not an Airflow export: it contains environment variables'
-    findings.push(shapeless(file.shown, message, 'use `plenum import env-file` instead'))
+    findings.push(notAnExport(file.shown, message, 'use `plenum import env-file` instead'))
     return undefined
   }
   findings.push(...own)
@@ -75,7 +75,7 @@ function treeOf(shown: string, text: string, format: 'json' | 'yaml', findings: 
   if (documents.length > 1 || own.length === 0) {
     const message =
       node === undefined ? 'the file is empty' : `the file contains ${documents.length} YAML documents: expected one`
-    findings.push(shapeless(shown, message))
+    findings.push(notAnExport(shown, message))
   }
   return undefined
 }
@@ -96,7 +96,7 @@ function explicit(node: YamlNode): YamlNode {
 
 const SHAPE = 'pass a file created by `airflow connections export` or `airflow variables export`'
 
-function shapeless(shown: string, text: string, hint: string = SHAPE): Finding {
+function notAnExport(shown: string, text: string, hint: string = SHAPE): Finding {
   return { severity: 'error', code: 'import-export-shape', where: shown, id: undefined, text, hint }
 }
 

@@ -7,20 +7,24 @@
 import type { Finding, Note, Origin } from '../found.ts'
 import { goScalar, type ScalarText } from '../go-scalar.ts'
 import type { YamlItem, YamlMap, YamlNode, YamlScalar } from '../located-tree.ts'
-import { placedAt, type YamlSpot } from '../yaml-file.ts'
+import { formatYamlLocation, type YamlLocation } from '../yaml-file.ts'
 
-export interface Entry extends YamlSpot {
+export interface Entry extends YamlLocation {
   readonly fields: YamlMap
 }
 
 export type EntryProblem = Pick<Finding, 'code' | 'id' | 'text' | 'hint'> & { readonly severity?: Finding['severity'] }
 
 export function originOf(entry: Entry): Origin {
-  return { source: 'airflow-settings', where: placedAt(entry), place: { kind: 'file', file: entry.file.path } }
+  return {
+    source: 'airflow-settings',
+    where: formatYamlLocation(entry),
+    place: { kind: 'file', file: entry.file.path },
+  }
 }
 
 export function problem(entry: Entry, { severity = 'error', ...details }: EntryProblem): Finding {
-  return { severity, where: placedAt(entry), ...details }
+  return { severity, where: formatYamlLocation(entry), ...details }
 }
 
 export function fieldOf({ entries }: YamlMap, name: string): YamlItem | undefined {

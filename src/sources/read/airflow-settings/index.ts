@@ -8,7 +8,7 @@
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
 import { type FileContent, readEach, type TextFile } from '../text-files.ts'
-import { brokenFinding, isBroken, placedAt, readYamlFile, type YamlFile } from '../yaml-file.ts'
+import { brokenFinding, isBroken, formatYamlLocation, readYamlFile, type YamlFile } from '../yaml-file.ts'
 import { readConnection } from './connection.ts'
 import { type Entry, fieldOf, fieldText, isFilled } from './entry.ts'
 import { readVariable } from './variable.ts'
@@ -62,7 +62,7 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
   for (const { node, span } of itemsOf(file, airflow, name, findings)) {
     if (!isFilled(node)) continue
     if (node.kind !== 'map') {
-      const where = placedAt({ file, span })
+      const where = formatYamlLocation({ file, span })
       findings.push(
         shapeFinding(
           where,
@@ -99,7 +99,7 @@ function itemsOf(file: YamlFile, airflow: YamlMap, name: string, findings: Findi
     case 'map':
       return [item]
     case 'scalar': {
-      const where = placedAt({ file, span: item.span })
+      const where = formatYamlLocation({ file, span: item.span })
       findings.push(shapeFinding(where, `"${name}" must be a list`, 'start each entry with "-"'))
       return []
     }

@@ -15,9 +15,9 @@ export function readVariable(entry: Entry, findings: Finding[]): FoundEntry | un
   ): undefined => {
     findings.push(problem(entry, { severity, code: 'import-bad-variable', id, text, hint }))
   }
-  if (name === undefined) return refuse(undefined, 'variable_name must be a string', NAME_IT)
+  if (name === undefined) return refuse(undefined, 'variable_name must be a string', NAME_HINT)
   if (name.text === '')
-    return refuse(undefined, 'the variable has no variable_name, so the Astro CLI skips it', NAME_IT)
+    return refuse(undefined, 'the variable has no variable_name, so the Astro CLI skips it', NAME_HINT)
   if (value === undefined) {
     const text = 'variable_value is a list or mapping, which makes the Astro CLI reject the file'
     return refuse(name.text, text, 'write the value as a quoted JSON string')
@@ -44,4 +44,4 @@ export function readVariable(entry: Entry, findings: Finding[]): FoundEntry | un
   }
 }
 
-const NAME_IT = 'set variable_name, or remove the variable'
+const NAME_HINT = 'set variable_name, or remove the variable'

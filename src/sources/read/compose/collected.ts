@@ -6,11 +6,11 @@
  * several values, all are returned and a finding lists which service has which. A value that is only partly known is
  * not imported.
  */
-import { environmentObject } from '../environment-object.ts'
+import { environmentEntry } from '../environment-object.ts'
 import type { Finding, FoundEntry, Note, Origin } from '../found.ts'
 import { placeOfLines } from '../text-files.ts'
 import { emptyVariableFinding, NO_TRACE, passedThrough, type TraceOf, withTrace } from '../variable-trace.ts'
-import { IS_UNSET, SET_IT } from './scope.ts'
+import { IS_UNSET, SET_VARIABLE_HINT } from './scope.ts'
 import { type Setting, whereIs } from './setting.ts'
 
 const AIRFLOW_SETTING = /^AIRFLOW__[^_].*?__/
@@ -23,7 +23,7 @@ interface Values {
   readonly users: Map<string, Set<string>>
 }
 
-export class Collected {
+export class ComposeCollector {
   readonly found: FoundEntry[] = []
   readonly findings: Finding[] = []
   readonly #known = new Set<string>()
@@ -56,7 +56,7 @@ export class Collected {
       this.report(empty)
       return
     }
-    const object = environmentObject(name, written.value, origin, notesOf(setting))
+    const object = environmentEntry(name, written.value, origin, notesOf(setting))
     if (object.kind === 'found') this.take(user, withTrace(object.found, trace))
     else if (object.finding !== undefined) this.report(object.finding)
   }
@@ -85,7 +85,8 @@ export class Collected {
       if (users.size < 2) continue
       const groups = [...users.values()].map((names) => [...names].join(', '))
       const text = `the value differs between services: one value in ${groups.join(', another in ')}`
-      const hint = kind === 'name' ? KEPT_APART : 'use a separate id for each value, or use the same value everywhere'
+      const hint =
+        kind === 'name' ? DIFFERENT_VALUES_HINT : 'use a separate id for each value, or use the same value everywhere'
       this.report({ severity: 'warning', code: 'import-compose-differs', where, id, text, hint })
     }
   }
@@ -106,7 +107,8 @@ export class Collected {
  * The hint for a variable that has different values in different services. It does not suggest renaming the variable,
  * because the services' images read it by name.
  */
-const KEPT_APART = 'each service keeps using its own value; to read one of the values from Vault, give it a unique name'
+const DIFFERENT_VALUES_HINT =
+  'each service keeps using its own value; to read one of the values from Vault, give it a unique name'
 
 /** Returns the problem that prevents the setting from being imported, or undefined if there is none. */
 function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | undefined {
@@ -119,7 +121,9 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
     // The finding omits the name, because an unset name may be part of a secret: YAML parses `rest` in `{ PASSWORD:
     // first,rest }` as a name without a value.
     const text = 'a variable is listed without a value and is not set in the environment'
-    return written.value === undefined ? { severity: 'warning', code, id: undefined, text, hint: SET_IT } : undefined
+    return written.value === undefined
+      ? { severity: 'warning', code, id: undefined, text, hint: SET_VARIABLE_HINT }
+      : undefined
   }
   const { unset: hint } = written
   if (hint === undefined) return undefined

@@ -10,9 +10,9 @@ import { NO_TRACE, type TraceOf } from '../variable-trace.ts'
 import { type EnvFileContent, parseEnvFile } from './env-file.ts'
 import type { Lookup } from './interpolation.ts'
 import { parseRawEnvFile } from './raw-env-file.ts'
-import { lineFinding, NOT_TEXT, QUOTE_IT, type Scope } from './scope.ts'
+import { lineFinding, NOT_TEXT, QUOTE_DOLLAR_HINT, type Scope } from './scope.ts'
 import type { EnvFileUse, Service } from './service.ts'
-import { layOver, type Layer, NO_LAYER, type Setting, settingsOf, whereIs } from './setting.ts'
+import { mergeLayers, type Layer, NO_LAYER, type Setting, settingsOf, whereIs } from './setting.ts'
 
 export function containerEnvironment(service: Service, scope: Scope): readonly Setting[] {
   const own = new Map(settingsOf(service.environment).map((setting) => [setting.name, setting]))
@@ -28,10 +28,10 @@ export function containerEnvironment(service: Service, scope: Scope): readonly S
       const setting = ownValue(name) === undefined ? below.settings.get(name) : own.get(name)
       return setting !== 'gone' && setting?.written.kind === 'text' ? (setting.written.trace ?? NO_TRACE) : NO_TRACE
     }
-    return layOver(below, envFileLayer(use, severity, { ...scope, lookUp, traceOf }, below))
+    return mergeLayers(below, envFileLayer(use, severity, { ...scope, lookUp, traceOf }, below))
   }, NO_LAYER)
   // `!reset` removes what earlier compose files set, but nothing that an env file sets.
-  return settingsOf(layOver(fromFiles, { ...NO_LAYER, settings: own }))
+  return settingsOf(mergeLayers(fromFiles, { ...NO_LAYER, settings: own }))
 }
 
 /**
@@ -70,7 +70,7 @@ function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): La
   const settings = [...content.values]
     .filter(([, { line, lastLine }]) => !badLines.some((bad) => bad >= line && bad <= lastLine))
     .map(([name, { value, line, lastLine, hasUnset, trace }]): [string, Setting] => {
-      const unset = hasUnset ? QUOTE_IT : undefined
+      const unset = hasUnset ? QUOTE_DOLLAR_HINT : undefined
       const written = { kind: 'text', value, used: [], unset, note: undefined, trace } as const
       const spot = { file, line, column: 1, lastLine }
       return [name, { name, written, spot, whereOf: scope.whereOf, hides: [] }]

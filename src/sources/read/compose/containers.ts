@@ -95,9 +95,13 @@ function valueOf({ name, written }: Setting): [string, Sensitive<string>][] {
 }
 
 /** What a built image contains: it is based on an Airflow image, it installs Airflow itself, or it has no Airflow. */
-type Content = 'airflow' | 'installed' | 'other'
+type ImageContent = 'airflow' | 'installed' | 'other'
 
-function contentOf(dockerfile: TextFile, build: Build | undefined, { files }: ComposeOptions): Content | undefined {
+function contentOf(
+  dockerfile: TextFile,
+  build: Build | undefined,
+  { files }: ComposeOptions,
+): ImageContent | undefined {
   const { text } = decodeText(dockerfile)
   if (FROM_AIRFLOW.test(text)) return 'airflow'
   const named = text.match(/[\w./-]*(?:requirements[\w./-]*\.txt|pyproject\.toml|Pipfile)/g) ?? []
@@ -118,7 +122,7 @@ function runsAirflow(
   { image, build, environment, mounts }: Service,
   command: readonly string[],
   settings: readonly Setting[],
-  content: Content | undefined,
+  content: ImageContent | undefined,
 ): boolean {
   if (AIRFLOW_IMAGE.test(image?.text ?? '')) return true
   const isSetting = ({ name }: Setting): boolean => name.startsWith('AIRFLOW__')

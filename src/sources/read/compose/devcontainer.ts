@@ -13,7 +13,7 @@ import { decodeText, type TextFile } from '../text-files.ts'
 import { mergeTraces, type Trace } from '../variable-trace.ts'
 import { notText } from './documents.ts'
 import { withoutComments } from './json-comments.ts'
-import { plainText, type Setting, type SettingGroups, type Spot, whereIs } from './setting.ts'
+import { plainText, type Setting, type SettingGroups, type ComposeLocation, whereIs } from './setting.ts'
 
 export function devcontainerSettings(file: TextFile, env: EnvSource): SettingGroups {
   const findings: Finding[] = []
@@ -45,7 +45,7 @@ function settingOf(
   env: EnvSource,
   findings: Finding[],
 ): Setting[] {
-  const spot: Spot = { file, ...span }
+  const spot: ComposeLocation = { file, ...span }
   // `null` removes the variable.
   if (node.kind === 'scalar' && node.isPlain && node.text === 'null') return []
   const value =

@@ -44,7 +44,7 @@ export function instructionsOf(text: string): DockerLines {
       column: joined.search(/\S/) + 1,
     }
     instructions.push({ ...instruction, lastLine: next })
-    if (WITH_HEREDOCS.has(instruction.keyword)) at = behindHeredocs(heredocs, at, rest)
+    if (WITH_HEREDOCS.has(instruction.keyword)) at = lineAfterHeredocs(heredocs, at, rest)
   }
   return { escape, instructions }
 }
@@ -102,7 +102,7 @@ function endsIn(lines: readonly string[]): Ends {
  * treated as a heredoc, because it may be an arithmetic shift. `endsIn` indexes the terminators in advance, which keeps
  * the running time linear.
  */
-function behindHeredocs({ exact, untabbed }: Heredocs, start: number, rest: string): number {
+function lineAfterHeredocs({ exact, untabbed }: Heredocs, start: number, rest: string): number {
   let at = start
   for (const { groups } of rest.matchAll(HEREDOC)) {
     const end = groups?.['end'] ?? ''

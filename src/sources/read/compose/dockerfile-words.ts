@@ -53,7 +53,7 @@ export function dockerWord(word: string, escape: string, variables: Variables): 
 /** Thrown to abort the recursive expansion of a malformed word. Never leaves this file. */
 class WordProblem extends Error {}
 
-const DEEPEST = 50
+const MAX_DEPTH = 50
 const NAME = /[\p{L}_][\p{L}\p{Nd}_]*/uy
 /** Special shell parameters such as `$1` and `$?`. BuildKit expands them to an empty string. */
 const SPECIAL = /\p{Nd}+|[@*#?$!-]/uy
@@ -145,7 +145,7 @@ class Expander {
     this.#at += operator.length
     if (operator === '}') return this.#valueOf(name)
     this.#depth += 1
-    if (this.#depth > DEEPEST) throw new WordProblem(`\${…} is nested more than ${DEEPEST} levels deep`)
+    if (this.#depth > MAX_DEPTH) throw new WordProblem(`\${…} is nested more than ${MAX_DEPTH} levels deep`)
     const known = this.unknown.length
     const operand = this.expand('}')
     this.#depth -= 1

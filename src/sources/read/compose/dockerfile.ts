@@ -31,8 +31,8 @@ export function dockerSettings(file: TextFile): SettingGroups {
   return new DockerReader(file, escape).read(instructions)
 }
 
-const BY_HAND = 'if the value is a secret, add it to Vault manually'
-const KEEP_DOLLAR = `put the value in single quotes if the dollar sign is literal; ${BY_HAND}`
+const ADD_MANUALLY_HINT = 'if the value is a secret, add it to Vault manually'
+const KEEP_DOLLAR = `put the value in single quotes if the dollar sign is literal; ${ADD_MANUALLY_HINT}`
 
 class DockerReader {
   readonly #file: TextFile
@@ -137,7 +137,7 @@ class DockerReader {
     { line, column }: Instruction,
     id: string | undefined,
     text: string,
-    hint: string = BY_HAND,
+    hint: string = ADD_MANUALLY_HINT,
   ): void {
     const where = `${this.#file.shown}:${line}:${column}`
     this.#findings.push({

@@ -16,17 +16,17 @@
  */
 import { dirname } from 'node:path'
 import type { EnvSource } from '../../../hub/index.ts'
-import { neededFinding } from '../environment-setting.ts'
+import { startupSecretFinding } from '../environment-setting.ts'
 import type { Reading } from '../found.ts'
 import type { TextFile, TextFiles } from '../text-files.ts'
-import { Collected } from './collected.ts'
+import { ComposeCollector } from './collected.ts'
 import { commandFindings } from './commands.ts'
 import { containerEnvironment } from './container-environment.ts'
 import { devcontainerSettings } from './devcontainer.ts'
 import { dockerSettings } from './dockerfile.ts'
 import { type FileKind, kindOf } from './file-kind.ts'
 import { readProject } from './project.ts'
-import { resourceObject } from './resource.ts'
+import { resourceEntry } from './resource.ts'
 import { projectScope } from './scope.ts'
 import { versionsOf } from './service-versions.ts'
 import type { Service } from './service.ts'
@@ -49,7 +49,7 @@ export interface ComposeOptions {
  * detected from its name.
  */
 export function readCompose(files: readonly TextFile[], options: ComposeOptions): Reading {
-  const collected = new Collected()
+  const collected = new ComposeCollector()
   const of = (kind: FileKind): readonly TextFile[] => files.filter(({ path }) => kindOf(path) === kind)
   const services = addProject(of('compose'), options, collected)
   for (const file of [...of('dockerfile'), ...of('devcontainer')]) {
@@ -66,10 +66,14 @@ export function readCompose(files: readonly TextFile[], options: ComposeOptions)
   return { source: 'compose', label: files.map(({ shown }) => shown).join(', '), facts, versions, found, findings }
 }
 
-function addProject(files: readonly TextFile[], options: ComposeOptions, collected: Collected): readonly Service[] {
+function addProject(
+  files: readonly TextFile[],
+  options: ComposeOptions,
+  collected: ComposeCollector,
+): readonly Service[] {
   const [first] = files
   if (first === undefined) return []
-  const findings: Parameters<Collected['report']>[0][] = []
+  const findings: Parameters<ComposeCollector['report']>[0][] = []
   const scope = projectScope({ folder: dirname(first.path), findings, ...options })
   const { services, resources } = readProject(files, scope)
   /** Maps the name of a secret to the Airflow `…_CMD` setting that reads it. */
@@ -89,10 +93,10 @@ function addProject(files: readonly TextFile[], options: ComposeOptions, collect
     const setting = commands.get(resource.name)
     if (setting !== undefined) {
       const where = whereIs(resource.spot)
-      collected.report(neededFinding(resource.name, where, `is read by the Airflow setting ${setting}`))
+      collected.report(startupSecretFinding(resource.name, where, `is read by the Airflow setting ${setting}`))
       continue
     }
-    const object = resourceObject(resource, options.files)
+    const object = resourceEntry(resource, options.files)
     if (object.kind === 'found') collected.take(`the ${resource.kind} ${resource.name}`, object.found)
     else if (object.kind === 'finding') collected.report(object.finding)
   }

@@ -47,7 +47,7 @@ interface Names {
 }
 
 /** The maximum nesting depth. It is far above what real files need, and prevents a stack overflow. */
-const DEEPEST = 100
+const MAX_DEPTH = 100
 const NAME = /[_a-zA-Z][_a-zA-Z0-9]*/y
 const OPERATOR = /:?[-?+]/y
 
@@ -57,7 +57,7 @@ export function interpolate(template: string, lookUp: Lookup): Interpolated {
     const text = expand(template, lookUp, names, 0)
     return { kind: 'text', text, ...names, used: [...new Set(names.used)] }
   } catch (error) {
-    if (error instanceof Refusal) return error.because
+    if (error instanceof InterpolationError) return error.because
     throw error
   }
 }
@@ -72,17 +72,17 @@ export function traceOfText(result: Extract<Interpolated, { kind: 'text' }>, tra
 }
 
 /** Thrown to abort the recursive expansion. Never leaves this file. */
-class Refusal extends Error {
+class InterpolationError extends Error {
   readonly because: Exclude<Interpolated, { kind: 'text' }>
 
-  constructor(because: Refusal['because']) {
+  constructor(because: InterpolationError['because']) {
     super(because.kind)
     this.because = because
   }
 }
 
 function expand(template: string, lookUp: Lookup, names: Names, depth: number): string {
-  if (depth > DEEPEST) throw new Refusal({ kind: 'malformed' })
+  if (depth > MAX_DEPTH) throw new InterpolationError({ kind: 'malformed' })
   let text = ''
   let from = 0
   for (;;) {
@@ -123,16 +123,16 @@ function closingBrace(template: string, open: number): number {
     depth -= 1
     if (depth === 0) return at
   }
-  if (last === -1) throw new Refusal({ kind: 'malformed' })
+  if (last === -1) throw new InterpolationError({ kind: 'malformed' })
   return last
 }
 
 function braced(inner: string, lookUp: Lookup, names: Names, depth: number): string {
   const name = match(NAME, inner, 0)
-  if (name === undefined) throw new Refusal({ kind: 'malformed' })
+  if (name === undefined) throw new InterpolationError({ kind: 'malformed' })
   if (name.length === inner.length) return valueOf(name, lookUp, names)
   const operator = match(OPERATOR, inner, name.length)
-  if (operator === undefined) throw new Refusal({ kind: 'malformed' })
+  if (operator === undefined) throw new InterpolationError({ kind: 'malformed' })
   const operand = inner.slice(name.length + operator.length)
   const value = lookUp(name)
   const isThere = value !== undefined && (operator.length === 1 || value !== '')
@@ -143,7 +143,7 @@ function braced(inner: string, lookUp: Lookup, names: Names, depth: number): str
     return expand(operand, lookUp, names, depth + 1)
   }
   if (isThere) return valueOf(name, lookUp, names)
-  if (operator.endsWith('?')) throw new Refusal({ kind: 'required' })
+  if (operator.endsWith('?')) throw new InterpolationError({ kind: 'required' })
   if (operand === '') names.hasEmpty = true
   return expand(operand, lookUp, names, depth + 1)
 }

@@ -12,10 +12,10 @@ import type { TextFile } from '../text-files.ts'
 import { documentsOf, isEmpty } from './documents.ts'
 import type { Lookup } from './interpolation.ts'
 import { type ServiceContext, readService, spotOf } from './read-service.ts'
-import { layResource, readResources, type Resource } from './resource.ts'
+import { mergeResource, readResources, type Resource } from './resource.ts'
 import { type Scope, shapeFinding, textIn, withEnvFiles } from './scope.ts'
-import { extendService, layService, NO_SERVICE, seenFrom, type Service } from './service.ts'
-import { type Spot, whereIs } from './setting.ts'
+import { extendService, mergeService, NO_SERVICE, rebaseService, type Service } from './service.ts'
+import { type ComposeLocation, whereIs } from './setting.ts'
 
 /** A merged compose project. Services are keyed by name, and jobs by `jobs.<name>`. */
 export interface Project {
@@ -52,7 +52,7 @@ class ProjectReader {
       const reader = { scope, file }
       for (const root of this.#documents(reader)) {
         const own = this.#document(reader, root, [...including, ...files.map(({ path }) => path)])
-        project = layProject(project, own)
+        project = mergeProjects(project, own)
       }
     }
     return project
@@ -68,7 +68,7 @@ class ProjectReader {
     const own: Project = { services: servicesOf(reader, root), resources: readResources(reader, root) }
     const includes = this.#includes(reader, root.entries.get('include'), including)
     // Precedence: the file itself wins over its includes, and an earlier include wins over a later one.
-    const whole = includes.reduce((top, included) => layProject(included, top, extendService), own)
+    const whole = includes.reduce((top, included) => mergeProjects(included, top, extendService), own)
     return { ...whole, services: this.#extended(reader, whole.services) }
   }
 
@@ -106,7 +106,7 @@ class ProjectReader {
       ? named.flatMap((path) => this.#open(scope, path, spot, 'import-compose-file') ?? [])
       : [scope.files.read('.env', folder)].filter((file) => file !== undefined)
     const { services, resources } = this.read(files, { ...withEnvFiles(scope, envFiles), folder }, including)
-    return [{ services: allSeenFrom(scope.folder, services), resources }]
+    return [{ services: rebaseServices(scope.folder, services), resources }]
   }
 
   #extended(reader: ServiceContext, services: ReadonlyMap<string, Service>): ReadonlyMap<string, Service> {
@@ -144,7 +144,7 @@ class ProjectReader {
     return extendService(this.#withBase(from.reader, from.services, below, [...chain, link]), own)
   }
 
-  #servicesIn(scope: Scope, path: string, spot: Spot): Services | undefined {
+  #servicesIn(scope: Scope, path: string, spot: ComposeLocation): Services | undefined {
     const file = this.#open(scope, path, spot, 'import-compose-extends')
     if (file === undefined) return undefined
     const known = this.#extendable.get(scope.lookUp) ?? new Map<string, Services>()
@@ -158,11 +158,11 @@ class ProjectReader {
   #servicesOf(scope: Scope, file: TextFile): Services {
     const reader = { scope: { ...scope, folder: dirname(file.path) }, file }
     const all = this.#documents(reader).map((root) => servicesOf(reader, root))
-    const services = all.reduce((below, top) => layServices(below, top), new Map<string, Service>())
-    return { reader, services: allSeenFrom(scope.folder, services) }
+    const services = all.reduce((below, top) => mergeServiceMaps(below, top), new Map<string, Service>())
+    return { reader, services: rebaseServices(scope.folder, services) }
   }
 
-  #open(scope: Scope, path: string, spot: Spot, code: ProblemCode): TextFile | undefined {
+  #open(scope: Scope, path: string, spot: ComposeLocation, code: ProblemCode): TextFile | undefined {
     if (/^[a-z][a-z\d+.-]+:|^git@/i.test(path)) {
       scope.findings.push(problem(code, spot, 'the referenced file is remote, and Plenum does not fetch remote files'))
       return undefined
@@ -179,7 +179,7 @@ class ProjectReader {
 
 type ProblemCode = 'import-compose-include' | 'import-compose-extends' | 'import-compose-file'
 
-function problem(code: ProblemCode, spot: Spot, text: string): Finding {
+function problem(code: ProblemCode, spot: ComposeLocation, text: string): Finding {
   return { severity: 'error', code, where: whereIs(spot), id: undefined, text, hint: PROBLEM_HINTS[code] }
 }
 
@@ -209,29 +209,29 @@ function servicesOf(reader: ServiceContext, root: YamlMap): Map<string, Service>
   return services
 }
 
-type Lay = (below: Service, top: Service) => Service
+type MergeService = (below: Service, top: Service) => Service
 
-function layProject(below: Project, top: Project, lay: Lay = layService): Project {
+function mergeProjects(below: Project, top: Project, lay: MergeService = mergeService): Project {
   const resources = new Map(below.resources)
-  for (const [key, resource] of top.resources) resources.set(key, layResource(resources.get(key), resource))
-  return { services: layServices(below.services, top.services, lay), resources }
+  for (const [key, resource] of top.resources) resources.set(key, mergeResource(resources.get(key), resource))
+  return { services: mergeServiceMaps(below.services, top.services, lay), resources }
 }
 
-function layServices(
+function mergeServiceMaps(
   below: ReadonlyMap<string, Service>,
   top: ReadonlyMap<string, Service>,
-  lay: Lay = layService,
+  lay: MergeService = mergeService,
 ): Map<string, Service> {
   const services = new Map(below)
   for (const [name, service] of top) services.set(name, lay(services.get(name) ?? NO_SERVICE, service))
   return services
 }
 
-function allSeenFrom(folder: string, services: ReadonlyMap<string, Service>): Map<string, Service> {
-  return new Map([...services].map(([name, service]) => [name, seenFrom(folder, service)]))
+function rebaseServices(folder: string, services: ReadonlyMap<string, Service>): Map<string, Service> {
+  return new Map([...services].map(([name, service]) => [name, rebaseService(folder, service)]))
 }
 
-function textsIn(scope: Scope, node: YamlNode, spot: Spot, what: string): readonly string[] {
+function textsIn(scope: Scope, node: YamlNode, spot: ComposeLocation, what: string): readonly string[] {
   const nodes = node.kind === 'list' ? node.items.map((item) => item.node) : [node]
   return nodes.flatMap((one) => textIn(scope, one, spot, what) ?? [])
 }

@@ -22,7 +22,7 @@ import {
   type Service,
   untagged,
 } from './service.ts'
-import { type Layer, NO_LAYER, type Setting, type Spot, whereIs, type Written } from './setting.ts'
+import { type Layer, NO_LAYER, type Setting, type ComposeLocation, whereIs, type Written } from './setting.ts'
 
 /** The file that is being read (used for the locations in findings) and its scope. */
 export interface ServiceContext {
@@ -30,7 +30,7 @@ export interface ServiceContext {
   readonly file: TextFile
 }
 
-export function spotOf({ file }: ServiceContext, { span }: YamlItem): Spot {
+export function spotOf({ file }: ServiceContext, { span }: YamlItem): ComposeLocation {
   return { file, ...span }
 }
 

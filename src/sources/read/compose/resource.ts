@@ -10,20 +10,20 @@ import type { Finding, FoundEntry, Note, Problem } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
 import { decodeText } from '../text-files.ts'
 import { emptyVariableFinding, NO_TRACE, passedThrough, type Trace, withTrace } from '../variable-trace.ts'
-import { interpolated, type Scope, SET_IT, shapeFinding, shapeRefused } from './scope.ts'
+import { interpolated, type Scope, SET_VARIABLE_HINT, shapeFinding, shapeRefused } from './scope.ts'
 import { type ServiceContext, spotOf } from './read-service.ts'
-import { plainText, type Spot, whereIs, type Written } from './setting.ts'
+import { plainText, type ComposeLocation, whereIs, type Written } from './setting.ts'
 
 interface Field {
   readonly written: Written
-  readonly spot: Spot
+  readonly spot: ComposeLocation
   readonly folder: string
 }
 
 export interface Resource {
   readonly kind: 'secret' | 'config'
   readonly name: string
-  readonly spot: Spot
+  readonly spot: ComposeLocation
   readonly lookUp: Scope['lookUp']
   readonly traceOf: Scope['traceOf']
   readonly fields: ReadonlyMap<string, Field>
@@ -68,11 +68,11 @@ function fieldText({ scope }: ServiceContext, { node }: YamlItem): Written {
   return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('the value must be a string')
 }
 
-export function layResource(below: Resource | undefined, top: Resource): Resource {
+export function mergeResource(below: Resource | undefined, top: Resource): Resource {
   return below === undefined ? top : { ...top, fields: new Map([...below.fields, ...top.fields]) }
 }
 
-export type ResourceObject =
+export type ResourceResult =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
   /**
@@ -84,7 +84,7 @@ export type ResourceObject =
 const OWN_FOLDER = /(?:^|[\\/])\.plenum[\\/]/
 
 /** Turns a secret or config into an entry or a finding. `files` is used to read a secret's `file`. */
-export function resourceObject(resource: Resource, files: Scope['files']): ResourceObject {
+export function resourceEntry(resource: Resource, files: Scope['files']): ResourceResult {
   const { kind, name, fields, lookUp, traceOf } = resource
   const refused = [...fields.values()].find(({ written }) => written.kind === 'refused')
   if (refused?.written.kind === 'refused') {
@@ -106,12 +106,12 @@ export function resourceObject(resource: Resource, files: Scope['files']): Resou
   }
   const path = textOf(resource, 'file')
   if (path !== undefined && OWN_FOLDER.test(path)) return { kind: 'own' }
-  if (path !== undefined) return kind === 'config' ? problem(resource, 'config') : fileObject(resource, path, files)
+  if (path !== undefined) return kind === 'config' ? problem(resource, 'config') : fileEntry(resource, path, files)
   const text = `${kind} ${name} has no source (file, environment, content or external)`
   return { kind: 'finding', finding: shapeFinding(resource.spot, name, text) }
 }
 
-function substituted(resource: Resource, value: Sensitive<string>, trace: Trace): ResourceObject {
+function substituted(resource: Resource, value: Sensitive<string>, trace: Trace): ResourceResult {
   const { kind, name, spot } = resource
   const finding = emptyVariableFinding(name, value, trace, whereIs(spot), kind === 'secret')
   if (finding !== undefined) return { kind: 'finding', finding }
@@ -124,7 +124,7 @@ function textOf({ fields }: Resource, key: (typeof FIELDS)[number]): string | un
   return written?.kind === 'text' ? written.value.reveal() : undefined
 }
 
-function fileObject(resource: Resource, path: string, files: Scope['files']): ResourceObject {
+function fileEntry(resource: Resource, path: string, files: Scope['files']): ResourceResult {
   const file = files.read(path, resource.fields.get('file')?.folder)
   if (file === undefined) return problem(resource, 'unreadable')
   const { text, badLines } = decodeText(file)
@@ -147,7 +147,7 @@ const PROBLEMS: Readonly<Record<ProblemKind, Problem>> = {
     severity: 'error',
     code: 'import-compose-variable',
     text: 'refers to a variable that is not set',
-    hint: SET_IT,
+    hint: SET_VARIABLE_HINT,
   },
   config: {
     severity: 'warning',
@@ -169,7 +169,7 @@ const PROBLEMS: Readonly<Record<ProblemKind, Problem>> = {
   },
 }
 
-function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBLEMS[what].hint): ResourceObject {
+function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBLEMS[what].hint): ResourceResult {
   const { severity, code, text } = PROBLEMS[what]
   const message = `${kind} ${name} ${text}`
   return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: message, hint } }
@@ -184,7 +184,7 @@ function object(
   value: Sensitive<string>,
   notes: readonly Note[],
   file: string = spot.file.path,
-): Extract<ResourceObject, { kind: 'found' }> {
+): Extract<ResourceResult, { kind: 'found' }> {
   const origin = { source: 'compose', where: whereIs(spot), place: { kind: 'file', file } } as const
   const data = storedVariable(value)
   const found = { id: name, data, description: undefined, team: undefined, origin, notes }

@@ -16,7 +16,7 @@ import { NO_TRACE, type Trace, type TraceOf } from '../variable-trace.ts'
 import { parseEnvFile, refusalText } from './env-file.ts'
 import { interpolate, type Lookup, traceOfText } from './interpolation.ts'
 import { composePlain } from './plain.ts'
-import { plainText, type Spot, whereIs, type Written } from './setting.ts'
+import { plainText, type ComposeLocation, whereIs, type Written } from './setting.ts'
 
 export interface Scope {
   readonly folder: string
@@ -86,7 +86,14 @@ export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope
 
 function unsetFinding({ shown }: TextFile, line: number, id: string): Finding {
   const text = `${IS_UNSET}; compose replaces it with an empty string`
-  return { severity: 'warning', code: 'import-compose-variable', where: `${shown}:${line}`, id, text, hint: QUOTE_IT }
+  return {
+    severity: 'warning',
+    code: 'import-compose-variable',
+    where: `${shown}:${line}`,
+    id,
+    text,
+    hint: QUOTE_DOLLAR_HINT,
+  }
 }
 
 export const NOT_TEXT = 'line skipped: not valid UTF-8'
@@ -106,7 +113,7 @@ export function lineFinding(
   return { severity, code: 'import-bad-line', where, id: name, text, hint }
 }
 
-export function shapeFinding(spot: Spot, id: string | undefined, text: string): Finding {
+export function shapeFinding(spot: ComposeLocation, id: string | undefined, text: string): Finding {
   return { severity: 'error', code: 'import-compose-shape', where: whereIs(spot), id, text, hint: SHAPE_HINT }
 }
 
@@ -115,7 +122,7 @@ const SHAPE_HINT = 'fix the file, because docker compose rejects it too; the res
 /**
  * Returns a scalar, such as a path, with its variables interpolated. On failure, adds a finding and returns undefined.
  */
-export function textIn(scope: Scope, node: YamlNode, spot: Spot, what: string): string | undefined {
+export function textIn(scope: Scope, node: YamlNode, spot: ComposeLocation, what: string): string | undefined {
   const written = writtenOf(scope, node, what)
   if (written.kind === 'text') return written.value.reveal()
   if (written.kind === 'refused') {
@@ -139,11 +146,11 @@ export function writtenOf(scope: Scope, node: YamlNode, what: string): Written {
     case 'text':
       return interpolated(scope, plain.text)
     case 'number':
-      return { ...plainText(plain.text), note: plain.isExact ? RESPELT : LOSSY }
+      return { ...plainText(plain.text), note: plain.isExact ? REFORMATTED : LOSSY }
   }
 }
 
-const RESPELT = 'compose reformats this unquoted number or date, so the reformatted value is imported'
+const REFORMATTED = 'compose reformats this unquoted number or date, so the reformatted value is imported'
 const LOSSY = 'compose drops digits from this unquoted number, but Plenum imports all of them'
 
 export function shapeRefused(text: string): Extract<Written, { kind: 'refused' }> {
@@ -153,26 +160,27 @@ export function shapeRefused(text: string): Extract<Written, { kind: 'refused' }
 export function interpolated({ lookUp, traceOf }: Scope, text: string): Written {
   const result = interpolate(text, lookUp)
   if (result.kind === 'text') {
-    const unset = result.hasUnset ? DOUBLE_IT : undefined
+    const unset = result.hasUnset ? ESCAPE_DOLLAR_HINT : undefined
     const trace = traceOfText(result, traceOf)
     return { kind: 'text', value: sensitive(result.text), used: result.used, unset, note: undefined, trace }
   }
   const standIn = findStandIn(text)
   if (standIn !== undefined) return { kind: 'refused', ...notAValue(standIn) }
-  const hint = result.kind === 'required' ? DOUBLE_IT : 'write $$ for a literal dollar sign'
+  const hint = result.kind === 'required' ? ESCAPE_DOLLAR_HINT : 'write $$ for a literal dollar sign'
   return { kind: 'refused', code: 'import-compose-variable', text: refusalText(result), hint }
 }
 
-export const SET_IT = 'set the variable in the environment or in the .env next to the compose file, then import again'
+export const SET_VARIABLE_HINT =
+  'set the variable in the environment or in the .env next to the compose file, then import again'
 
 /**
  * The message for an unset variable. It omits the variable's name, which is usually the part of a password that follows
  * a `$`.
  */
 export const IS_UNSET = 'a $ in the value refers to a variable that is not set'
-const DOUBLE_IT = `write $$ if the dollar sign is literal; otherwise ${SET_IT}`
+const ESCAPE_DOLLAR_HINT = `write $$ if the dollar sign is literal; otherwise ${SET_VARIABLE_HINT}`
 /**
  * The hint for a dollar sign in an env file. It does not suggest `$$`, because other programs read `$$` as two dollar
  * signs or as a process ID.
  */
-export const QUOTE_IT: string = `put the value in single quotes if the dollar sign is literal; otherwise ${SET_IT}`
+export const QUOTE_DOLLAR_HINT: string = `put the value in single quotes if the dollar sign is literal; otherwise ${SET_VARIABLE_HINT}`

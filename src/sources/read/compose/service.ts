@@ -1,7 +1,7 @@
 /** The model of a compose service, and docker compose's rules for merging several definitions of one service. Pure. */
 import { isAbsolute, relative, resolve } from 'node:path'
 import type { YamlNode } from '../located-tree.ts'
-import { layOver, type Layer, NO_LAYER, type Spot, withoutTags } from './setting.ts'
+import { mergeLayers, type Layer, NO_LAYER, type ComposeLocation, withoutTags } from './setting.ts'
 
 export interface EnvFileUse {
   readonly path: string
@@ -10,7 +10,7 @@ export interface EnvFileUse {
   readonly isRequired: boolean
   /** Whether the file has `format: raw`: each value is the rest of its line, with no quoting or interpolation. */
   readonly isRaw: boolean
-  readonly spot: Spot
+  readonly spot: ComposeLocation
 }
 
 export interface EnvFileLayer {
@@ -21,14 +21,14 @@ export interface EnvFileLayer {
 /** The `command` or `entrypoint` of a service. */
 export interface Command {
   readonly node: YamlNode
-  readonly spot: Spot
+  readonly spot: ComposeLocation
 }
 
 export interface Extends {
   readonly service: string
   /** The file that defines the base service. Undefined means the same file. */
   readonly file: string | undefined
-  readonly spot: Spot
+  readonly spot: ComposeLocation
 }
 
 /** The `build` section of a service. */
@@ -56,7 +56,7 @@ export interface PublishedPort {
 export interface Service {
   /** Whether the service is tagged `!override` or `!reset`, which discards its earlier definitions. */
   readonly isFresh: boolean
-  readonly image: { readonly text: string; readonly spot: Spot } | undefined
+  readonly image: { readonly text: string; readonly spot: ComposeLocation } | undefined
   readonly build: Build | undefined
   readonly environment: Layer
   readonly args: Layer
@@ -86,14 +86,14 @@ export const NO_SERVICE: Service = {
   ports: [],
 }
 
-export function layService(below: Service, top: Service): Service {
+export function mergeService(below: Service, top: Service): Service {
   if (top.isFresh) return top
   return {
     isFresh: below.isFresh,
     image: top.image ?? below.image,
     build: top.build ?? below.build,
-    environment: layOver(below.environment, top.environment),
-    args: layOver(below.args, top.args),
+    environment: mergeLayers(below.environment, top.environment),
+    args: mergeLayers(below.args, top.args),
     hooks: [...below.hooks, ...top.hooks],
     envFiles: top.envFiles.isFresh
       ? top.envFiles
@@ -112,7 +112,7 @@ export function layService(below: Service, top: Service): Service {
  */
 export function extendService(below: Service, top: Service): Service {
   const { isFresh } = top
-  const laid = layService(untagged(below), { ...top, isFresh: false })
+  const laid = mergeService(untagged(below), { ...top, isFresh: false })
   return {
     ...laid,
     isFresh,
@@ -137,7 +137,7 @@ export function untagged(service: Service): Service {
  * Prepares a service for use by a file that extends or includes it. Removes its tags, which apply only in its own file,
  * and makes its env file paths relative to `folder`, because compose compares paths in that form.
  */
-export function seenFrom(folder: string, service: Service): Service {
+export function rebaseService(folder: string, service: Service): Service {
   const { uses } = service.envFiles
   const seen = uses.map((use) => {
     const path = isAbsolute(use.path) ? use.path : relative(folder, resolve(use.folder, use.path))

@@ -10,7 +10,7 @@ import type { TextFile } from '../text-files.ts'
 import type { Trace } from '../variable-trace.ts'
 import type { Finding } from '../found.ts'
 
-export interface Spot extends Span {
+export interface ComposeLocation extends Span {
   readonly file: TextFile
 }
 
@@ -46,13 +46,13 @@ export type RefusedCode =
 export interface Setting {
   readonly name: string
   readonly written: Written
-  readonly spot: Spot
+  readonly spot: ComposeLocation
   /**
    * Returns where a project variable is set, such as `.env:3`, or undefined if it comes from the process environment.
    */
   readonly whereOf: (variable: string) => string | undefined
   /** The locations of the earlier definitions that this setting overrides. */
-  readonly hides: readonly Spot[]
+  readonly hides: readonly ComposeLocation[]
 }
 
 /** The settings of a Dockerfile or devcontainer.json, in groups. `name` is the group's display name. */
@@ -78,7 +78,7 @@ export interface Layer {
 export const NO_LAYER: Layer = { isFresh: false, settings: new Map(), isListed: false }
 
 /** Merges `top` over `below`. Each name keeps the position of its first definition. */
-export function layOver(below: Layer, top: Layer): Layer {
+export function mergeLayers(below: Layer, top: Layer): Layer {
   if (top.isFresh) return top
   if (below.settings.size === 0) return { ...top, isFresh: below.isFresh }
   if (top.settings.size === 0) return below
@@ -104,7 +104,7 @@ function hiding(below: Setting | 'gone' | undefined, top: Setting): Setting {
 /**
  * Checks whether two locations are equal, which happens when a service and its base service use the same YAML anchor.
  */
-function isSamePlace(a: Spot, b: Spot): boolean {
+function isSamePlace(a: ComposeLocation, b: ComposeLocation): boolean {
   return a.file.path === b.file.path && a.line === b.line && a.column === b.column
 }
 
@@ -113,6 +113,6 @@ export function settingsOf({ settings }: Layer): readonly Setting[] {
 }
 
 /** Formats a location, for example `docker-compose.yml:14:7`. */
-export function whereIs({ file, line, column }: Spot): string {
+export function whereIs({ file, line, column }: ComposeLocation): string {
   return `${file.shown}:${line}:${column}`
 }

@@ -9,7 +9,7 @@
  * deployed with one of these tools and developed with another.
  */
 import { type Dotenv, type DotenvValue, type EnvSource, parseDotenv } from '../../../hub/index.ts'
-import { environmentObject } from '../environment-object.ts'
+import { environmentEntry } from '../environment-object.ts'
 import type { Finding, FoundEntry, Note, Origin, Reading } from '../found.ts'
 import { isRestOfValue, REST_OF_VALUE } from '../rest-of-value.ts'
 import { decodeText, type FileContent, placeOfLines, readEach, type TextFile } from '../text-files.ts'
@@ -65,7 +65,7 @@ function readFile(file: TextFile, env: EnvSource): FileContent {
       continue
     }
     const notes = sops?.value !== undefined ? [] : notesOf(file, value, lines.slice(line - 1, lastLine).join('\n'))
-    const object = environmentObject(name, sops?.value ?? value.value, origin, notes)
+    const object = environmentEntry(name, sops?.value ?? value.value, origin, notes)
     if (object.kind === 'found') found.push(withTrace(object.found, trace))
     else if (object.kind === 'setting') settings += 1
     if (object.kind !== 'found' && object.finding !== undefined) findings.push(object.finding)
@@ -116,11 +116,11 @@ function notesOf({ shown }: TextFile, { earlier, references }: DotenvValue, writ
     notes.push({ kind: 'dialect', text: `the value contains ${names} from the environment of this command` })
   }
   // The note omits the names of unset variables, because they may be part of the secret.
-  if (references.some(({ from }) => from === 'nowhere')) notes.push({ kind: 'dialect', text: NOWHERE })
+  if (references.some(({ from }) => from === 'nowhere')) notes.push({ kind: 'dialect', text: UNSET_REFERENCE_NOTE })
   return [...notes, ...dialectNotes(written)]
 }
 
-const NOWHERE =
+const UNSET_REFERENCE_NOTE =
   'a ${…} in the value refers to an unset variable and was replaced with an empty string; use single quotes to keep it as written'
 
 function factsOf({ shown }: TextFile, settings: number, isCrlf: boolean): string[] {

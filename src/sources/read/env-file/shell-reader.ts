@@ -22,7 +22,7 @@ function other(text: string): ShellReading {
 }
 
 const RUNS = other('would run the command in the value')
-const PUTS_IN = other('also expands $NAME without braces')
+const EXPANDS = other('also expands $NAME without braces')
 const UNCLOSED = other('would report an unclosed quote')
 
 /** Parses a shell word, up to the first whitespace outside quotes. */
@@ -107,6 +107,6 @@ class Word {
     if (sign !== '$') return undefined
     const next = this.#rest.charAt(this.#at + 1)
     if (next === '(') return RUNS
-    return /[\w{?!#@*$'-]/.test(next) ? PUTS_IN : undefined
+    return /[\w{?!#@*$'-]/.test(next) ? EXPANDS : undefined
   }
 }

@@ -1,7 +1,7 @@
 /** Collects every definition of the secrets backend's keyword arguments in chart values. */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { BackendArguments } from '../found.ts'
-import type { Given } from './container-variables.ts'
+import type { ChartVariable } from './container-variables.ts'
 
 const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'
 const FOR_ALL_PODS = /^(?:airflow\.)?(?:env|extraEnv|secret)$/
@@ -12,15 +12,15 @@ const FOR_ALL_PODS = /^(?:airflow\.)?(?:env|extraEnv|secret)$/
  */
 export function backendArguments(
   options: ReadonlyMap<string, Sensitive<string>>,
-  set: readonly Given[],
-  decided: readonly { readonly given: Given; readonly value: Sensitive<string> }[],
+  set: readonly ChartVariable[],
+  decided: readonly { readonly given: ChartVariable; readonly value: Sensitive<string> }[],
 ): BackendArguments[] {
-  const isArguments = ({ name }: Given): boolean => name === KWARGS || name === `${KWARGS}_CMD`
+  const isArguments = ({ name }: ChartVariable): boolean => name === KWARGS || name === `${KWARGS}_CMD`
   const of = (name: string, text: Sensitive<string>): BackendArguments => ({
     from: name === KWARGS ? 'value' : 'command',
     text,
   })
-  const read = ({ name, value, placed }: Given): BackendArguments => {
+  const read = ({ name, value, placed }: ChartVariable): BackendArguments => {
     if (value.kind === 'text') return of(name, value.value)
     const known = decided.find(({ given }) => given.placed === placed)
     if (known !== undefined) return of(name, known.value)

@@ -5,7 +5,7 @@
 import { imageVersion, versionIn } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'
 import { isNothing, type MergedMap, placedBelow } from './merge.ts'
-import { placedAt } from '../yaml-file.ts'
+import { formatYamlLocation } from '../yaml-file.ts'
 
 /** The keys that set each image's tag and repository. As in the charts' templates, the first key that is set wins. */
 const IMAGES: readonly (readonly [tags: readonly string[], repositories: readonly string[]])[] = [
@@ -20,7 +20,7 @@ export function chartVersions(root: MergedMap): DetectedVersion[] {
   const textAt = (path: string): { readonly text: string; readonly where: string } | undefined => {
     const placed = placedBelow(root, path.split('.'))
     if (placed?.node.kind !== 'scalar' || isNothing(placed.node) || placed.node.text === '') return undefined
-    return { text: placed.node.text, where: placedAt(placed) }
+    return { text: placed.node.text, where: formatYamlLocation(placed) }
   }
   const firstOf = (paths: readonly string[]): ReturnType<typeof textAt> =>
     paths.map(textAt).find((one) => one !== undefined)

@@ -10,57 +10,61 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
 import type { YamlScalar } from '../located-tree.ts'
 import { notAValueFinding } from '../not-a-value.ts'
-import { brokenFinding, isBroken, placedAt } from '../yaml-file.ts'
+import { brokenFinding, isBroken, formatYamlLocation } from '../yaml-file.ts'
 import { base64Text } from './base64.ts'
 import { kubernetesReference } from './deferred.ts'
-import { isNothing, type MergedMap, type Placed, placedItem, placedNode } from './merge.ts'
+import { isNothing, type MergedMap, type LocatedNode, placedItem, placedNode } from './merge.ts'
 import { type ReadBy, scalarText } from './scalar-text.ts'
-import { holdsTemplate, readNested, templateFinding } from './templates.ts'
+import { containsTemplate, readNested, templateFinding } from './templates.ts'
 
-export type GivenValue =
+export type ChartVariableValue =
   | { readonly kind: 'text'; readonly value: Sensitive<string>; readonly notes: readonly Note[] }
   /** A reference to a key of a Kubernetes Secret or ConfigMap, as written in the values. */
-  | { readonly kind: 'reference'; readonly holder: Holder; readonly key: string }
+  | { readonly kind: 'reference'; readonly holder: SecretOrConfigMap; readonly key: string }
   /** A manifest key whose value cannot be decoded to text. The finding is reported only if the key is used. */
   | { readonly kind: 'unreadable'; readonly written: Sensitive<string>; readonly finding: Finding }
 
-export interface Holder {
+export interface SecretOrConfigMap {
   readonly kind: 'secret' | 'config map'
   readonly name: string
 }
 
-export interface Given {
+export interface ChartVariable {
   readonly name: string
   /** Where the variable is set in the values, such as `env`, `workers.env` or `extraSecrets.my-secret`. */
   readonly path: string
-  readonly placed: Placed
-  readonly value: GivenValue
+  readonly placed: LocatedNode
+  readonly value: ChartVariableValue
   /** The Secret or ConfigMap that contains this key, if any. */
-  readonly holder?: Holder
+  readonly holder?: SecretOrConfigMap
 }
 
-export type Key = Given & { readonly holder: Holder }
+export type Key = ChartVariable & { readonly holder: SecretOrConfigMap }
 
-export interface GivenValues {
+export interface ChartVariables {
   /** The variables that env lists set. */
-  readonly set: readonly Given[]
+  readonly set: readonly ChartVariable[]
   /**
    * The keys of the Secrets and ConfigMaps that the chart creates. Their `holder` names are as written in the values.
    */
   readonly held: readonly Key[]
   /** The Secrets and ConfigMaps whose keys are all passed to containers, through `extraEnvFrom`. */
-  readonly taken: readonly { readonly holder: Holder; readonly prefix: string; readonly placed: Placed }[]
+  readonly taken: readonly {
+    readonly holder: SecretOrConfigMap
+    readonly prefix: string
+    readonly placed: LocatedNode
+  }[]
 }
 
 /** Collects the variables in merged chart values. `prefix` is `airflow.` if Airflow is a subchart. */
-export function givenValues(
+export function collectChartVariables(
   root: MergedMap,
   prefix: string,
   findings: Finding[],
   strictness: Strictness = 'strict',
-): GivenValues {
+): ChartVariables {
   const reader = new VariableCollector(prefix, findings, strictness)
-  const at = (key: string): Placed | undefined => root.entries.get(key)
+  const at = (key: string): LocatedNode | undefined => root.entries.get(key)
   return {
     set: [
       ...reader.envList(at('env'), 'env', 'helm'),
@@ -93,13 +97,13 @@ export class VariableCollector {
   }
 
   /** Reads an `env` or `extraEnv` list, whose items have a name and either `value` or `valueFrom`. */
-  envList(from: Placed | undefined, path: string, readBy: ReadBy): Given[] {
+  envList(from: LocatedNode | undefined, path: string, readBy: ReadBy): ChartVariable[] {
     return this.#items(from, path).flatMap((placed) => this.#envEntry(placed, path, readBy) ?? [])
   }
 
   /** Reads the `secret` list, which maps environment variable names to keys of Kubernetes Secrets. */
-  secretList(from: Placed | undefined): Given[] {
-    return this.#items(from, 'secret').flatMap((placed): Given[] => {
+  secretList(from: LocatedNode | undefined): ChartVariable[] {
+    return this.#items(from, 'secret').flatMap((placed): ChartVariable[] => {
       const name = this.#name(placed, 'envName')
       const holder = this.#text(placed.node, 'secretName')
       if (name === undefined) return []
@@ -118,11 +122,11 @@ export class VariableCollector {
   }
 
   /** Reads every nested `env` list, including those in lists of containers. */
-  components(root: MergedMap): Given[] {
+  components(root: MergedMap): ChartVariable[] {
     return [...root.entries].flatMap(([key, placed]) => (NO_COMPONENTS.has(key) ? [] : this.#below(placed, key)))
   }
 
-  #below({ file, node }: Placed, path: string): Given[] {
+  #below({ file, node }: LocatedNode, path: string): ChartVariable[] {
     switch (node.kind) {
       case 'scalar':
         return []
@@ -139,7 +143,7 @@ export class VariableCollector {
   }
 
   /** Reads `extraSecrets` or `extraConfigMaps`, which map names to data. */
-  held(from: Placed | undefined, kind: Holder['kind']): Key[] {
+  held(from: LocatedNode | undefined, kind: SecretOrConfigMap['kind']): Key[] {
     if (from === undefined || isNothing(from.node)) return []
     const path = kind === 'secret' ? 'extraSecrets' : 'extraConfigMaps'
     if (from.node.kind !== 'map') {
@@ -162,7 +166,7 @@ export class VariableCollector {
   }
 
   /** Reads `data` and `stringData` of one Secret or ConfigMap. */
-  keys({ entries }: MergedMap, holder: Holder, path: string): Key[] {
+  keys({ entries }: MergedMap, holder: SecretOrConfigMap, path: string): Key[] {
     const isEncoded = holder.kind === 'secret'
     return [
       ...this.#data(entries.get('data'), `${path}.data`, isEncoded),
@@ -170,7 +174,7 @@ export class VariableCollector {
     ].map((given) => ({ ...given, holder }))
   }
 
-  #data(from: Placed | undefined, path: string, isEncoded: boolean): Given[] {
+  #data(from: LocatedNode | undefined, path: string, isEncoded: boolean): ChartVariable[] {
     if (from === undefined) return []
     const node = this.#nested(from)
     if (node === undefined) return []
@@ -186,13 +190,13 @@ export class VariableCollector {
     return [...node.entries].flatMap(([key, placed]) => this.#dataEntry(key, placed, path, isEncoded) ?? [])
   }
 
-  #dataEntry(key: string, placed: Placed, path: string, isEncoded: boolean): Given | undefined {
+  #dataEntry(key: string, placed: LocatedNode, path: string, isEncoded: boolean): ChartVariable | undefined {
     if (this.#isBroken(placed, key)) return undefined
-    if (holdsTemplate(key)) return this.#template(placed, undefined, 'the name contains a template')
+    if (containsTemplate(key)) return this.#template(placed, undefined, 'the name contains a template')
     const { node } = placed
     if (node.kind !== 'scalar')
       return this.#shape(placed, key, 'the value is a list or a mapping', 'write the value as a string')
-    if (this.#isStrict && holdsTemplate(node.text)) return this.#template(placed, key, HOLDS)
+    if (this.#isStrict && containsTemplate(node.text)) return this.#template(placed, key, TEMPLATE_IN_VALUE)
     const { text, notes } = scalarText(node, 'kubernetes')
     // Do not decode a placeholder, so that it is later rejected as a placeholder rather than as invalid base64.
     if (!isEncoded || findStandIn(text) !== undefined || /^(?:\$\{|\{\{)/.test(text))
@@ -204,7 +208,7 @@ export class VariableCollector {
     const finding: Finding = {
       severity: 'error',
       code: 'import-helm-base64',
-      where: placedAt(placed),
+      where: formatYamlLocation(placed),
       id: key,
       text: decoded.text,
       hint: decoded.hint,
@@ -216,7 +220,7 @@ export class VariableCollector {
   }
 
   /** Reads `extraEnvFrom`, which passes all keys of a Secret or ConfigMap to containers. */
-  envFrom(from: Placed | undefined): GivenValues['taken'] {
+  envFrom(from: LocatedNode | undefined): ChartVariables['taken'] {
     return this.#items(from, 'extraEnvFrom').flatMap((placed) => {
       const secret = this.#holder(placed, 'secretRef', 'secret')
       const map = this.#holder(placed, 'configMapRef', 'config map')
@@ -232,13 +236,13 @@ export class VariableCollector {
     })
   }
 
-  #holder({ node }: Placed, key: string, kind: Holder['kind']): Holder | undefined {
+  #holder({ node }: LocatedNode, key: string, kind: SecretOrConfigMap['kind']): SecretOrConfigMap | undefined {
     const reference = node.kind === 'map' ? node.entries.get(key)?.node : undefined
     const name = reference === undefined ? undefined : this.#text(reference, 'name')
     return name === undefined || name === '' ? undefined : { kind, name }
   }
 
-  #envEntry(placed: Placed, path: string, readBy: ReadBy): Given | undefined {
+  #envEntry(placed: LocatedNode, path: string, readBy: ReadBy): ChartVariable | undefined {
     const name = this.#name(placed, 'name')
     if (name === undefined || placed.node.kind !== 'map') return undefined
     const from = placed.node.entries.get('valueFrom')
@@ -251,33 +255,33 @@ export class VariableCollector {
     if (value === undefined) return this.#given(name, path, placed, NOTHING)
     if (value.node.kind !== 'scalar')
       return this.#shape(placed, name, 'the value is a list or a mapping', 'write the value as a string')
-    if (this.#isStrict && holdsTemplate(value.node.text)) return this.#template(placed, name, HOLDS)
+    if (this.#isStrict && containsTemplate(value.node.text)) return this.#template(placed, name, TEMPLATE_IN_VALUE)
     const { text, notes } = scalarText(value.node, readBy)
     const reference = /^AIRFLOW_(?:CONN|VAR)_/.test(name) ? kubernetesReference(text) : undefined
     if (reference !== undefined) {
-      this.#findings.push(notAValueFinding(reference, name, placedAt(placed)))
+      this.#findings.push(notAValueFinding(reference, name, formatYamlLocation(placed)))
       return undefined
     }
     return this.#given(name, path, placed, { kind: 'text', value: sensitive(text), notes })
   }
 
   /** Returns the item's variable name. If it has no usable name, adds a finding and returns undefined. */
-  #name(placed: Placed, key: string): string | undefined {
+  #name(placed: LocatedNode, key: string): string | undefined {
     const name = this.#text(placed.node, key)
     if (this.#isBroken(placed, name)) return undefined
     if (name === undefined || name === '')
       return this.#shape(placed, undefined, `the item has no ${key}`, 'add a name, or remove the item')
-    return holdsTemplate(name) ? this.#template(placed, undefined, 'the name contains a template') : name
+    return containsTemplate(name) ? this.#template(placed, undefined, 'the name contains a template') : name
   }
 
-  #text(node: Placed['node'], key: string): string | undefined {
+  #text(node: LocatedNode['node'], key: string): string | undefined {
     const value = node.kind === 'map' ? node.entries.get(key)?.node : undefined
     // Use the raw text, because `N` and `on` are names here even though YAML parses them as booleans.
     return value?.kind === 'scalar' && !isNothing(value) ? value.text : undefined
   }
 
   /** Returns the items of a list. The list may also be written as YAML inside a string. */
-  #items(from: Placed | undefined, path: string): Placed[] {
+  #items(from: LocatedNode | undefined, path: string): LocatedNode[] {
     if (from === undefined) return []
     const list = this.#nested(from)
     if (list === undefined) return []
@@ -289,46 +293,53 @@ export class VariableCollector {
   }
 
   /** Returns the node, or the YAML parsed from it if it is a string. Returns undefined if it is empty or unreadable. */
-  #nested(from: Placed): Placed['node'] | undefined {
+  #nested(from: LocatedNode): LocatedNode['node'] | undefined {
     if (isNothing(from.node)) return undefined
     // SOPS encrypts a whole block of YAML into one string without whitespace.
     const standIn = from.node.kind === 'scalar' && !/\s/.test(from.node.text) ? findStandIn(from.node.text) : undefined
     if (standIn !== undefined) {
-      this.#findings.push(notAValueFinding(standIn, undefined, placedAt(from)))
+      this.#findings.push(notAValueFinding(standIn, undefined, formatYamlLocation(from)))
       return undefined
     }
     const node = from.node.kind === 'scalar' ? this.#read(from.node, from) : from.node
     return node === undefined || isNothing(node) ? undefined : node
   }
 
-  #read(scalar: YamlScalar, from: Placed): Placed['node'] | undefined {
+  #read(scalar: YamlScalar, from: LocatedNode): LocatedNode['node'] | undefined {
     const node = readNested(scalar, from, this.#findings)
     return node === undefined ? undefined : placedNode(from.file, node)
   }
 
-  #given(name: string, path: string, placed: Placed, value: GivenValue): Given {
+  #given(name: string, path: string, placed: LocatedNode, value: ChartVariableValue): ChartVariable {
     return { name, path: `${this.#prefix}${path}`, placed, value }
   }
 
-  #isBroken(placed: Placed, id: string | undefined): boolean {
+  #isBroken(placed: LocatedNode, id: string | undefined): boolean {
     if (!isBroken(placed.file, placed.span)) return false
     this.#findings.push(brokenFinding(placed, id))
     return true
   }
 
-  #shape(placed: Placed, id: string | undefined, text: string, hint: string): undefined {
-    this.#findings.push({ severity: 'error', code: 'import-helm-shape', where: placedAt(placed), id, text, hint })
+  #shape(placed: LocatedNode, id: string | undefined, text: string, hint: string): undefined {
+    this.#findings.push({
+      severity: 'error',
+      code: 'import-helm-shape',
+      where: formatYamlLocation(placed),
+      id,
+      text,
+      hint,
+    })
   }
 
-  #template(placed: Placed, id: string | undefined, text: string): undefined {
-    this.#findings.push(templateFinding(placedAt(placed), id, text))
+  #template(placed: LocatedNode, id: string | undefined, text: string): undefined {
+    this.#findings.push(templateFinding(formatYamlLocation(placed), id, text))
   }
 }
 
-const HOLDS = 'the value contains a template, which Plenum does not render'
-const NOTHING: GivenValue = { kind: 'text', value: sensitive(''), notes: [] }
+const TEMPLATE_IN_VALUE = 'the value contains a template, which Plenum does not render'
+const NOTHING: ChartVariableValue = { kind: 'text', value: sensitive(''), notes: [] }
 
-function referenceOf({ entries }: MergedMap): GivenValue | undefined {
+function referenceOf({ entries }: MergedMap): ChartVariableValue | undefined {
   for (const [key, kind] of [
     ['secretKeyRef', 'secret'],
     ['configMapKeyRef', 'config map'],

@@ -8,17 +8,23 @@
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
-import type { Given, GivenValues, GivenValue, Holder, Key } from './container-variables.ts'
-import { type Placed } from './merge.ts'
-import { placedAt } from '../yaml-file.ts'
+import type {
+  ChartVariable,
+  ChartVariables,
+  ChartVariableValue,
+  SecretOrConfigMap,
+  Key,
+} from './container-variables.ts'
+import { type LocatedNode } from './merge.ts'
+import { formatYamlLocation } from '../yaml-file.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface Decision {
-  readonly given: Given
+  readonly given: ChartVariable
   readonly value: Sensitive<string>
   readonly notes: readonly Note[]
   /** Every definition of the variable, plus the Secret and ConfigMap keys that the definitions refer to. */
-  readonly parts: readonly Given[]
+  readonly parts: readonly ChartVariable[]
   /** If clean-up cannot remove the variable automatically, the instructions to show to the user. */
   readonly obstacle: string | undefined
 }
@@ -28,22 +34,22 @@ export interface Decision {
  * something refers to them. Every key that is referred to is added to `reached`.
  */
 export function decide(
-  { set, held, taken }: GivenValues,
+  { set, held, taken }: ChartVariables,
   outer: readonly Key[],
-  reached: Set<Given>,
+  reached: Set<ChartVariable>,
   findings: Finding[],
 ): Decision[] {
   const all = [...outer, ...held]
   const keys = new Map(all.map((given) => [keyOf(given.holder, given.name), given]))
   const resolved = set.map((given) => resolve(given, keys))
   const whole = new Map(taken.map(({ holder, prefix }) => [nameOf(holder), prefix]))
-  const isGivenWhole = ({ holder }: Given): boolean => holder !== undefined && whole.has(nameOf(holder))
+  const isGivenWhole = ({ holder }: ChartVariable): boolean => holder !== undefined && whole.has(nameOf(holder))
   const used = new Set([...resolved.flatMap(({ from }) => from ?? []), ...all.filter(isGivenWhole)])
   for (const key of used) reached.add(key)
   const asKeys = [...outer.filter(isGivenWhole), ...held.filter((key) => !used.has(key) || isGivenWhole(key))].map(
     (key) => ({ ...key, name: `${whole.get(nameOf(key.holder)) ?? ''}${key.name}` }),
   )
-  findings.push(...outside(taken, new Set(all.map(({ holder }) => nameOf(holder)))))
+  findings.push(...undefinedSourceFindings(taken, new Set(all.map(({ holder }) => nameOf(holder)))))
   const byName = groupBy([...asKeys, ...resolved.map((one) => one.given)], ({ name }) => name)
   const keyBehind = new Map(resolved.map(({ given, from }) => [given, from]))
   return [...byName.values()].flatMap((places) => {
@@ -75,28 +81,28 @@ const UNREACHED =
  * Returns an identifier for a Secret or ConfigMap. Whitespace is ignored, because `{{ .Release.Name }}` may be written
  * with or without spaces.
  */
-function nameOf({ kind, name }: Holder): string {
+function nameOf({ kind, name }: SecretOrConfigMap): string {
   return JSON.stringify([kind, name.replaceAll(/\s+/g, '')])
 }
 
-export function keyOf(holder: Holder, key: string): string {
+export function keyOf(holder: SecretOrConfigMap, key: string): string {
   return `${nameOf(holder)} ${key}`
 }
 
 interface Resolved {
-  readonly given: Given
+  readonly given: ChartVariable
   /** The Secret or ConfigMap key that the variable refers to, if the files define it. */
-  readonly from?: Given | undefined
+  readonly from?: ChartVariable | undefined
 }
 
-function resolve(given: Given, keys: ReadonlyMap<string, Given>): Resolved {
+function resolve(given: ChartVariable, keys: ReadonlyMap<string, ChartVariable>): Resolved {
   const { value } = given
   const from = value.kind === 'reference' ? keys.get(keyOf(value.holder, value.key)) : undefined
   return from === undefined ? { given } : { given: { ...given, value: from.value }, from }
 }
 
 /** Returns a finding for each `extraEnvFrom` item whose Secret or ConfigMap is not defined in the files. */
-function outside(taken: GivenValues['taken'], made: ReadonlySet<string>): Finding[] {
+function undefinedSourceFindings(taken: ChartVariables['taken'], made: ReadonlySet<string>): Finding[] {
   return taken
     .filter(({ holder }) => !made.has(nameOf(holder)))
     .map(({ holder, placed }) =>
@@ -108,18 +114,18 @@ function outside(taken: GivenValues['taken'], made: ReadonlySet<string>): Findin
     )
 }
 
-function referenceFinding(placed: Placed, id: string | undefined, text: string): Finding {
+function referenceFinding(placed: LocatedNode, id: string | undefined, text: string): Finding {
   return {
     severity: 'warning',
     code: 'import-helm-reference',
-    where: placedAt(placed),
+    where: formatYamlLocation(placed),
     id,
     text,
     hint: 'include the Secret in the import: `kubectl get secret NAME -o yaml | plenum import helm FILE -`',
   }
 }
 
-function winner(all: readonly Given[], findings: Finding[]): Omit<Decision, 'parts' | 'obstacle'> | undefined {
+function winner(all: readonly ChartVariable[], findings: Finding[]): Omit<Decision, 'parts' | 'obstacle'> | undefined {
   const given = all.toSorted((one, other) => rank(one.path) - rank(other.path)).at(-1)
   if (given === undefined) return undefined
   if (given.value.kind === 'unreadable') {
@@ -141,7 +147,7 @@ function winner(all: readonly Given[], findings: Finding[]): Omit<Decision, 'par
     return undefined
   }
   const also = equal.map(
-    ({ placed }): Note => ({ kind: 'dialect', text: `also set at ${placedAt(placed)} with the same value` }),
+    ({ placed }): Note => ({ kind: 'dialect', text: `also set at ${formatYamlLocation(placed)} with the same value` }),
   )
   return { given, value: value.value, notes: [...value.notes, ...also] }
 }
@@ -156,7 +162,7 @@ function rank(path: string): number {
   return /^extra(?:Secrets|ConfigMaps)\./.test(own) || own.startsWith(MANIFEST) ? 1 : 0
 }
 
-function isSame(one: GivenValue, other: GivenValue): boolean {
+function isSame(one: ChartVariableValue, other: ChartVariableValue): boolean {
   if (one.kind === 'text' && other.kind === 'text') return one.value.reveal() === other.value.reveal()
   if (one.kind === 'reference' && other.kind === 'reference') {
     return keyOf(one.holder, one.key) === keyOf(other.holder, other.key)
@@ -164,13 +170,13 @@ function isSame(one: GivenValue, other: GivenValue): boolean {
   return false
 }
 
-function differs(given: Given, other: Given): Finding {
+function differs(given: ChartVariable, other: ChartVariable): Finding {
   return {
     severity: 'warning',
     code: 'import-helm-differs',
-    where: placedAt(other.placed),
+    where: formatYamlLocation(other.placed),
     id: given.name,
-    text: `${other.path} sets a different value from ${given.path} at ${placedAt(given.placed)}; the latter is imported, because tasks use it`,
+    text: `${other.path} sets a different value from ${given.path} at ${formatYamlLocation(given.placed)}; the latter is imported, because tasks use it`,
     hint: 'if you need both values, rename one of the variables, because Vault stores one value per name',
   }
 }

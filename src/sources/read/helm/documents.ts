@@ -5,8 +5,8 @@
 import type { Finding } from '../found.ts'
 import { notAValueFinding } from '../not-a-value.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
-import { placedAt, type YamlFile } from '../yaml-file.ts'
-import { allBelow, isNothing, type MergedMap, type Placed, placedBelow, placedNode, textBelow } from './merge.ts'
+import { formatYamlLocation, type YamlFile } from '../yaml-file.ts'
+import { allBelow, isNothing, type MergedMap, type LocatedNode, placedBelow, placedNode, textBelow } from './merge.ts'
 import { readNested } from './templates.ts'
 
 export interface Documents {
@@ -14,18 +14,18 @@ export interface Documents {
    * The documents that are not manifests, plus the values embedded in an Argo CD Application or HelmRelease for
    * Airflow.
    */
-  readonly values: readonly (Placed & { readonly isRelease?: true })[]
-  readonly manifests: readonly Placed[]
+  readonly values: readonly (LocatedNode & { readonly isRelease?: true })[]
+  readonly manifests: readonly LocatedNode[]
 }
 
 export function sortDocuments(file: YamlFile, findings: Finding[]): Documents {
   const documents = file.documents
     .filter((node) => !isNothing(node))
-    .map((node): Placed => ({ file, span: { line: 1, column: 1, lastLine: 1 }, node: placedNode(file, node) }))
+    .map((node): LocatedNode => ({ file, span: { line: 1, column: 1, lastLine: 1 }, node: placedNode(file, node) }))
   const objects = documents.filter(isManifest).flatMap(listed)
   for (const object of objects) {
     const standIn = findStandIn(textBelow(object, 'kind'))
-    if (standIn !== undefined) findings.push(notAValueFinding(standIn, undefined, placedAt(object)))
+    if (standIn !== undefined) findings.push(notAValueFinding(standIn, undefined, formatYamlLocation(object)))
   }
   const values = [
     ...documents.filter((one) => !isManifest(one)),
@@ -42,11 +42,11 @@ const EXTRA_MANIFESTS = ['extraManifests.*', 'airflow.extraManifests.*', 'extraO
   (path) => path.split('.'),
 )
 
-function isManifest(placed: Placed): boolean {
+function isManifest(placed: LocatedNode): boolean {
   return textBelow(placed, 'kind') !== ''
 }
 
-function listed(object: Placed): Placed[] {
+function listed(object: LocatedNode): LocatedNode[] {
   return textBelow(object, 'kind').endsWith('List') ? allBelow(object, ['items', '*']).flatMap(listed) : [object]
 }
 
@@ -60,7 +60,7 @@ const RELEASES: Readonly<Record<string, readonly [sources: readonly string[], va
   HelmChart: [['spec'], ['valuesContent']],
 }
 
-function releaseValues(object: Placed, findings: Finding[]): Placed[] {
+function releaseValues(object: LocatedNode, findings: Finding[]): LocatedNode[] {
   const kind = textBelow(object, 'kind')
   const [sources = [], values = []] = Object.hasOwn(RELEASES, kind) ? (RELEASES[kind] ?? []) : []
   return sources
@@ -78,7 +78,7 @@ function releaseValues(object: Placed, findings: Finding[]): Placed[] {
 }
 
 /** Returns the node, or the YAML parsed from it if it is a string. */
-function parsed(placed: Placed, findings: Finding[], isExecuted: boolean): Placed[] {
+function parsed(placed: LocatedNode, findings: Finding[], isExecuted: boolean): LocatedNode[] {
   if (placed.node.kind !== 'scalar') return [placed]
   const node = readNested(placed.node, placed, findings, isExecuted)
   return node === undefined ? [] : [{ ...placed, node: placedNode(placed.file, node) }]

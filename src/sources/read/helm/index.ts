@@ -11,11 +11,11 @@
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { isUtf16 } from '../../../base/text/index.ts'
-import { environmentObject } from '../environment-object.ts'
+import { environmentEntry } from '../environment-object.ts'
 import type { BackendArguments, Finding, FoundEntry, Reading, DetectedVersion, ValueLocation } from '../found.ts'
 import { notAValueFinding, stringsIn } from '../not-a-value.ts'
 import { type TextFile, UTF16_INSTRUCTION } from '../text-files.ts'
-import { placedAt, readYamlFile, type YamlSpot } from '../yaml-file.ts'
+import { formatYamlLocation, readYamlFile, type YamlLocation } from '../yaml-file.ts'
 import { backendArguments } from './backend-arguments.ts'
 import { chartVersions } from './chart-versions.ts'
 import { decide, type Decision, IN_MANIFEST } from './decide.ts'
@@ -23,9 +23,9 @@ import { rootsOf, sortDocuments } from './documents.ts'
 import { manifestEntries, usableKeys } from './manifest-entries.ts'
 import { readManifests } from './manifests.ts'
 import { hasArgoPath, shortArgoPlaceholder } from './deferred.ts'
-import { type Given, givenValues } from './container-variables.ts'
-import { mergeValues, type MergedMap, NO_VALUES, type Placed } from './merge.ts'
-import { listedObjects } from './listed-objects.ts'
+import { type ChartVariable, collectChartVariables } from './container-variables.ts'
+import { mergeValues, type MergedMap, NO_VALUES, type LocatedNode } from './merge.ts'
+import { listedEntries } from './listed-objects.ts'
 import { ownSettings } from './own-settings.ts'
 
 export function readHelm(files: readonly TextFile[]): Reading {
@@ -42,10 +42,10 @@ export function readHelm(files: readonly TextFile[]): Reading {
   const versions: DetectedVersion[] = []
   const environment = new Map<string, Sensitive<string>>()
   const kwargs: BackendArguments[] = []
-  const reached = new Set<Given>()
+  const reached = new Set<ChartVariable>()
   let settings = 0
   const add = (decision: Decision): void => {
-    const object = objectOf(decision)
+    const object = entryOfDecision(decision)
     if (object.kind === 'found') found.push(object.found)
     else if (object.kind === 'setting') settings += 1
     // Do not warn about an Airflow setting that comes from a manifest, because a Secret is the right place for it.
@@ -58,8 +58,8 @@ export function readHelm(files: readonly TextFile[]): Reading {
     settings += own.options.size
     for (const [name, value] of own.options) environment.set(name, value)
     findings.push(...own.findings)
-    if (prefix !== '') found.push(...listedObjects(root, findings))
-    const given = givenValues(root, prefix, findings)
+    if (prefix !== '') found.push(...listedEntries(root, findings))
+    const given = collectChartVariables(root, prefix, findings)
     const decisions = decide(given, usableKeys(manifests), reached, findings)
     if (own.options.size + decisions.length > 0) kwargs.push(...backendArguments(own.options, given.set, decisions))
     for (const decision of decisions) {
@@ -90,8 +90,8 @@ function withoutShortPlaceholders(found: readonly FoundEntry[], findings: Findin
   })
 }
 
-function valuesOf([first, second]: readonly Placed[], findings: Finding[]): MergedMap {
-  const shape = ({ file }: Placed, severity: Finding['severity'], text: string, hint: string): void => {
+function valuesOf([first, second]: readonly LocatedNode[], findings: Finding[]): MergedMap {
+  const shape = ({ file }: LocatedNode, severity: Finding['severity'], text: string, hint: string): void => {
     findings.push({ severity, code: 'import-helm-shape', where: `${file.shown}:1:1`, id: undefined, text, hint })
   }
   if (second !== undefined)
@@ -107,10 +107,10 @@ function valuesOf([first, second]: readonly Placed[], findings: Finding[]): Merg
   return NO_VALUES
 }
 
-function objectOf(decision: Decision): ReturnType<typeof environmentObject> {
+function entryOfDecision(decision: Decision): ReturnType<typeof environmentEntry> {
   const { given, value, notes } = decision
-  const origin = { source: 'helm', where: placedAt(given.placed), place: placeOf(decision) } as const
-  return environmentObject(given.name, value, origin, notes)
+  const origin = { source: 'helm', where: formatYamlLocation(given.placed), place: placeOf(decision) } as const
+  return environmentEntry(given.name, value, origin, notes)
 }
 
 function placeOf({ given: { name, placed }, parts, obstacle }: Decision): ValueLocation {
@@ -118,7 +118,7 @@ function placeOf({ given: { name, placed }, parts, obstacle }: Decision): ValueL
   if (obstacle !== undefined) return { kind: 'file', file, name, instruction: obstacle }
   if (parts.some((part) => isUtf16(part.placed.file)))
     return { kind: 'file', file, name, instruction: UTF16_INSTRUCTION }
-  const linesOf = ({ file: { path }, span: { line, lastLine } }: YamlSpot) => ({ file: path, line, lastLine })
+  const linesOf = ({ file: { path }, span: { line, lastLine } }: YamlLocation) => ({ file: path, line, lastLine })
   return {
     kind: 'lines',
     ...linesOf(placed),

@@ -11,18 +11,20 @@ import { sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, FoundEntry, Origin } from '../found.ts'
 import type { YamlMap, YamlNode } from '../located-tree.ts'
 import { readConnectionFields } from '../written-connection.ts'
-import { isBroken, placedAt, type YamlSpot } from '../yaml-file.ts'
+import { isBroken, formatYamlLocation, type YamlLocation } from '../yaml-file.ts'
 import { isNothing, type MergedMap } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
 import type { ScalarText } from '../go-scalar.ts'
 
 /** Returns the connections and variables that the lists define. `airflow` is the mapping under the `airflow` key. */
-export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEntry[] {
+export function listedEntries(airflow: MergedMap, findings: Finding[]): FoundEntry[] {
   return LISTS.flatMap((list) => {
     const placed = airflow.entries.get(list.name)
     if (placed === undefined || isNothing(placed.node)) return []
     if (placed.node.kind !== 'list') {
-      findings.push(shape(placedAt(placed), `airflow.${list.name}`, 'expected a list', 'start each item with "-"'))
+      findings.push(
+        shape(formatYamlLocation(placed), `airflow.${list.name}`, 'expected a list', 'start each item with "-"'),
+      )
       return []
     }
     const templates = airflow.entries.get(`${list.name}Templates`)?.node
@@ -64,8 +66,13 @@ const LISTS: readonly List[] = [
   { name: 'variables', id: 'key', needed: 'value', read: variable },
 ]
 
-function readEntry(spot: YamlSpot, node: YamlNode, list: List, templates: ReadonlySet<string>): FoundEntry | Finding {
-  const where = placedAt(spot)
+function readEntry(
+  spot: YamlLocation,
+  node: YamlNode,
+  list: List,
+  templates: ReadonlySet<string>,
+): FoundEntry | Finding {
+  const where = formatYamlLocation(spot)
   const refuse = (text: string, hint: string, id?: string): Finding => shape(where, id, text, hint)
   if (isBroken(spot.file, spot.span))
     return refuse('the item is not imported, because one of its lines is not valid UTF-8', 'save the file as UTF-8')

@@ -7,14 +7,14 @@
  */
 import { groupBy } from '../../../base/collections/groups.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
-import { namedObject } from '../environment-object.ts'
+import { entryWithId } from '../environment-object.ts'
 import type { Finding, FoundEntry } from '../found.ts'
-import { placedAt } from '../yaml-file.ts'
-import type { Given, GivenValues, Key } from './container-variables.ts'
+import { formatYamlLocation } from '../yaml-file.ts'
+import type { ChartVariable, ChartVariables, Key } from './container-variables.ts'
 import { decide, type Decision, keyOf } from './decide.ts'
 import { CHART_KEY } from './key-users.ts'
 import { type KeyHolder, type Label, labelOf, type Manifests } from './manifests.ts'
-import { type Placed, textBelow } from './merge.ts'
+import { type LocatedNode, textBelow } from './merge.ts'
 
 export interface ManifestEntries {
   readonly decisions: readonly Decision[]
@@ -38,7 +38,7 @@ function keysOf({ keys }: KeyHolder): Key[] {
   return [...new Map(keys.map((key) => [key.name, key])).values()]
 }
 
-function textOf({ value }: Given): string | undefined {
+function textOf({ value }: ChartVariable): string | undefined {
   return value.kind === 'text' ? value.value.reveal() : undefined
 }
 
@@ -48,7 +48,11 @@ const CHART_VARIABLES: ReadonlySet<string> = new Set(['AIRFLOW_CONN_AIRFLOW_DB',
 const OTHER_TYPE = /^(?:helm\.sh|bootstrap\.kubernetes\.io)\/|^kubernetes\.io\/(?:service-account-token|tls|docker)/
 
 /** Returns the entries to import from manifests. `reached` contains the keys that chart values already refer to. */
-export function manifestEntries(manifests: Manifests, reached: Set<Given>, findings: Finding[]): ManifestEntries {
+export function manifestEntries(
+  manifests: Manifests,
+  reached: Set<ChartVariable>,
+  findings: Finding[],
+): ManifestEntries {
   const containerFindings: Finding[] = []
   const usable = usableKeys(manifests)
   const decisions = manifests.containers
@@ -80,7 +84,7 @@ export function manifestEntries(manifests: Manifests, reached: Set<Given>, findi
   }
 }
 
-function mayRunAirflow({ set, taken }: GivenValues): boolean {
+function mayRunAirflow({ set, taken }: ChartVariables): boolean {
   return taken.length > 0 || set.some(({ name }) => name.startsWith('AIRFLOW_'))
 }
 
@@ -105,10 +109,10 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
   const instruction =
     'delete the Secret once Airflow reads from Vault; if the manifest is committed, check its history too'
   const place = { kind: 'file', file: key.placed.file.path, instruction } as const
-  const object = namedObject(
+  const object = entryWithId(
     { kind, id, team },
     key.value.value,
-    { source: 'helm', where: placedAt(key.placed), place },
+    { source: 'helm', where: formatYamlLocation(key.placed), place },
     key.value.notes,
   )
   if (object.kind === 'finding') findings.push(object.finding)
@@ -116,11 +120,11 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
 }
 
 /** Returns the location of a manifest. Uses its `kind` key, because a YAML document has no line number of its own. */
-function placeOf(object: Placed): string {
-  return placedAt((object.node.kind === 'map' ? object.node.entries.get('kind') : undefined) ?? object)
+function placeOf(object: LocatedNode): string {
+  return formatYamlLocation((object.node.kind === 'map' ? object.node.entries.get('kind') : undefined) ?? object)
 }
 
-function unusedFinding(object: Placed, keys: readonly Key[]): Finding {
+function unusedFinding(object: LocatedNode, keys: readonly Key[]): Finding {
   return {
     severity: 'warning',
     code: 'import-helm-unused-key',
@@ -134,7 +138,7 @@ function unusedFinding(object: Placed, keys: readonly Key[]): Finding {
   }
 }
 
-function sealedFinding(object: Placed): Finding {
+function sealedFinding(object: LocatedNode): Finding {
   return {
     severity: 'warning',
     code: 'import-helm-reference',

@@ -5,21 +5,21 @@
  * every value.
  */
 import type { Finding } from '../found.ts'
-import { type GivenValues, type Key, VariableCollector } from './container-variables.ts'
+import { type ChartVariables, type Key, VariableCollector } from './container-variables.ts'
 import { MANIFEST } from './decide.ts'
-import { allBelow, type Placed, textBelow } from './merge.ts'
+import { allBelow, type LocatedNode, textBelow } from './merge.ts'
 
 /** A Secret or ConfigMap. */
 export interface KeyHolder {
-  readonly object: Placed
+  readonly object: LocatedNode
   readonly keys: readonly Key[]
 }
 
 export interface Manifests {
   readonly holders: readonly KeyHolder[]
-  readonly containers: readonly GivenValues[]
+  readonly containers: readonly ChartVariables[]
   /** The SealedSecret and ExternalSecret manifests, from which a controller creates a Secret. */
-  readonly sealed: readonly Placed[]
+  readonly sealed: readonly LocatedNode[]
 }
 
 /** The paths of the containers in a Pod, a workload and a CronJob. */
@@ -27,7 +27,7 @@ const CONTAINERS = ['spec', 'spec.template.spec', 'spec.jobTemplate.spec.templat
   ['initContainers', 'containers'].map((list) => [...pod.split('.'), list, '*']),
 )
 
-export function readManifests(objects: readonly Placed[], findings: Finding[]): Manifests {
+export function readManifests(objects: readonly LocatedNode[], findings: Finding[]): Manifests {
   const reader = new VariableCollector(MANIFEST, findings, 'lenient')
   const holders = objects.flatMap((object): KeyHolder[] => {
     const [kind, name] = [textBelow(object, 'kind'), textBelow(object, 'metadata', 'name')]

@@ -9,15 +9,15 @@ import type { Finding } from '../found.ts'
 import { goScalar } from '../go-scalar.ts'
 import { compactJson, jsonPlain } from '../json-text.ts'
 import type { YamlItem, YamlList, YamlMap, YamlNode, YamlScalar } from '../located-tree.ts'
-import { placedAt, type YamlFile, type YamlSpot } from '../yaml-file.ts'
+import { formatYamlLocation, type YamlFile, type YamlLocation } from '../yaml-file.ts'
 
-export interface Placed extends YamlSpot {
+export interface LocatedNode extends YamlLocation {
   readonly node: MergedNode
 }
 
 export interface MergedMap {
   readonly kind: 'map'
-  readonly entries: ReadonlyMap<string, Placed>
+  readonly entries: ReadonlyMap<string, LocatedNode>
 }
 
 /** A node of the merged tree. Lists are never merged, so a list and all its items come from one file. */
@@ -25,7 +25,7 @@ export type MergedNode = YamlScalar | YamlList | MergedMap
 
 export const NO_VALUES: MergedMap = { kind: 'map', entries: new Map() }
 
-export function placedBelow(root: MergedMap, path: readonly string[]): Placed | undefined {
+export function placedBelow(root: MergedMap, path: readonly string[]): LocatedNode | undefined {
   const [key = '', ...rest] = path
   const placed = root.entries.get(key)
   if (rest.length === 0 || placed === undefined) return placed
@@ -33,13 +33,13 @@ export function placedBelow(root: MergedMap, path: readonly string[]): Placed | 
 }
 
 /** Returns the text of the scalar at `path`, or an empty string if there is none. */
-export function textBelow({ node }: Pick<Placed, 'node'>, ...path: readonly string[]): string {
+export function textBelow({ node }: Pick<LocatedNode, 'node'>, ...path: readonly string[]): string {
   const last = node.kind === 'map' ? placedBelow(node, path)?.node : undefined
   return last?.kind === 'scalar' && !isNothing(last) ? last.text : ''
 }
 
 /** Returns all nodes at a path. `*` matches every item of a list. */
-export function allBelow(placed: Placed, [key, ...rest]: readonly string[]): Placed[] {
+export function allBelow(placed: LocatedNode, [key, ...rest]: readonly string[]): LocatedNode[] {
   const { file, node } = placed
   if (key === undefined) return isNothing(node) ? [] : [placed]
   if (node.kind === 'list')
@@ -52,7 +52,7 @@ function placedMap(file: YamlFile, { entries }: YamlMap): MergedMap {
   return { kind: 'map', entries: new Map([...entries].map(([key, item]) => [key, placedItem(file, item)])) }
 }
 
-export function placedItem(file: YamlFile, { node, span }: YamlItem): Placed {
+export function placedItem(file: YamlFile, { node, span }: YamlItem): LocatedNode {
   return { file, span, node: placedNode(file, node) }
 }
 
@@ -88,7 +88,7 @@ export function mergeValues(
 const OF_INTEREST =
   /^(?:airflow\.)?(?:(?:.+\.)?env|secret|extraEnv|extraEnvFrom|(?:extraSecrets|extraConfigMaps)(?:\..+)?|connections|variables)$/s
 
-function replaced(before: Placed, after: Placed, path: readonly string[]): Finding[] {
+function replaced(before: LocatedNode, after: LocatedNode, path: readonly string[]): Finding[] {
   const name = path.join('.')
   if (!OF_INTEREST.test(name) || isEmpty(before.node) || written(before.node) === written(after.node)) return []
   const what = isNothing(after.node) ? 'removed' : 'replaced entirely'
@@ -96,9 +96,9 @@ function replaced(before: Placed, after: Placed, path: readonly string[]): Findi
     {
       severity: 'warning',
       code: 'import-helm-replaced',
-      where: placedAt(before),
+      where: formatYamlLocation(before),
       id: name,
-      text: `this value is not read, because it is ${what} by ${placedAt(after)}`,
+      text: `this value is not read, because it is ${what} by ${formatYamlLocation(after)}`,
       hint: 'remove the value here, or move it to the later file if you still need it; Helm merges only mappings',
     },
   ]

@@ -7,10 +7,10 @@ import { findStandIn } from '../../../airflow/detect/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { settingFinding } from '../environment-setting.ts'
 import type { Finding, Origin } from '../found.ts'
-import { allBelow, type MergedMap, type Placed, textBelow } from './merge.ts'
+import { allBelow, type MergedMap, type LocatedNode, textBelow } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
-import { holdsTemplate } from './templates.ts'
-import { placedAt } from '../yaml-file.ts'
+import { containsTemplate } from './templates.ts'
+import { formatYamlLocation } from '../yaml-file.ts'
 
 export interface OwnSettings {
   /** The options under `config`, keyed by their `AIRFLOW__…` environment variable names. */
@@ -57,7 +57,7 @@ const URLS: readonly string[] = ['data.brokerUrl', 'dags.gitSync.repo']
 
 export interface OwnSecret {
   readonly path: string
-  readonly placed: Placed
+  readonly placed: LocatedNode
   readonly text: Sensitive<string>
   /** The `host` value next to the secret, or an empty string if there is none. */
   readonly host: string
@@ -78,7 +78,7 @@ export function ownSecrets(root: MergedMap): OwnSecret[] {
 
 export function ownSettings(root: MergedMap, prefix: string): OwnSettings {
   const secrets = ownSecrets(root)
-    .filter(({ text }) => !holdsTemplate(text.reveal()) && findStandIn(text.reveal()) === undefined)
+    .filter(({ text }) => !containsTemplate(text.reveal()) && findStandIn(text.reveal()) === undefined)
     .map(({ path, placed }) => secretFinding(`${prefix}${path}`, placed))
   const options = optionsOf(root)
   return {
@@ -89,11 +89,11 @@ export function ownSettings(root: MergedMap, prefix: string): OwnSettings {
   }
 }
 
-function secretFinding(path: string, placed: Placed): Finding {
+function secretFinding(path: string, placed: LocatedNode): Finding {
   return {
     severity: 'warning',
     code: 'import-setting-secret',
-    where: placedAt(placed),
+    where: formatYamlLocation(placed),
     id: path,
     text: `${path} contains a plaintext secret; it configures Airflow or a supporting service, so it is not imported`,
     hint: "store the value in a Kubernetes Secret, and refer to it with the chart's matching Secret name setting",
@@ -102,7 +102,7 @@ function secretFinding(path: string, placed: Placed): Finding {
 
 interface Option {
   readonly name: string
-  readonly placed: Placed
+  readonly placed: LocatedNode
 }
 
 /**
@@ -119,9 +119,9 @@ function optionsOf(root: MergedMap): Option[] {
   })
 }
 
-function optionFinding(name: string, placed: Placed): Finding | undefined {
+function optionFinding(name: string, placed: LocatedNode): Finding | undefined {
   const { node, file } = placed
-  if (node.kind !== 'scalar' || holdsTemplate(node.text)) return undefined
-  const origin: Origin = { source: 'helm', where: placedAt(placed), place: { kind: 'file', file: file.path } }
+  if (node.kind !== 'scalar' || containsTemplate(node.text)) return undefined
+  const origin: Origin = { source: 'helm', where: formatYamlLocation(placed), place: { kind: 'file', file: file.path } }
   return settingFinding(name, sensitive(scalarText(node, 'helm').text), origin)
 }

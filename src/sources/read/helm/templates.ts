@@ -8,10 +8,10 @@
 import type { Finding } from '../found.ts'
 import type { YamlItem, YamlNode, YamlScalar } from '../located-tree.ts'
 import { readLocatedYaml } from '../located-yaml.ts'
-import { type Placed } from './merge.ts'
-import { placedAt } from '../yaml-file.ts'
+import { type LocatedNode } from './merge.ts'
+import { formatYamlLocation } from '../yaml-file.ts'
 
-export function holdsTemplate(text: string): boolean {
+export function containsTemplate(text: string): boolean {
   return text.includes('{{')
 }
 
@@ -32,13 +32,13 @@ export function templateFinding(where: string, id: string | undefined, text: str
  */
 export function readNested(
   scalar: YamlScalar,
-  placed: Placed,
+  placed: LocatedNode,
   findings: Finding[],
   isExecuted: boolean = true,
 ): YamlNode | undefined {
   const { text } = scalar
   const masked = isExecuted ? maskTemplates(text) : { text, templates: [], alone: [] }
-  const where = placedAt(placed)
+  const where = formatYamlLocation(placed)
   if (masked === undefined) {
     const message = 'this block is skipped, because templates control which lines it contains'
     findings.push(templateFinding(where, undefined, message))
@@ -61,7 +61,7 @@ export function readNested(
     findings.push({ ...finding, where: lineAt(placed, firstLine, line) })
   }
   const [node] = documents
-  return node === undefined ? undefined : replant(node, placed, firstLine, masked.templates)
+  return node === undefined ? undefined : restoreTree(node, placed, firstLine, masked.templates)
 }
 
 interface Masked {
@@ -81,13 +81,13 @@ const CLOSE = '\uE001'
  * possible.
  */
 function maskTemplates(text: string): Masked | undefined {
-  if (!holdsTemplate(text)) return { text, templates: [], alone: [] }
+  if (!containsTemplate(text)) return { text, templates: [], alone: [] }
   const templates: string[] = []
   const alone: number[] = []
   const lines: string[] = []
   for (const [index, line] of text.split('\n').entries()) {
     const [bare, masked] = maskLine(line, templates)
-    if (holdsTemplate(bare)) return undefined
+    if (containsTemplate(bare)) return undefined
     const isAlone = bare.trim() === '' && bare !== line
     if (isAlone && CONTROL.test(line)) return undefined
     if (isAlone && !COMMENT.test(line)) alone.push(index + 1)
@@ -124,21 +124,21 @@ function unmask(text: string, templates: readonly string[]): string {
  * Returns the file line on which the embedded text starts. Returns 0 if its lines do not map to file lines, in which
  * case all of it is reported at its key.
  */
-function firstLineOf(text: string, { span }: Placed): number {
+function firstLineOf(text: string, { span }: LocatedNode): number {
   let end = text.length
   while (text.charAt(end - 1) === '\n') end -= 1
   const lines = text.slice(0, end).split('\n').length
   return span.lastLine - span.line >= lines ? span.line + 1 : 0
 }
 
-function lineAt(placed: Placed, firstLine: number, line: number): string {
-  return firstLine === 0 ? placedAt(placed) : `${placed.file.shown}:${firstLine + line - 1}:1`
+function lineAt(placed: LocatedNode, firstLine: number, line: number): string {
+  return firstLine === 0 ? formatYamlLocation(placed) : `${placed.file.shown}:${firstLine + line - 1}:1`
 }
 
 /** Copies the parsed tree, with line numbers that refer to the file and with the original templates restored. */
-function replant(node: YamlNode, placed: Placed, firstLine: number, templates: readonly string[]): YamlNode {
+function restoreTree(node: YamlNode, placed: LocatedNode, firstLine: number, templates: readonly string[]): YamlNode {
   const item = ({ node: inner, span }: YamlItem): YamlItem => ({
-    node: replant(inner, placed, firstLine, templates),
+    node: restoreTree(inner, placed, firstLine, templates),
     span:
       firstLine === 0
         ? placed.span

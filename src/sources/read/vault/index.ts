@@ -11,7 +11,7 @@
  * Version timestamps are not imported, because Vault assigns its own. Neither are the marks of another Plenum hub.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
-import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
+import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import { catalogFolder } from '../../../hub/index.ts'
 import { type CustomMetadata, isMarked, OWN_KEYS } from '../../../hub/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -31,7 +31,7 @@ export interface VaultSourceOptions {
   /** The folders for each kind of entry, relative to the mount rather than to `prefix`. */
   readonly layout: SourceLayout
   /** The maximum number of concurrent requests. */
-  readonly concurrency: Bound
+  readonly concurrency: ConcurrencyLimit
   /** Whether older versions are read as well. Default true. */
   readonly withVersions?: boolean | undefined
   readonly signal?: AbortSignal | undefined
@@ -76,11 +76,11 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
     return { path, raw, recognised: recognise(path, { mount, prefix, layout: options.layout }) }
   })
   const isEmpty = listing.paths.length === 0 && secrets.every(({ raw }) => raw.kind === 'absent')
-  const results = isEmpty ? [] : secrets.map((secret) => objectOf(mount, secret))
+  const results = isEmpty ? [] : secrets.map((secret) => entryOfSecret(mount, secret))
   const found = results.flatMap((one) => (one.kind === 'found' ? [one.found] : []))
   const older = results.flatMap((one) => (one.kind === 'found' && one.older.length > 0 ? [one] : []))
   const folder = prefix === '' ? mount : `${mount}/${prefix}`
-  const empty = isEmpty && listing.findings.length === 0 ? [nothingThere(folder)] : []
+  const empty = isEmpty && listing.findings.length === 0 ? [emptyFolderFinding(folder)] : []
   return {
     source: 'vault',
     label: `${folder} in the Vault at ${client.address}`,
@@ -125,7 +125,7 @@ type Result =
     }
   | { readonly kind: 'nothing'; readonly findings: readonly Finding[] }
 
-function objectOf(mount: string, { path, raw, recognised }: Secret): Result {
+function entryOfSecret(mount: string, { path, raw, recognised }: Secret): Result {
   const where = `${mount}/${path}`
   const { kind, id } = recognised
   const nothing = (finding: Problem): Result => ({
@@ -224,7 +224,7 @@ function factsOf(version: KvVersion, secrets: readonly RawSecret[]): string[] {
   ]
 }
 
-function nothingThere(folder: string): Finding {
+function emptyFolderFinding(folder: string): Finding {
   const text = 'no secrets found at this path'
   const hint = 'check the mount and folder with `vault kv list`'
   return { severity: 'warning', code: 'import-vault-empty', where: folder, id: undefined, text, hint }

@@ -7,7 +7,7 @@
  * A subfolder that the token cannot list is reported as a finding, and the other folders are still read. If the token
  * cannot list the top folder, the import fails.
  */
-import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
+import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import { listPlainSecrets, listSecrets, type VaultClient, VaultError } from '../../../vault/index.ts'
 import { type Finding, ImportError } from '../found.ts'
 
@@ -18,7 +18,7 @@ export interface ListingOptions {
   /** The folder to list, without leading or trailing slashes. If empty, the whole mount is listed. */
   readonly prefix: string
   readonly version: KvVersion
-  readonly concurrency: Bound
+  readonly concurrency: ConcurrencyLimit
   readonly signal: AbortSignal | undefined
 }
 
@@ -32,7 +32,7 @@ export interface Listing {
  * The maximum folder depth. It is far above what real hubs need, and stops a broken server from causing an endless
  * listing.
  */
-const DEEPEST = 64
+const MAX_DEPTH = 64
 
 /**
  * Lists all secrets under the prefix, recursively.
@@ -55,9 +55,9 @@ export async function listSource(client: VaultClient, options: ListingOptions): 
     paths.push(...level.filter((path) => !path.endsWith('/')))
     const folders = level.filter((path) => path.endsWith('/'))
     if (folders.length === 0) return { paths: paths.sort(), findings }
-    if (depth > DEEPEST) {
+    if (depth > MAX_DEPTH) {
       findings.push(
-        ...folders.map((folder) => folderFinding(options, folder, `it is nested more than ${DEEPEST} folders deep`)),
+        ...folders.map((folder) => folderFinding(options, folder, `it is nested more than ${MAX_DEPTH} folders deep`)),
       )
       return { paths: paths.sort(), findings }
     }

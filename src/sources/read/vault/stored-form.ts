@@ -47,17 +47,17 @@ export function storedForm(
 }
 
 const KNOWN: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri', 'conn_uri'])
-const FILL_IN = 'fix the entry in the source Vault, or import it from the source that Airflow actually uses'
+const FIX_SOURCE_HINT = 'fix the entry in the source Vault, or import it from the source that Airflow actually uses'
 
 function connectionForm(id: string, record: JsonObject): StoredForm {
-  const { kept, notes } = withoutStrangers(withPlainNumbers(record))
-  if (Object.values(kept).every(isEmpty)) return refused('the secret has no connection fields', FILL_IN)
+  const { kept, notes } = withoutUnknownKeys(withPlainNumbers(record))
+  if (Object.values(kept).every(isEmpty)) return refused('the secret has no connection fields', FIX_SOURCE_HINT)
   const reading = readStoredConnection(id, sensitive(kept), 'json')
-  if (reading.kind === 'lost') return refused(`Airflow cannot read the connection: ${reading.reason}`, FILL_IN)
+  if (reading.kind === 'lost') return refused(`Airflow cannot read the connection: ${reading.reason}`, FIX_SOURCE_HINT)
   if (reading.kind === 'variable') throw new Error('a connection was read as a variable')
   const { connection } = reading
   const { texts, objects } = textsOf(connection)
-  if (objects.length > 0) return refused(`expected a string for ${list(objects)}`, FILL_IN)
+  if (objects.length > 0) return refused(`expected a string for ${list(objects)}`, FIX_SOURCE_HINT)
   const ownExtra = ownText(kept)
   const stored = storedConnection({
     connId: id,
@@ -97,7 +97,7 @@ function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
  * Removes the keys that would make Airflow fail to load the connection. A `conn_uri` overrides all other keys, but
  * Airflow treats an empty `conn_uri` as an unknown key.
  */
-function withoutStrangers(record: JsonObject): { readonly kept: JsonObject; readonly notes: Note[] } {
+function withoutUnknownKeys(record: JsonObject): { readonly kept: JsonObject; readonly notes: Note[] } {
   const uri = record['conn_uri']
   if (uri !== undefined && !isEmpty(uri)) {
     const beside = Object.keys(record).filter((key) => key !== 'conn_uri')

@@ -22,10 +22,10 @@ export function readValues(tree: Tree, isChart: boolean, into: FileFacts): void 
   // When a chart is a dependency of another chart, its values are nested under its name.
   if (isChart)
     for (const chart of [tree, tree.get('airflow'), tree.get('vault'), tree.get('openbao')]) readChart(chart, into)
-  into.settings.push(...settingsBelow(tree, isChart ? 'helm' : 'yaml', undefined))
+  into.settings.push(...settingsUnder(tree, isChart ? 'helm' : 'yaml', undefined))
 }
 
-function* settingsBelow(tree: Tree, source: Setting['source'], service: string | undefined): Generator<Setting> {
+function* settingsUnder(tree: Tree, source: Setting['source'], service: string | undefined): Generator<Setting> {
   // Skip Secrets, whose `data` is base64 and is decoded in `kubernetes.ts`, and SealedSecrets, whose data is encrypted.
   if (tree.get('kind').text.endsWith('Secret')) return
   const name = tree.get('name').text || tree.get('envName').text
@@ -37,9 +37,9 @@ function* settingsBelow(tree: Tree, source: Setting['source'], service: string |
     if (key === 'enableBuiltInSecretEnvVars' || key === 'extraSecrets') continue
     if (SETTING.test(key) && child.kind === 'scalar')
       yield { name: key, value: child.text, at: child.at, source, service }
-    else yield* settingsBelow(child, source, source === 'helm' && COMPONENT.test(key) ? key : service)
+    else yield* settingsUnder(child, source, source === 'helm' && COMPONENT.test(key) ? key : service)
   }
-  if (tree.kind === 'list') for (const item of tree.items) yield* settingsBelow(item, source, service)
+  if (tree.kind === 'list') for (const item of tree.items) yield* settingsUnder(item, source, service)
 }
 
 export function isBitnami(chart: Tree): boolean {

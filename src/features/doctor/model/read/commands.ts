@@ -3,7 +3,7 @@
  * write to Vault or create a Kubernetes Secret. Commands are never run, and variables are not expanded.
  */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
-import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { FileFacts } from '../facts.ts'
 import { loginOf } from '../values.ts'
 import { holderOf, readChartValue, readLiteral } from './keys.ts'
@@ -40,7 +40,7 @@ export function readCommands(file: string, text: string, into: FileFacts): void 
   }
 }
 
-export function readCommand(whole: string, at: FilePlace, into: FileFacts): void {
+export function readCommand(whole: string, at: FilePosition, into: FileFacts): void {
   const command = whole.slice(0, MAX_LENGTH)
   const after = (start: RegExp): string[][] =>
     [...command.matchAll(new RegExp(start, 'g'))].map((found) =>
@@ -57,7 +57,7 @@ export function readCommand(whole: string, at: FilePlace, into: FileFacts): void
     into.settings.push({ name, value: word.slice(name.length + 1), at, source: 'script' })
   }
   for (const words of after(/\bairflow +connections +add /)) {
-    const { options, plain } = parted(words)
+    const { options, plain } = splitArguments(words)
     // A stray word after the options may be part of the password, so it must not be used as the id.
     const id = (plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined) ?? 'a connection'
     const text =
@@ -66,7 +66,7 @@ export function readCommand(whole: string, at: FilePlace, into: FileFacts): void
     if (isId(id)) into.definitions.push({ kind: 'connection', id, store: 'database', at })
   }
   for (const words of after(/\bairflow +variables +set /)) {
-    const [id = '', text = ''] = parted(words).plain
+    const [id = '', text = ''] = splitArguments(words).plain
     if (isSecretName(id)) into.passwords.push({ id, text, at })
     if (isId(id)) into.definitions.push({ kind: 'variable', id, store: 'database', at })
   }
@@ -85,7 +85,7 @@ export function readCommand(whole: string, at: FilePlace, into: FileFacts): void
     const {
       options,
       plain: [path = '', ...pairs],
-    } = parted(words)
+    } = splitArguments(words)
     const fields = pairs.flatMap((pair) => /^([\w.-]+)=/.exec(pair)?.[1] ?? [])
     const mount = options.get('mount')
     into.vaultSecrets.push({
@@ -109,7 +109,7 @@ function argumentsOf(text: string): string[] {
   return words.slice(0, end === -1 ? undefined : end).map(unquoted)
 }
 
-function parted(words: readonly string[]): { options: Map<string, string>; plain: string[] } {
+function splitArguments(words: readonly string[]): { options: Map<string, string>; plain: string[] } {
   const options = new Map<string, string>()
   const plain: string[] = []
   const rest = [...words]

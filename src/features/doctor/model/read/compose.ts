@@ -1,13 +1,13 @@
 /** Reads a single compose file. YAML anchors are resolved, but other compose files are not merged in. */
 import { posix } from 'node:path'
-import type { FilePlace } from '../../../../base/findings/index.ts'
-import type { FileFacts, NeededPath, Setting } from '../facts.ts'
-import { filledIn } from '../values.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
+import type { FileFacts, RequiredPath, Setting } from '../facts.ts'
+import { expandKnownVariables } from '../values.ts'
 import type { Tree } from './tree.ts'
 
 /** Adds the file's services to `into`. `known` contains the variables from the `.env` file next to it. */
 export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into: FileFacts): void {
-  const filled = ({ text }: Tree): string => filledIn(text, known)
+  const filled = ({ text }: Tree): string => expandKnownVariables(text, known)
   for (const [name, service] of tree.get('services').entries) {
     const environment = pairsOf(service.get('environment')).map(
       (pair): Setting => ({ ...pair, source: 'compose', service: name, isFilledIn: true }),
@@ -35,7 +35,7 @@ export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into
       envFiles: service
         .get('env_file')
         .items.map((file) => posix.join(posix.dirname(tree.at.file), filled(file) || filled(file.get('path')))),
-      needs: neededPaths(service, filled),
+      needs: requiredPaths(service, filled),
       extendsAnother: service.get('extends').kind !== undefined,
       profiles: service.get('profiles').items.map(filled),
       openPorts: service.get('ports').items.filter((port) => {
@@ -54,8 +54,8 @@ export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into
   }
 }
 
-function neededPaths(service: Tree, filled: (tree: Tree) => string): NeededPath[] {
-  const needed = (kind: NeededPath['kind'], folder: string, path: string, at: FilePlace): NeededPath[] =>
+function requiredPaths(service: Tree, filled: (tree: Tree) => string): RequiredPath[] {
+  const needed = (kind: RequiredPath['kind'], folder: string, path: string, at: FilePosition): RequiredPath[] =>
     // Skip paths that cannot be checked: those with a variable, URLs, paths in a home folder and Windows paths.
     /[$:\\]|\{\{|^~|^github\.com\//.test(path)
       ? []
@@ -92,7 +92,7 @@ function wordsOf({ items }: Tree): string {
  * Returns the name-value pairs of a compose map or list. Compose passes a bare name through from the host, or omits it
  * if it is unset there, so a bare name is treated as a reference and not as an empty value.
  */
-function pairsOf({ entries, items }: Tree): { name: string; value: string; at: FilePlace }[] {
+function pairsOf({ entries, items }: Tree): { name: string; value: string; at: FilePosition }[] {
   const passedOn = (name: string): string => `\${${name}?}`
   return [
     ...entries.map(([name, { kind, text, at }]) => ({ name, value: kind === undefined ? passedOn(name) : text, at })),

@@ -1,5 +1,5 @@
 /** Finds hard-coded secrets with well-known names such as `password`, in DAG code and in the YAML files next to it. */
-import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { FileFacts } from '../facts.ts'
 import { type Tree, treesOf } from './tree.ts'
 
@@ -9,7 +9,7 @@ const MENTION = /passw|secret|api_key|access_token/i
  * Matches values that are not secrets: prose, format strings, and names of secrets such as `DB_PASSWORD`, `dbPassword`
  * or `prod/db-login`.
  */
-const NO_SECRET =
+const NOT_A_SECRET =
   /\s|\{.*\}|%s|^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$|^[A-Za-z]+\d?(?:[-_./]+[A-Za-z]+\d?)+$|^[a-z]+(?:[A-Z][a-z]+)+$|^.{0,3}$/
 
 /**
@@ -36,8 +36,8 @@ export function readDagLiterals(
   into: FileFacts,
 ): void {
   const known = new Set(into.passwords.map(({ at, text }) => `${at.file} ${text}`))
-  const add = (id: string, text: string, at: FilePlace): void => {
-    if (!NO_SECRET.test(text) && !known.has(`${at.file} ${text}`))
+  const add = (id: string, text: string, at: FilePosition): void => {
+    if (!NOT_A_SECRET.test(text) && !known.has(`${at.file} ${text}`))
       into.passwords.push({ id, text, at, belongsIn: 'code' })
   }
   for (const file of code.filter((path) => path.endsWith('.py'))) {

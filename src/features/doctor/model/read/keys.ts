@@ -4,7 +4,7 @@
  */
 import { classifyName, isSecretName } from '../../../../airflow/detect/index.ts'
 import { SENSITIVE_OPTIONS } from '../../../../airflow/index.ts'
-import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
 import { sensitive } from '../../../../base/sensitive/index.ts'
 import type { FileFacts } from '../facts.ts'
 import { loginOf } from '../values.ts'
@@ -32,7 +32,7 @@ export function secretIn(name: string, text: string): { readonly text: string; r
 }
 
 /** Reads one key of a Secret or ConfigMap. `holder` names that object, for example `Secret db`. */
-export function readKey(key: string, value: string, at: FilePlace, holder: string, into: FileFacts): void {
+export function readKey(key: string, value: string, at: FilePosition, holder: string, into: FileFacts): void {
   if (key.endsWith('.cfg')) {
     // The embedded file starts on the line after its key.
     for (const one of cfgSettings(at.file, value))
@@ -57,7 +57,7 @@ function optionNamed(key: string): string | undefined {
 }
 
 /** Reads a `KEY=VALUE` literal, as used by Kustomize and `kubectl --from-literal`. */
-export function readLiteral(literal: string, at: FilePlace, holder: string, into: FileFacts): void {
+export function readLiteral(literal: string, at: FilePosition, holder: string, into: FileFacts): void {
   const [, key, , value = ''] = /^([\w.-]+)=(["']?)(.*)\2$/s.exec(literal.trim()) ?? []
   if (key !== undefined) readKey(key, value, at, holder, into)
 }
@@ -81,7 +81,7 @@ export function holderOf(kind: 'Secret' | 'ConfigMap', name: string): string {
  * Reads one `path=value` argument of `helm --set`. Having `secret` in the path does not make a value secret, because
  * most such values are the name of a Secret.
  */
-export function readChartValue(path: string, value: string, at: FilePlace, into: FileFacts): void {
+export function readChartValue(path: string, value: string, at: FilePosition, into: FileFacts): void {
   const keys = path.split('.')
   const last = keys.at(-1) ?? ''
   const name =

@@ -2,14 +2,18 @@
  * Finds the settings and passwords in Helm values and Kubernetes manifests, using the same parser as `plenum import
  * helm`.
  */
-import type { FilePlace } from '../../../../base/findings/index.ts'
-import { SWITCHES } from '../../../../core/kubernetes/chart.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
+import { BUILT_IN_VARIABLES_KEY } from '../../../../core/kubernetes/chart.ts'
 import type { Finding } from '../../../../sources/read/found.ts'
-import { type Given, givenValues, type GivenValues } from '../../../../sources/read/helm/container-variables.ts'
+import {
+  type ChartVariable,
+  collectChartVariables,
+  type ChartVariables,
+} from '../../../../sources/read/helm/container-variables.ts'
 import { keyOf } from '../../../../sources/read/helm/decide.ts'
 import { isAirflowValues, isOfficialValues, rootsOf, sortDocuments } from '../../../../sources/read/helm/documents.ts'
 import { labelOf, readManifests } from '../../../../sources/read/helm/manifests.ts'
-import { type MergedMap, type Placed } from '../../../../sources/read/helm/merge.ts'
+import { type MergedMap, type LocatedNode } from '../../../../sources/read/helm/merge.ts'
 import { ownSecrets } from '../../../../sources/read/helm/own-settings.ts'
 import type { YamlNode } from '../../../../sources/read/located-tree.ts'
 import type { FileFacts, Password, Setting } from '../facts.ts'
@@ -77,14 +81,14 @@ export function readKubernetes(file: string, documents: readonly YamlNode[], int
 const KEYS = /^(?:fernetKey|webserverSecretKey|apiSecretKey|jwtSecret)$/
 
 function readChartSecrets(
-  placed: Placed,
+  placed: LocatedNode,
   values: MergedMap,
   isAirflow: boolean,
   findings: Finding[],
   into: FileFacts,
 ): void {
   for (const { root, prefix } of rootsOf(values)) {
-    const given = givenValues(root, prefix, findings, 'lenient')
+    const given = collectChartVariables(root, prefix, findings, 'lenient')
     const all = [...given.held, ...given.set].filter(
       ({ name, holder }) => isAirflow || holder?.kind === 'secret' || SETTING.test(name),
     )
@@ -92,10 +96,10 @@ function readChartSecrets(
     if (!isAirflow) continue
     const tree = treeOf({ ...placed, node: root })
     const switches = tree
-      .get(SWITCHES)
+      .get(BUILT_IN_VARIABLES_KEY)
       .entries.map(([name, { text }]) => [name, !/^(?:false|no|off)$/i.test(text)] as const)
     into.charts.push({
-      at: tree.get(SWITCHES).at,
+      at: tree.get(BUILT_IN_VARIABLES_KEY).at,
       isOfficial: isOfficialValues(root),
       switches: Object.fromEntries(switches),
     })
@@ -122,7 +126,7 @@ function readChartSecrets(
   }
   if (!isAirflow) return
   const lines = new Set(into.passwords.flatMap(({ at }) => (at.file === placed.file.path ? at.line : [])))
-  into.passwords.push(...[...passwordsBelow(treeOf(placed), '')].filter(({ at }) => !lines.has(at.line)))
+  into.passwords.push(...[...passwordsUnder(treeOf(placed), '')].filter(({ at }) => !lines.has(at.line)))
 }
 
 const LISTS = [
@@ -135,8 +139,8 @@ const LISTS = [
  * name.
  */
 function readVariables(
-  all: readonly Given[],
-  users: readonly GivenValues[],
+  all: readonly ChartVariable[],
+  users: readonly ChartVariables[],
   source: Setting['source'],
   into: FileFacts,
 ): void {
@@ -165,18 +169,18 @@ function readVariables(
  * Yields every `password` or `pass` value in any chart. Skips those under a key such as `existingSecret`, where the
  * value is the name of a key in a Secret.
  */
-function* passwordsBelow(tree: Tree, path: string): Generator<Password> {
+function* passwordsUnder(tree: Tree, path: string): Generator<Password> {
   for (const [key, child] of tree.entries) {
     if (/^pass(?:word)?$/.test(key) && child.text !== '')
       yield { id: path + key, text: child.text, at: child.at, host: tree.get('host').text, belongsIn: 'cluster' }
-    else if (!/secret|keys$/i.test(key)) yield* passwordsBelow(child, `${path}${key}.`)
+    else if (!/secret|keys$/i.test(key)) yield* passwordsUnder(child, `${path}${key}.`)
   }
 }
 
-function placeOf({ file, span: { line, column } }: Placed): FilePlace {
+function placeOf({ file, span: { line, column } }: LocatedNode): FilePosition {
   return { file: file.path, line, column }
 }
 
-function treeOf(placed: Placed): Tree {
+function treeOf(placed: LocatedNode): Tree {
   return new Tree(placed.node, placeOf(placed))
 }

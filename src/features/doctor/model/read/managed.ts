@@ -3,13 +3,13 @@
  * CloudFormation and CDK code is searched as text, so computed values are unknown.
  */
 import { environmentName, type ManagedService } from '../../../../airflow/index.ts'
-import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
 import { versionIn } from '../../../../sources/read/detected-version.ts'
 import type { ManagedFacts, ManagedSetting } from '../facts.ts'
 import { NOT_IN_USE } from '../places.ts'
 
 /** Patterns that show that a project is deployed to a managed service, or uses the vendor's local runner. */
-const SIGNS: readonly (readonly [ManagedService, RegExp])[] = [
+const SERVICE_PATTERNS: readonly (readonly [ManagedService, RegExp])[] = [
   ['mwaa', /^resource +"aws(?:cc)?_mwaa_environment"|^[ \t]*source *= *".*\bmwaa\b/m],
   [
     'mwaa',
@@ -30,19 +30,19 @@ const JSON_FILE =
   /(?:^|\/)composer\/[^/]+\/config\.json$|(?:mwaa|template|cloudformation|cfn|tfvars|options|flags)[^/]*\.json$|\.template$/i
 const CODE = /\.(?:py|ts|js)$/
 const CODE_PROJECT = /(?:^|\/)(?:cdk\.json|Pulumi\.yaml)$/
-const ASIDE = /(?:^|\/)(?:tests?|docs?|cdk\.out)\//
+const IGNORED_FOLDERS = /(?:^|\/)(?:tests?|docs?|cdk\.out)\//
 
 export function readManaged(paths: readonly string[], read: (path: string) => string | undefined): ManagedFacts {
   const roots = paths.filter((path) => CODE_PROJECT.test(path)).map((path) => path.replace(/[^/]*$/, ''))
   const isRead = (path: string): boolean =>
     TEXT.test(path) || JSON_FILE.test(path) || (CODE.test(path) && roots.some((root) => path.startsWith(root)))
   const found: ManagedFacts = { environments: [], settings: [] }
-  for (const file of paths.filter((path) => isRead(path) && !ASIDE.test(path) && !NOT_IN_USE.test(path))) {
+  for (const file of paths.filter((path) => isRead(path) && !IGNORED_FOLDERS.test(path) && !NOT_IN_USE.test(path))) {
     const whole = read(file) ?? ''
     if (!/mwaa|composer|astro|backend_kwargs|airflow_config/i.test(whole)) continue
     const text = whole.replaceAll(/^[ \t]*(?:#|\/\/|@?echo [^;&|\n]*$).*/gm, '')
     const services = new Set<ManagedService>()
-    for (const [service, sign] of SIGNS) {
+    for (const [service, sign] of SERVICE_PATTERNS) {
       const index = text.search(sign)
       if (index === -1 || services.has(service)) continue
       services.add(service)
@@ -103,6 +103,6 @@ function valueAt(text: string, start: number): string {
   return [first, ...(end === -1 ? rest : rest.slice(0, end))].join('\n')
 }
 
-function placeAt(file: string, text: string, index: number): FilePlace {
+function placeAt(file: string, text: string, index: number): FilePosition {
   return { file, line: text.slice(0, index).split('\n').length, column: 1 }
 }

@@ -1,18 +1,18 @@
 /** A null-safe view of a YAML or JSON tree: looking up a missing key returns an empty node. */
-import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { Finding } from '../../../../sources/read/found.ts'
-import type { MergedNode, Placed } from '../../../../sources/read/helm/merge.ts'
+import type { MergedNode, LocatedNode } from '../../../../sources/read/helm/merge.ts'
 import type { YamlItem, YamlNode } from '../../../../sources/read/located-tree.ts'
 import { readLocatedYaml } from '../../../../sources/read/located-yaml.ts'
-import type { Written } from '../facts.ts'
+import type { LocatedText } from '../facts.ts'
 
 type AnyNode = YamlNode | MergedNode
 
 export class Tree {
   readonly #node: AnyNode | undefined
-  readonly at: FilePlace
+  readonly at: FilePosition
 
-  constructor(node: AnyNode | undefined, at: FilePlace) {
+  constructor(node: AnyNode | undefined, at: FilePosition) {
     const isNull = node?.kind === 'scalar' && node.isPlain && /^(?:|~|null)$/.test(node.text)
     this.#node = isNull ? undefined : node
     this.at = at
@@ -41,17 +41,17 @@ export class Tree {
     return item === undefined ? new Tree(undefined, this.at) : this.#child(item)
   }
 
-  #child({ node, span: { line, column } }: YamlItem | Placed): Tree {
+  #child({ node, span: { line, column } }: YamlItem | LocatedNode): Tree {
     return new Tree(node, { file: this.at.file, line, column })
   }
 }
 
 /** Parses the documents in a file. The first parse error, if any, is added to `unread`. */
-export function treesOf(file: string, text: string, unread: Written[]): Tree[] {
+export function treesOf(file: string, text: string, unread: LocatedText[]): Tree[] {
   return documentsOf(file, text, unread).map((node) => new Tree(node, { file, line: 1, column: 1 }))
 }
 
-export function documentsOf(file: string, text: string, unread: Written[]): readonly YamlNode[] {
+export function documentsOf(file: string, text: string, unread: LocatedText[]): readonly YamlNode[] {
   const findings: Finding[] = []
   const documents = readLocatedYaml({ shown: '', text, findings, hasNamesAlone: true })
   unread.push(...firstError(file, findings))
@@ -61,7 +61,7 @@ export function documentsOf(file: string, text: string, unread: Written[]): read
 /**
  * Returns the first error, positioned in `file`. Expects findings whose `where` has a line and column but no file name.
  */
-export function firstError(file: string, findings: readonly Finding[]): Written[] {
+export function firstError(file: string, findings: readonly Finding[]): LocatedText[] {
   return findings
     .filter(({ severity }) => severity === 'error')
     .slice(0, 1)

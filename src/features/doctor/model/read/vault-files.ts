@@ -29,7 +29,7 @@ export function readTerraform(file: string, text: string, into: FileFacts): void
   }
 }
 
-export const SETS_VAULT_UP: RegExp = /create_or_update_secret|backend_kwargs/i
+export const VAULT_SETUP_CODE: RegExp = /create_or_update_secret|backend_kwargs/i
 
 /** Finds secrets written with hvac, and dicts of secrets backend settings that are never used. */
 export async function readPythonSetUp(file: string, text: string, into: FileFacts): Promise<void> {

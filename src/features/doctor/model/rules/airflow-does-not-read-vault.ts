@@ -4,7 +4,7 @@ import { configHint, soleService } from '../managed.ts'
 import { isSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
-const ACCEPT =
+const SUPPRESS_HINT =
   'To suppress this finding, add `# plenum: ignore airflow-does-not-read-vault -- started with plenum run` as the first line of plenum.yaml'
 
 export const airflowDoesNotReadVault: Rule = {
@@ -34,7 +34,7 @@ export const airflowDoesNotReadVault: Rule = {
       text: isStartedHere
         ? 'Airflow does not read Vault yet: no file configures a secrets backend'
         : 'Airflow reads Vault only if you start it with `plenum run` or configure its secrets backend outside this folder',
-      hint: hasAirflowImage ? undefined : `start Airflow with \`plenum run -- airflow standalone\`. ${ACCEPT}`,
+      hint: hasAirflowImage ? undefined : `start Airflow with \`plenum run -- airflow standalone\`. ${SUPPRESS_HINT}`,
     }
   },
 }

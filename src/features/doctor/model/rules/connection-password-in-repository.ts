@@ -3,11 +3,11 @@
  * commands.
  */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
-import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { Facts, Password, Setting } from '../facts.ts'
 import { inRepository, noteInDevelopment, noteInSample } from '../places.ts'
 import type { Level, Rule } from '../rule.ts'
-import { isLiteral, isNearHost, jsonObjectOf, loginOf, withDefaults } from '../values.ts'
+import { isLiteral, isLocalOrClusterHost, jsonObjectOf, loginOf, withDefaults } from '../values.ts'
 
 export const connectionPasswordInRepository: Rule = {
   code: 'connection-password-in-repository',
@@ -19,8 +19,9 @@ export const connectionPasswordInRepository: Rule = {
       const { password, host } =
         name.startsWith('AIRFLOW_VAR_') && isSecretName(name) ? { password: value, host: '' } : loginOf(value)
       // A default password for a local service is not a secret. A separate rule reports the database if it is exposed.
-      const isDefault = host !== '' && isNearHost(host) && /^(?:airflow|postgres|guest)$/.test(password)
-      const repeatsLogin = host !== '' && isNearHost(host) && withDefaults(value).includes(`//${password}:${password}@`)
+      const isDefault = host !== '' && isLocalOrClusterHost(host) && /^(?:airflow|postgres|guest)$/.test(password)
+      const repeatsLogin =
+        host !== '' && isLocalOrClusterHost(host) && withDefaults(value).includes(`//${password}:${password}@`)
       if (isLiteral(password) && !isDefault)
         yield {
           at,
@@ -36,7 +37,7 @@ export const connectionPasswordInRepository: Rule = {
       const isDefault =
         belongsIn !== undefined &&
         belongsIn !== 'vault' &&
-        isNearHost(host) &&
+        isLocalOrClusterHost(host) &&
         /^(?:airflow|postgres|admin|guest)$/.test(text)
       yield {
         at,
@@ -70,13 +71,13 @@ function secretOfOption({ name, value }: Pick<Setting, 'name' | 'value'>): strin
   if (!/^AIRFLOW__(?!SECRETS__)/.test(name)) return ''
   if (/_(?:PASSWORD|BASIC_AUTH|CLIENT_SECRET|ACCESS_TOKEN|API_KEY)$/.test(name)) return value
   if (name.endsWith('_SENTRY_DSN')) return /^https?:\/\/([^@/]+)@/.exec(value)?.[1] ?? ''
-  return /_(?:KWARGS|ENGINE_ARGS)$/.test(name) ? (secretsBelow(jsonObjectOf(value))[0] ?? '') : ''
+  return /_(?:KWARGS|ENGINE_ARGS)$/.test(name) ? (secretsUnder(jsonObjectOf(value))[0] ?? '') : ''
 }
 
-function secretsBelow(value: unknown): string[] {
+function secretsUnder(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([key, one]) =>
-    typeof one === 'string' && isSecretName(key) ? one : secretsBelow(one),
+    typeof one === 'string' && isSecretName(key) ? one : secretsUnder(one),
   )
 }
 
@@ -92,9 +93,9 @@ const HINTS = {
  * Returns `note` if the password is probably a dummy or the name of a secret: plain lowercase words, for a local host,
  * that include a word such as `password` or are in a development file. Passwords in sample files are always notes.
  */
-function levelOf(password: string, host: string, at: FilePlace): Level | undefined {
+function levelOf(password: string, host: string, at: FilePosition): Level | undefined {
   const value = withDefaults(password)
-  if (!isNearHost(host) || !/^[a-z]+(?:[-_][a-z]+)*$/.test(value)) return noteInSample(at)
+  if (!isLocalOrClusterHost(host) || !/^[a-z]+(?:[-_][a-z]+)*$/.test(value)) return noteInSample(at)
   return /(?:^|[-_]|my)(?:pass(?:word)?|secret|token|key|insecure)(?:$|[-_])/.test(value)
     ? 'note'
     : noteInDevelopment(at)

@@ -2,7 +2,7 @@
  * Finds connections that DAGs use but that are not defined. Most projects define connections outside their files, so
  * the rule applies only if there is a hub, the database was read, or the files define nearly all connections.
  */
-import { connectionTypeOf, fallsBackOnMachine, objectOfName } from '../../../../sources/dags/index.ts'
+import { connectionTypeOf, fallsBackToMachineIdentity, objectOfName } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'
 
 const stemOf = (id: string): string => id.replace(/[_-](?:dev|test|qa|stage|staging|prod|production|local)$/, '')
@@ -19,7 +19,11 @@ export const connectionUsedButNotDefined: Rule = {
     const caseless = new Set(defined.filter(({ store }) => store === 'environment').map(({ id }) => stemOf(id)))
     const needs = dags.uses.filter(
       ({ kind, id, how, hasDefault }) =>
-        kind === 'connection' && how !== 'written' && !hasDefault && !id.includes('*') && !fallsBackOnMachine(id),
+        kind === 'connection' &&
+        how !== 'written' &&
+        !hasDefault &&
+        !id.includes('*') &&
+        !fallsBackToMachineIdentity(id),
     )
     const firsts = [...new Map(needs.toReversed().map((use) => [use.id, use])).values()]
     const missing = firsts.filter(({ id }) => !exact.has(stemOf(id)) && !caseless.has(stemOf(id.toLowerCase())))

@@ -11,7 +11,7 @@ export const cryptographyTooNewForAirflow2: Rule = {
     // A managed service installs Airflow itself.
     if (soleService(facts) !== undefined) return
     const { packages, images } = facts
-    if (packages.some(({ text }) => /--constraint|-c +\S*constraint/i.test(text) || isHeldBack(text))) return
+    if (packages.some(({ text }) => /--constraint|-c +\S*constraint/i.test(text) || capsCryptography(text))) return
     const hasImage = images.some(({ text }) => imageVersion(text)?.startsWith('2.') === true)
     for (const { text, at } of packages) {
       const hit = { at, id: 'cryptography', level: noteInSample(at) }
@@ -35,7 +35,7 @@ export const cryptographyTooNewForAirflow2: Rule = {
   },
 }
 
-function isHeldBack(requirement: string): boolean {
+function capsCryptography(requirement: string): boolean {
   const [, sign, major] = /cryptography *(?:>=?[\d. ]+, *)?(<=?|[=~]=) *(\d+)/i.exec(requirement) ?? []
   return Number(major) <= (sign === '<' ? 51 : 50)
 }

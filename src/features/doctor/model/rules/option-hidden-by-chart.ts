@@ -2,7 +2,7 @@
  * Finds options in Vault that the official Helm chart overrides. The chart sets some environment variables by default,
  * and Airflow gives them precedence.
  */
-import { hiddenOptions, SWITCHES, variableOfOption } from '../../../../core/kubernetes/chart.ts'
+import { hiddenOptions, BUILT_IN_VARIABLES_KEY, variableOfOption } from '../../../../core/kubernetes/chart.ts'
 import { isSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -15,7 +15,8 @@ export const optionHiddenByChart: Rule = {
     if (first === undefined) return
     for (const { text: option, at } of hubOptions) {
       // The order of the values files is unknown, so skip the option if any of them disables the chart's variable.
-      if (used.some(({ switches }) => hiddenOptions([option], { [SWITCHES]: switches }).length === 0)) continue
+      if (used.some(({ switches }) => hiddenOptions([option], { [BUILT_IN_VARIABLES_KEY]: switches }).length === 0))
+        continue
       const text = `${option} in Vault is overridden by ${variableOfOption(option)}, which the Helm chart sets (${placeName(first.at)})`
       yield { at, id: option, text }
     }

@@ -1,5 +1,5 @@
 /** Finds secrets that code reads from environment variables, which bypasses Vault and Airflow's log masking. */
-import { namesSecret, objectOfName } from '../../../../sources/dags/index.ts'
+import { suggestsSecret, objectOfName } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'
 
@@ -20,7 +20,7 @@ export const secretReadFromEnvironment: Rule = {
           text: `${at.by} reads ${id} from the environment, which stops working once the ${object.kind} moves to Vault`,
           hint: `read the ${object.kind} ${object.id} through Airflow instead`,
         }
-      else if (namesSecret(id) && !isKeyId(id, ids))
+      else if (suggestsSecret(id) && !isKeyId(id, ids))
         yield { at, id, text: `${at.by} reads the secret ${id} from the environment` }
     }
   },

@@ -3,7 +3,7 @@
  * keywords. Each key is reported once.
  */
 import { isMaskedBy } from '../../../../airflow/index.ts'
-import { namesSecret } from '../../../../sources/dags/index.ts'
+import { suggestsSecret } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'
 
@@ -19,7 +19,7 @@ export const secretVariableShownInPlaintext: Rule = {
     for (const at of dags.uses) {
       const { kind, id, into = '' } = at
       if (kind !== 'variable' || id.includes('*') || reported.has(id) || isKeyId(id, ids)) continue
-      if (!(namesSecret(id) || namesSecret(into)) || isMaskedBy(airflow, id, added)) continue
+      if (!(suggestsSecret(id) || suggestsSecret(into)) || isMaskedBy(airflow, id, added)) continue
       reported.add(id)
       yield {
         at,

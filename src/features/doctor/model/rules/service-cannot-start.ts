@@ -3,7 +3,7 @@
  * it.
  */
 import { posix } from 'node:path'
-import type { Facts, NeededPath, Service } from '../facts.ts'
+import type { Facts, RequiredPath, Service } from '../facts.ts'
 import { isSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { append } from '../../../../base/collections/groups.ts'
@@ -16,7 +16,7 @@ export const serviceCannotStart: Rule = {
   *check(facts) {
     const { services, exists, isIgnored } = facts
     const files = new Set(services.filter(({ isAirflow }) => isAirflow).map(({ at }) => at.file))
-    const causes = new Map<string, { service: Service; need: NeededPath }[]>()
+    const causes = new Map<string, { service: Service; need: RequiredPath }[]>()
     for (const service of services.filter(({ at }) => files.has(at.file)))
       for (const need of missingPaths(service, facts)) append(causes, `${need.kind} ${need.path}`, { service, need })
     for (const all of causes.values()) {
@@ -48,7 +48,7 @@ export const serviceCannotStart: Rule = {
   },
 }
 
-function missingPaths({ name, at, needs, extendsAnother }: Service, { services, exists }: Facts): NeededPath[] {
+function missingPaths({ name, at, needs, extendsAnother }: Service, { services, exists }: Facts): RequiredPath[] {
   // Compose merges `build` keys across files, but doctor reads each file separately, so it cannot check a merged build.
   const isMerged =
     extendsAnother ||

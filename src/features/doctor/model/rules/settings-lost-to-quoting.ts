@@ -17,13 +17,13 @@ export const settingsLostToQuoting: Rule = {
       const json = text
         .replaceAll(/\{\{[^{}]*\}\}/g, '0')
         .replaceAll(/("(?:kv_engine_version|timeout|verify)": *)\$(?:\{[^{}]*\}|\w+)/g, '$1 0')
-      const why = fault ?? (isFromElsewhere || jsonObjectOf(json) !== undefined ? undefined : whyNoJson(text))
+      const why = fault ?? (isFromElsewhere || jsonObjectOf(json) !== undefined ? undefined : explainInvalidJson(text))
       if (why !== undefined) yield { at, id: name, text: `${name} cannot be parsed: ${why}`, level: noteInSample(at) }
     }
   },
 }
 
-function whyNoJson(text: string): string {
+function explainInvalidJson(text: string): string {
   if (/[{,]\s*'|:\s*(?:None|True|False)\b/.test(text)) return 'it uses Python syntax instead of JSON'
   if (/,\s*\}/.test(text)) return 'it has a trailing comma'
   if (/":\s*\$/.test(text)) return 'it contains an unquoted variable'

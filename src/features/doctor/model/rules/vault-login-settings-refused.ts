@@ -1,5 +1,5 @@
 /** Validates the secrets backend settings in the same way as VaultBackend and hvac. */
-import { logsInWithJwt, takesPathLists } from '../../../../airflow/index.ts'
+import { logsInWithJwt, supportsPathLists } from '../../../../airflow/index.ts'
 import type { Backend } from '../facts.ts'
 import { noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
@@ -64,6 +64,6 @@ function* faultsOf({ kwargs }: Backend, provider: string | undefined): Generator
   if (type === 'jwt' && !logsInWithJwt(provider))
     yield 'auth_type jwt requires version 4.5 or newer of the HashiCorp provider'
   const hasList = Object.entries(kwargs).some(([name, value]) => name.endsWith('_path') && Array.isArray(value))
-  if (hasList && !takesPathLists(provider))
+  if (hasList && !supportsPathLists(provider))
     yield 'a list of paths requires version 4.8 or newer of the HashiCorp provider'
 }

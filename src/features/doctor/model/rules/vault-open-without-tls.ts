@@ -5,7 +5,7 @@
 import { isVault } from '../backends.ts'
 import { noteInSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
-import { isNearHost, loginOf, withDefaults } from '../values.ts'
+import { isLocalOrClusterHost, loginOf, withDefaults } from '../values.ts'
 
 export const vaultOpenWithoutTls: Rule = {
   code: 'vault-open-without-tls',
@@ -33,7 +33,7 @@ export const vaultOpenWithoutTls: Rule = {
       if (typeof value !== 'string' || !withDefaults(value).startsWith('http://')) continue
       const { host } = loginOf(value)
       if (
-        !isNearHost(host) &&
+        !isLocalOrClusterHost(host) &&
         !/[${]|^0\.0\.0\.0$|^172\.17\.0\.1$/.test(host) &&
         !services.some(({ name }) => name === host)
       )

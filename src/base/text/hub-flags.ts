@@ -1,0 +1,26 @@
+/**
+ * Adds `-e` and `--hub` to the commands that messages suggest, such as `plenum apply`, if the user selected a
+ * non-default hub or environment. Otherwise a copied command would change the wrong Vault. Pure.
+ */
+import { shellQuote } from './shell-quote.ts'
+
+interface HubSelection {
+  readonly hub?: string | undefined
+  readonly environment: string
+}
+
+/** Matches a command in backticks. The excluded commands need no hub, or take their environments as arguments. */
+const COMMAND_PATTERN = /`(plenum (?!(?:server|doctor|promote|compare|completion|complete|help)\b)[a-z][^`]*)`/g
+
+export function createHubFlagInserter({ hub, environment }: HubSelection): (text: string) => string {
+  const ofEnvironment = environment === 'dev' ? '' : ` -e ${shellQuote(environment)}`
+  const ofHub = hub === undefined ? '' : ` --hub ${shellQuote(hub)}`
+  if (ofEnvironment + ofHub === '') return (text) => text
+  return (text) =>
+    text.replaceAll(COMMAND_PATTERN, (whole: string, call: string) => {
+      if (call.includes('--help')) return whole
+      // Keep an existing `-e`. Insert the flags before `--`, because later arguments belong to another program.
+      const [, own = '', program = ''] = /^(.*?)( --(?: .*)?)?$/s.exec(call) ?? []
+      return `\`${own}${own.includes(' -e ') ? '' : ofEnvironment}${ofHub}${program}\``
+    })
+}

@@ -1,0 +1,164 @@
+/**
+ * Decides whether an entry that is stored under a declared id in another team's folder still belongs to that team.
+ *
+ * An entry leaves a team when the team removes its declaration, or when the operator orders the move. A team can write
+ * both the marks in its folder and its own catalog, so it could use them to push an entry whose value it knows to a
+ * team that is about to declare that id. The marks and the team's catalog are therefore trusted only when the operator
+ * runs and confirms the plan, or while the hub has no applied catalog yet.
+ *
+ * On a shared Vault, the common folder also contains entries of users outside the hub. An entry that the hub has
+ * neither marked nor declared at that path moves only if the operator orders it.
+ */
+import {
+  type CatalogEntry,
+  excludedCopies,
+  grantedCopies,
+  type Hub,
+  isImportedOrSynced,
+  isCopy,
+  isMarked,
+  layoutPolicies,
+  namePrefix,
+  PROJECT,
+  projectNamed,
+  teamCiName,
+  vaultNameOf,
+  isUnchangedCopy,
+} from '../../hub/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { type ActualEntry, type ActualSettings, addressOf, type DesiredEntry, idOf } from '../plan/index.ts'
+import { type DeclaredPaths, readAppliedCatalog, readCatalog, readDeclaredPaths } from './applied-catalog.ts'
+import type { ReadActualOptions } from './read-options.ts'
+import { capabilitiesOn } from './unreadable.ts'
+
+type Options = Pick<ReadActualOptions, 'hub' | 'undeclared' | 'handOver' | 'signal'>
+type Declared = ReadonlySet<string> | undefined
+
+export class EntryOwners {
+  readonly #client: VaultClient
+  readonly #options: Options
+  /** The rules of the hub's policies as stored in Vault, by policy name. */
+  readonly #policies: ReadonlyMap<string, string>
+  readonly #catalogs = new Map<string, Promise<[applied: Declared, own: Declared]>>()
+  readonly #granted = new Map<string, ReadonlySet<string>>()
+  #closed: ReadonlySet<string> | undefined
+  #declaredPaths: Promise<DeclaredPaths> | undefined
+  #isOperator: Promise<boolean> | undefined
+
+  constructor(client: VaultClient, policies: readonly ActualSettings[], options: Options) {
+    this.#client = client
+    this.#options = options
+    this.#policies = new Map(
+      policies.map(({ address, settings: { rules } }) => [idOf(address), typeof rules === 'string' ? rules : '']),
+    )
+  }
+
+  /**
+   * Checks whether a single-project run must skip this path, because the last apply of the whole hub found it occupied.
+   */
+  isClosed({ team }: DesiredEntry, path: string): boolean {
+    if (team === undefined || typeof this.#options.undeclared !== 'object') return false
+    this.#closed ??= new Set(excludedCopies(this.#policies.get(teamCiName(this.#options.hub, team)) ?? ''))
+    return this.#closed.has(path)
+  }
+
+  /**
+   * Returns the other team that still owns `found`, if any. `folder` is the name of the team folder that contains
+   * `found`.
+   * @throws {VaultError}
+   */
+  async of(entry: DesiredEntry, found: ActualEntry, folder: string | undefined): Promise<ActualEntry['keptBy']> {
+    const { hub, handOver } = this.#options
+    if (hub.teams === undefined || entry.kind === 'secret' || found.path === entry.path) return undefined
+    const owner = vaultNameOf(hub, entry.metadata[PROJECT] ?? '')
+    const team = folder ?? this.#teamInCommonFolder(found)
+    if (handOver?.has(entry.address) === true) return undefined
+    const { metadata, deleted, version, managed } = found
+    // The entry's only version is deleted, so nothing readable is left.
+    if (deleted && version === 1) return undefined
+    if (team === undefined || team === owner)
+      return folder === undefined && !managed ? this.#outsider(found) : undefined
+    const isForCopy = entry.copies?.includes(found.path) === true
+    const isOpen = isForCopy && this.#mayWrite(owner, found.path)
+    // A copy's marks remain after sharing ends, and the team may since have written its own entry at that path.
+    if (isCopy(metadata) && (!isForCopy || isOpen || isUnchangedCopy(metadata, version))) return undefined
+    const kept = { team, mayBeCopy: isOpen && !isMarked(metadata), mayBeGivenUp: false }
+    if (typeof this.#options.undeclared === 'object') return kept
+    const [applied, own] = await this.#declaredBy(team)
+    if (applied?.has(entry.address) === true) return undefined
+    const wasDeclared =
+      (managed && !isCopy(metadata) && !isImportedOrSynced(metadata)) || own?.has(entry.address) === true
+    if (!wasDeclared || (deleted && isForCopy)) return kept
+    return applied === undefined || (await this.#runsAsOperator()) ? undefined : { ...kept, mayBeGivenUp: true }
+  }
+
+  /** Decides who owns an entry that is in the common folder and has none of this hub's marks. */
+  async #outsider({ path }: ActualEntry): Promise<ActualEntry['keptBy']> {
+    const { hub, signal } = this.#options
+    const hasCommon = this.#policies.has(layoutPolicies(hub)[0])
+    this.#declaredPaths ??= readDeclaredPaths(this.#client, hub, signal)
+    const { paths, hasAppliedCatalog } = await this.#declaredPaths
+    // Before `teams: apart`, no team has a role that could forge its catalog.
+    if (paths.has(path) && (hasCommon || !hasAppliedCatalog || (await this.#runsAsOperator()))) return undefined
+    return { team: '', mayBeCopy: false, mayBeGivenUp: true, isOutsider: true }
+  }
+
+  /**
+   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, entries in that folder
+   * belong to no team, except for entries marked for a project and entries in a removed team's folder, whose variables
+   * look like `team/key`.
+   */
+  #teamInCommonFolder({ address, metadata }: ActualEntry): string | undefined {
+    const { hub } = this.#options
+    const [common, shared] = layoutPolicies(hub)
+    if (hub.teams !== 'apart' || this.#policies.has(common) || !this.#policies.has(shared)) return undefined
+    const project = projectNamed(hub, metadata[PROJECT])
+    if (project !== undefined) return vaultNameOf(hub, project)
+    const [first, ...rest] = idOf(address).split('/')
+    return rest.length > 0 && (!isMarked(metadata) || metadata[PROJECT] === first) ? first : undefined
+  }
+
+  /**
+   * Checks whether a team's pipeline may already write this path. Before `teams: apart`, the pipeline has no role of
+   * its own.
+   */
+  #mayWrite(team: string, path: string): boolean {
+    const { hub } = this.#options
+    const rules = this.#policies.get(teamCiName(hub, team))
+    if (rules === undefined) return hub.teams !== 'apart' || this.#policies.has(layoutPolicies(hub)[0])
+    const granted = this.#granted.get(team) ?? grantedCopies(hub, rules)
+    this.#granted.set(team, granted)
+    return granted.has(path)
+  }
+
+  #declaredBy(team: string): Promise<[applied: Declared, own: Declared]> {
+    const { hub, signal } = this.#options
+    const reading =
+      this.#catalogs.get(team) ??
+      Promise.all([
+        readAppliedCatalog(this.#client, hub, team, signal).then(addressesOf),
+        readCatalog(this.#client, hub, team, signal).then(addressesOf),
+      ])
+    this.#catalogs.set(team, reading)
+    return reading
+  }
+
+  #runsAsOperator(): Promise<boolean> {
+    this.#isOperator ??= isOperator(this.#client, this.#options.hub, this.#options.signal)
+    return this.#isOperator
+  }
+}
+
+function addressesOf(entries: readonly CatalogEntry[] | undefined): Declared {
+  return entries && new Set(entries.map(({ kind, id }) => addressOf(kind, id)))
+}
+
+/**
+ * Checks whether the token is the operator's. The operator can write the CI policy or, in a confined hub, issue CI's
+ * secret IDs. CI itself can do neither.
+ */
+async function isOperator(client: VaultClient, hub: Hub, signal: AbortSignal | undefined): Promise<boolean> {
+  const paths = [`sys/policies/acl/${namePrefix(hub)}ci`, `auth/approle/role/${namePrefix(hub)}ci/secret-id`]
+  const may = await capabilitiesOn(client, paths, signal)
+  return paths.some((path) => may(path, 'update') === true)
+}

@@ -1,0 +1,263 @@
+/** Compares the workloads and service accounts of a release with the hub's roles. Pure. */
+import { admitsAccount, type Hub, type HubRole, type ServiceAccount, serviceAccountsOf } from '../../hub/index.ts'
+import { accountName } from './account-tokens.ts'
+import { UNKNOWN } from './airflow-processes.ts'
+import type { TeamPods } from './pod-setup.ts'
+import type { CheckedWorkload, DeployedRelease } from './read-release.ts'
+import { type ReleaseFinding, UPGRADE } from './release-findings.ts'
+import { SHARED_ONLY, teamEnv } from './team-policy.ts'
+
+export interface ReleaseFacts {
+  readonly hub: Pick<Hub, 'teams' | 'airflow'>
+  readonly release: DeployedRelease
+  /** The roles to check. */
+  readonly roles: readonly HubRole[]
+  /** The projects that need their own workers. */
+  readonly teams: readonly string[]
+  /** The settings that the task policy gives each team's pods. Used only with KubernetesExecutor. */
+  readonly podTeams: readonly TeamPods[]
+  /** The service accounts that exist in the namespaces returned by `namespacesOf`. */
+  readonly accounts: readonly ServiceAccount[]
+}
+
+/**
+ * A login to test. If `isWanted` is true, the service account must be able to log in with the role. Otherwise it must
+ * be denied.
+ */
+export interface Admission {
+  readonly account: ServiceAccount
+  readonly role: HubRole
+  readonly isWanted: boolean
+}
+
+export function namespacesOf({ release, roles }: Pick<ReleaseFacts, 'release' | 'roles'>): string[] {
+  const named = roles.flatMap(accountsNamedBy).map(({ namespace }) => namespace)
+  return [...new Set([release.namespace, ...named.filter((one) => !one.includes('*'))])]
+}
+
+export function checkReleaseFacts(facts: ReleaseFacts): ReleaseFinding[] {
+  const { name, namespace, workloads, others } = facts.release
+  if (workloads.length === 0) {
+    const hint =
+      others.length > 0
+        ? `pass --release with one of: ${others.join(', ')}`
+        : 'install the release, or pass --namespace or --kube-context'
+    return [
+      { severity: 'error', kind: 'release', name, text: `no Airflow workloads found in namespace ${namespace}`, hint },
+    ]
+  }
+  return [...unrecognised(facts), ...workloadFindings(facts), ...roleFindings(facts), ...teamFindings(facts)]
+}
+
+function* unrecognised({ release, roles }: ReleaseFacts): Generator<ReleaseFinding> {
+  if (roles.every(({ purpose }) => purpose.kind === 'team')) return
+  const lacks = (wanted: string): boolean => !release.workloads.some(({ component }) => component === wanted)
+  const finding = (component: string, text: string): ReleaseFinding => ({
+    severity: 'unchecked',
+    kind: 'release',
+    name: release.name,
+    text,
+    hint: `add labels to workloads that use a custom start script, for example \`tier: airflow\` and \`component: ${component}\``,
+  })
+  if (lacks('scheduler'))
+    yield finding('scheduler', 'no scheduler was recognised, so other workloads may have been missed too')
+  if (release.executor.includes('Celery') && lacks('worker'))
+    yield finding('worker', 'the release uses CeleryExecutor, but no worker was recognised')
+}
+
+function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
+  for (const { name, account, role, problems, hasOldPods } of checkedWorkloads(facts)) {
+    const own = { kind: 'workload', name } as const
+    yield* problems.map((problem) => ({ ...own, ...problem }))
+    if (hasOldPods)
+      yield {
+        ...own,
+        severity: 'unchecked',
+        text: 'pods of an older revision are still running, and their settings were not checked',
+        hint: 'wait for the rollout to finish, or run `kubectl rollout status` to see why it is stuck',
+      }
+    if (accountsNamedBy(role).length === 0) continue
+    if (!admits(role, account))
+      yield {
+        ...own,
+        severity: 'error',
+        text: `role ${role.name} does not accept the workload's service account ${accountName(account)}`,
+        hint: ADD_ACCOUNT,
+      }
+    else if (!exists(account, facts))
+      yield {
+        ...own,
+        severity: 'error',
+        text: `service account ${accountName(account)} does not exist`,
+        hint: 'create the service account: the pods cannot start without it',
+      }
+  }
+}
+
+const ADD_ACCOUNT =
+  'add the service account to plenum.yaml and apply it, or give the workload an account that the role accepts'
+
+function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
+  const { hub, roles, release, accounts } = facts
+  for (const role of roles) {
+    const isFound = ({ namespace, name }: ServiceAccount): boolean =>
+      `${namespace}${name}`.includes('*') || exists({ namespace, name }, facts)
+    const absent = accountsNamedBy(role).filter((one) => !isFound(one))
+    if (absent.length > 0)
+      yield {
+        severity: 'warning',
+        kind: 'role',
+        name: role.name,
+        text: `the role lists service accounts that do not exist: ${absent.map(accountName).join(', ')}`,
+        hint: 'remove the accounts from plenum.yaml, or upgrade the release if it should create them',
+      }
+  }
+  // The chart's jobs exist only during an upgrade, but their service accounts remain and can be checked.
+  const scheduler = checkedWorkloads(facts).find(({ component }) => component === 'scheduler')
+  if (scheduler === undefined || hub.airflow.options.size === 0 || accountsNamedBy(scheduler.role).length === 0) return
+  const prefix = scheduler.account.name.replace(/scheduler$/, '')
+  for (const job of ['migrate-database-job', 'create-user-job']) {
+    const account = { namespace: release.namespace, name: prefix + job }
+    if (accounts.some((one) => isSame(one, account)) && !admits(scheduler.role, account))
+      yield {
+        severity: 'error',
+        kind: 'account',
+        name: accountName(account),
+        text: `role ${scheduler.role.name} does not accept this service account, so its job cannot read Airflow's options from Vault`,
+        hint: ADD_ACCOUNT,
+      }
+  }
+}
+
+function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
+  const { hub, roles, teams, release } = facts
+  if (hub.teams !== 'apart') return
+  const { workloads } = release
+  for (const role of roles) {
+    const { purpose, name } = role
+    if (purpose.kind !== 'team') continue
+    const own = workloads.filter((one) => one.role.name === name)
+    const problem = teams.includes(purpose.project) ? missingWorkers(role, purpose.project, own, facts) : undefined
+    const hint = workloads.some(({ isOfChart }) => isOfChart)
+      ? UPGRADE
+      : `run \`plenum airflow config patch --project ${purpose.project}\` to print the team's worker settings, or use \`pod-override\` instead of \`patch\` for a task`
+    if (problem !== undefined) yield { ...problem, kind: 'role', name, hint }
+    for (const central of roles.filter((one) => one.purpose.kind === 'shared'))
+      for (const { account } of own.filter((one) => admits(central, one.account)))
+        yield {
+          severity: 'warning',
+          kind: 'account',
+          name: accountName(account),
+          text: `this service account belongs to team ${purpose.project}, but role ${central.name} also accepts it`,
+          hint: "that role reads only shared entries. To exclude the team's account, list the central accounts in airflow_auth instead of using a pattern",
+        }
+  }
+  const shared = workloads.filter(({ role }) => role.purpose.kind === 'shared')
+  for (const { name } of teams.length === 0 ? [] : shared.filter(({ component }) => component === 'triggerer'))
+    yield {
+      severity: 'warning',
+      kind: 'workload',
+      name,
+      text: 'the triggerer can read only shared entries',
+      hint: SHARED_ONLY,
+    }
+}
+
+function missingWorkers(
+  role: HubRole,
+  project: string,
+  own: readonly CheckedWorkload[],
+  { release, podTeams }: ReleaseFacts,
+): Pick<ReleaseFinding, 'severity' | 'text'> | undefined {
+  const { executor, localSettings } = release
+  if (executor.includes('Kubernetes')) {
+    const team = podTeams.find((one) => one.project === project)
+    if (team && teamEnv(team).every(({ value }) => localSettings.includes(JSON.stringify(value))))
+      return team.secret === undefined
+        ? undefined
+        : {
+            severity: 'warning',
+            text: `the Secret ${team.secret}, which the team's task pods mount, was not checked for those pods`,
+          }
+    return localSettings.includes('PLENUM_TEAMS')
+      ? {
+          severity: 'error',
+          text: "the task policy in airflow_local_settings.py does not have this role's current settings",
+        }
+      : { severity: 'warning', text: 'only tasks with a pod_override use this role, and those tasks were not checked' }
+  }
+  const workers = own.filter(({ component }) => component === 'worker')
+  const queue = new RegExp(`"${project.replaceAll('-', '_')}": \\{"queue":"([^"]+)"`).exec(localSettings)?.[1]
+  if (queue === undefined && localSettings.includes('PLENUM_TEAMS'))
+    return { severity: 'error', text: 'the task policy in airflow_local_settings.py does not include this team' }
+  if (queue !== undefined && workers.length > 0 && !workers.some(({ queues }) => queues.includes(queue)))
+    return {
+      severity: 'error',
+      text: `the team's tasks go to queue ${queue}, but none of its workers is started with that queue`,
+    }
+  if (workers.length > 0) return undefined
+  // With AppRole, the team's workers may run on other machines.
+  const severity = accountsNamedBy(role).length === 0 ? 'warning' : 'error'
+  return {
+    severity,
+    text: "no worker in the release uses this role, so the team's tasks cannot read their entries in this cluster",
+  }
+}
+
+/** Returns the logins to test. They must be tested against Vault, because a role may have been changed there. */
+export function admissionsToTry(facts: ReleaseFacts): Admission[] {
+  const users = new Map<string, { account: ServiceAccount; roles: HubRole[] }>()
+  for (const { account, role } of facts.release.workloads.filter((one) => exists(one.account, facts))) {
+    const { roles = [] } = users.get(accountName(account)) ?? {}
+    users.set(accountName(account), { account, roles: [...roles, role] })
+  }
+  // Include the teams' accounts that no workload uses, such as those of task pods.
+  for (const role of facts.roles.filter(({ purpose }) => purpose.kind === 'team'))
+    for (const account of accountsNamedBy(role).filter((one) => exists(one, facts) && !users.has(accountName(one))))
+      users.set(accountName(account), { account, roles: [role] })
+  return [...users.values()].flatMap(({ account, roles: own }) =>
+    facts.roles
+      .filter((role) => accountsNamedBy(role).length > 0)
+      .flatMap((role): Admission[] => [
+        ...(own.some(({ name }) => name === role.name) && admits(role, account)
+          ? [{ account, role, isWanted: true }]
+          : []),
+        ...(facts.hub.teams === 'apart' && role.purpose.kind === 'team' && own.some(({ name }) => name !== role.name)
+          ? [{ account, role, isWanted: false }]
+          : []),
+      ]),
+  )
+}
+
+/** Returns the service accounts that DAG code runs under. */
+export function accountsOfDagCode(facts: ReleaseFacts): ServiceAccount[] {
+  const { workloads, executor } = facts.release
+  const schedulerRunsDags =
+    executor.includes('Local') || !workloads.some(({ component }) => component === 'dag-processor')
+  const running = ['worker', 'task', 'triggerer', 'dag-processor', UNKNOWN, ...(schedulerRunsDags ? ['scheduler'] : [])]
+  const accounts = [
+    ...workloads.flatMap(({ component, account }) => (running.includes(component) ? account : [])),
+    ...facts.roles.flatMap((role) => (role.purpose.kind === 'team' ? accountsNamedBy(role) : [])),
+  ]
+  return [...new Map(accounts.filter((one) => exists(one, facts)).map((one) => [accountName(one), one])).values()]
+}
+
+export function checkedWorkloads({ release, roles }: ReleaseFacts): CheckedWorkload[] {
+  return release.workloads.filter(({ role }) => roles.some(({ name }) => name === role.name))
+}
+
+function accountsNamedBy({ login }: HubRole): ServiceAccount[] {
+  return login === undefined ? [] : serviceAccountsOf(login)
+}
+
+function admits({ login }: HubRole, account: ServiceAccount): boolean {
+  return login !== undefined && admitsAccount(login, account)
+}
+
+function exists(account: ServiceAccount, { accounts }: ReleaseFacts): boolean {
+  return accounts.some((one) => isSame(one, account))
+}
+
+function isSame(a: ServiceAccount, b: ServiceAccount): boolean {
+  return a.name === b.name && a.namespace === b.namespace
+}

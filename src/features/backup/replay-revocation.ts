@@ -1,0 +1,96 @@
+/**
+ * Plans how to repeat an event from the revocation log in a restored Vault, using the steps of the original command.
+ */
+import type { Revocation } from '../../core/backups/revocation-events.ts'
+import { revokeTokensOf } from '../../core/credentials/secret-ids.ts'
+import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
+import { requireChangeable } from '../../core/entries/review.ts'
+import { copySteps, writeSteps } from '../../core/entries/write.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { AccessStep } from '../../core/runtime/steps.ts'
+import { AUTH_MOUNT, isCopy, namePrefix, objectPath, teamFolders } from '../../hub/index.ts'
+import { destroySecretId, listSecretIds, readRole, readSecretVersions } from '../../vault/index.ts'
+import { groupRemoval } from '../../core/people/group.ts'
+import { personRemoval } from '../people/index.ts'
+import { revocationSteps } from '../revoke/index.ts'
+
+/**
+ * Returns the steps that repeat the event, or none if its target does not exist in the restored Vault. The steps never
+ * change files, or anything outside the hub.
+ */
+export async function revocationReplaySteps(session: Session, event: Revocation): Promise<AccessStep[]> {
+  try {
+    return (await stepsOf(session, event)).filter(({ says }) => says.length > 0)
+  } catch (error) {
+    if (error instanceof CommandError && ['people-unknown', 'people-no-oidc'].includes(error.code)) return []
+    throw error
+  }
+}
+
+async function stepsOf(session: Session, event: Revocation): Promise<AccessStep[]> {
+  switch (event.kind) {
+    case 'revoked':
+      return revocationSteps(session, event.name)
+    case 'removed-person':
+      return personRemoval(session, event.name)
+    case 'removed-group':
+      return groupRemoval(session, event.name, event.mount)
+    case 'removed-entry':
+      return entryRemoval(session, event.name)
+    case 'retired-secret-id':
+      return retirement(session, event.name, event.accessor)
+    case 'renamed-entry':
+      return []
+  }
+}
+
+/**
+ * Returns the step that deletes an entry. Its copies are deleted first, so that a second run still finds the original.
+ */
+async function entryRemoval(session: Session, name: string): Promise<AccessStep[]> {
+  const entry = await entryNamed(session, name)
+  if (entry === undefined || !isLive(entry.stored)) return []
+  await requireChangeable(session, entry)
+  const copies = await storedCopies(session, entry)
+  const undo = `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`
+  const take = async (): Promise<void> => {
+    for (const step of copySteps(session, { ...entry, copies }, { kind: 'delete' })) await step()
+    await writeSteps(session, entry, { kind: 'delete' }).save()
+  }
+  return [{ says: [`delete ${titleOf(entry)} (undo with \`${undo}\`)`], take }]
+}
+
+/**
+ * Searches every team's folder for copies of the entry, because plenum.yaml no longer lists who a removed entry was
+ * shared with.
+ */
+async function storedCopies({ hub, client, mount, signal }: Session, { kind, id }: Entry): Promise<string[]> {
+  const paths = kind === 'secret' ? [] : teamFolders(hub).map((team) => objectPath(hub.vault, kind, id, team))
+  const found = await mapBounded(paths, client.pace, async (path) => {
+    const stored = await readSecretVersions(client, mount, path, signal)
+    return isLive(stored) && isCopy(stored?.customMetadata ?? {}) ? path : []
+  })
+  return found.flat()
+}
+
+async function retirement(session: Session, role: string, accessor: string): Promise<AccessStep[]> {
+  const { hub, client, signal } = session
+  if (!role.startsWith(namePrefix(hub)) || (await readRole(client, AUTH_MOUNT, role, signal)) === undefined) return []
+  const found = (await listSecretIds(client, AUTH_MOUNT, role, signal)).find((one) => one.accessor === accessor)
+  if (found === undefined) return []
+  const take = async (): Promise<void> => {
+    await revokeTokensOf(session, [{ name: role, metadata: found.metadata }])
+    await destroySecretId(client, AUTH_MOUNT, role, accessor, signal)
+    if ((await listSecretIds(client, AUTH_MOUNT, role, signal)).length === 0)
+      warn(
+        session.observer,
+        `${role.slice(namePrefix(hub).length)} has no secret ID left and cannot log in, because the restore also removed the secret IDs issued after the backup`,
+        'issue a new secret ID with `plenum up` (`plenum cluster harden` on a cluster), copy it to its clients, and restart them',
+        'credentials-ending',
+      )
+  }
+  return [{ says: ['revoke the secret ID and its tokens'], take }]
+}

@@ -1,0 +1,65 @@
+/**
+ * Reapplies a revocation in a restored Vault. It rotates nothing, because the credentials at the providers have changed
+ * since the backup, and a restore into a test cluster must not change production passwords.
+ */
+import { CommandError } from '../../base/findings/failure.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { titleOf } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { AccessStep } from '../../core/runtime/steps.ts'
+import { namePrefix, vaultNameOf } from '../../hub/index.ts'
+import { readHubPolicies } from './policies.ts'
+import { blockAccess, blockingStepsOf, VALUES_NOT_RECORDED } from './revoke.ts'
+import { readScope, type Scope } from './scope.ts'
+import { rememberValues } from './values.ts'
+
+/**
+ * Returns the steps that reapply the revocation of `of`, given as `kind:name`. The list is empty if Vault has nothing
+ * with that name.
+ * @throws {CommandError | VaultError}
+ */
+export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {
+  const scope = await scopeOf(session, of)
+  const { observer } = session
+  if (scope === undefined) return []
+  if (scope.reach.length === 0 && scope.denials.every(({ loses }) => loses !== 'everything'))
+    warn(observer, `${of} was revoked and has no value in this backup`, 'do not apply its leaked value again')
+  if (scope.denials.length + scope.reach.length === 0) return []
+  const take = async (): Promise<void> => {
+    const { notEnded, commands } = await blockAccess(session, scope, false)
+    if (commands !== undefined)
+      throw new CommandError('administrator-needed', `a confined token cannot reapply the revocation of ${of}`, {
+        hint: "run this command with a Vault administrator's token",
+      })
+    if (notEnded.length > 0)
+      throw new CommandError('revocation-denied', `this token is not allowed to revoke ${notEnded.join(', ')}`)
+    if (!(await rememberValues(session, scope))) warn(observer, VALUES_NOT_RECORDED)
+    for (const gap of scope.gaps) warn(observer, gap)
+    if (scope.reach.length > 0)
+      warn(
+        observer,
+        `values from before ${of} was revoked have been restored in ${abridged(scope.reach.map(titleOf), 8)}`,
+        'replace these values before you lift the revocation; `plenum revoke NAME` lists them all and rotates the ones that have a rotation rule',
+      )
+  }
+  return [{ says: [`revoke ${of}`, ...blockingStepsOf(session, scope)], take }]
+}
+
+async function scopeOf(session: Session, of: string): Promise<Scope | undefined> {
+  try {
+    return await readScope(session, of)
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.code !== 'revocation-unknown') throw error
+  }
+  const name = of.slice(of.indexOf(':') + 1)
+  const left = [...(await readHubPolicies(session)).keys()].find((policy) =>
+    of.startsWith('role:')
+      ? policy === `${namePrefix(session.hub)}${name}`
+      : of.startsWith('project:') && policy === `${namePrefix(session.hub)}project-${vaultNameOf(session.hub, name)}`,
+  )
+  if (left === undefined) return undefined
+  throw new CommandError('revocation-unknown', `Vault has policy ${left}, which plenum.yaml no longer declares`, {
+    hint: 'run `plenum apply` to delete the policy',
+  })
+}

@@ -1,0 +1,35 @@
+/**
+ * A token bucket that limits how often a client may do something costly: a burst of `atOnce`, then `eachSecond` per
+ * second. Pure.
+ */
+export interface BurstLimits {
+  readonly atOnce: number
+  readonly eachSecond: number
+}
+
+export class BurstLimiter {
+  readonly #limits: BurstLimits
+  #left: number
+  #at: number
+
+  /** `now` is in Unix milliseconds. */
+  constructor(limits: BurstLimits, now: number) {
+    this.#limits = limits
+    this.#left = limits.atOnce
+    this.#at = now
+  }
+
+  /**
+   * Takes one token, or returns false if none is left. A rejected call costs nothing. If the clock goes backwards, no
+   * tokens are added.
+   */
+  strike(now: number): boolean {
+    const { atOnce, eachSecond } = this.#limits
+    const passed = Math.max(0, now - this.#at) / 1000
+    this.#at = now
+    this.#left = Math.min(atOnce, this.#left + passed * eachSecond)
+    if (this.#left < 1) return false
+    this.#left -= 1
+    return true
+  }
+}

@@ -1,0 +1,52 @@
+/** Updates the catalogs from the current plenum.yaml of a local `plenum ui`, so that lists match `plenum list`. */
+import type { Catalog } from '../../src/hub/catalog-format.ts'
+import type { DeclaredProject } from '../../src/hub/ui-format.ts'
+import { type Catalogs, entryIn, nameOf } from '../model/entry.ts'
+import { messageOf } from '../format.ts'
+import { runLocally } from './local.ts'
+import { isRequestFailure } from './request.ts'
+
+/**
+ * Serializes requests, because the server runs only a few actions at once and the status checks also need those slots.
+ */
+let previous: Promise<unknown> = Promise.resolve()
+
+/**
+ * Returns the catalogs with the current declarations. If plenum.yaml cannot be read, returns them unchanged with a
+ * `warning`.
+ */
+export async function withCurrentDeclarations(
+  env: string,
+  catalogs: Catalogs,
+): Promise<{ catalogs: Catalogs; warning?: string }> {
+  const reading = previous.then(() => runLocally(env, 'declared', {}))
+  previous = Promise.allSettled([reading])
+  try {
+    const projects = await reading
+    const [first, ...rest] = catalogs
+    return { catalogs: [updated(first, projects), ...rest.map((one) => updated(one, projects))] }
+  } catch (error) {
+    if (!isRequestFailure(error, 'refused', 'away')) throw error
+    return {
+      catalogs,
+      warning: `Cannot read plenum.yaml, so ${env} is shown as of its last apply. ${messageOf(error)}`,
+    }
+  }
+}
+
+/**
+ * Adds and removes entries to match plenum.yaml. Existing entries keep their applied fields, which describe the
+ * contents of Vault.
+ */
+function updated(catalog: Catalog, projects: readonly DeclaredProject[]): Catalog {
+  const current = projects.find(({ project }) => project === catalog.project)
+  if (current === undefined) return catalog
+  const applied = new Map(catalog.entries.map((entry) => [entry.path, entry]))
+  const entries = current.entries.map((entry) => {
+    // Compute the path from the applied catalog, because plenum.yaml may also have an unapplied change to the team
+    // folders.
+    const { path } = entryIn(catalog, entry.kind, nameOf(entry))
+    return applied.get(path) ?? { ...entry, path, copies: [] }
+  })
+  return { ...catalog, entries }
+}
