@@ -99,7 +99,7 @@ describe("a project's own file", () => {
     expect(errors(variable(reference), { teams: 'together' })).toEqual(CREDENTIAL)
     expect(errors(variable(reference), { beside: ', allow: { env: ["*"], files: [/] }' })).toEqual(CREDENTIAL)
     // Commands that open the hub without its values get no value either.
-    expect(() => resolveEntries(unchecked(reference))).toThrow('reserved for credentials')
+    expect(() => resolveEntries(unchecked(reference))).toThrow('reserved for Plenum, Vault or CI runner credentials')
   })
 
   it.each([

@@ -81,7 +81,7 @@ it.each([
 })
 
 it.each<[string, object]>([
-  ['newer Plenum', { format: 2 }],
+  ['newer version of Plenum', { format: 2 }],
   ['is damaged', { entries: {} }],
   ['is damaged', { parts: 0.5 }],
   ['is damaged', { owner: {} }],

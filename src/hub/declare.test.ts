@@ -456,6 +456,6 @@ describe('a project with a file of its own', () => {
   })
 
   it('that cannot be added to is named', () => {
-    expect(() => declareInto('- a\n', variable('w'))).toThrow(`${file} cannot be extended in place`)
+    expect(() => declareInto('- a\n', variable('w'))).toThrow(`cannot add entries to ${file}`)
   })
 })

@@ -10,7 +10,9 @@ path "a/*" { capabilities = ["deny"] }
 
 it('reads format 1, and refuses a newer one', () => {
   expect(denialsIn(FORMAT_1)).toEqual([{ of: 'role:ci', isWhole: true, at: 1000, safeAt: 2000 }])
-  expect(() => denialsIn(FORMAT_1.replace('"version":1', '"version":2'))).toThrow('not of format 1')
+  expect(() => denialsIn(FORMAT_1.replace('"version":1', '"version":2'))).toThrow(
+    'unsupported format (expected format 1)',
+  )
 })
 
 it('keeps revocations apart, whatever their names hold', () => {

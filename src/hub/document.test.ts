@@ -53,28 +53,26 @@ describe('refusing', () => {
     )
     const start = performance.now()
     expect(errors(`l0: &l0 [x]\n${levels.join('\n')}`)).toContainEqual(
-      expect.stringContaining('aliases make this file too large'),
+      expect.stringContaining('the file is too large after expanding its YAML aliases'),
     )
     expect(performance.now() - start).toBeLessThan(1000)
   })
 
   it('an alias inside of its own anchor', () => {
     expect(errors('a: &x { b: *x }')).toEqual([
-      'plenum.yaml:1:12: a.b: this alias is inside the value that it refers to',
+      'plenum.yaml:1:12: a.b: this YAML alias is inside the value that it refers to',
     ])
   })
 
   it('what is nested too deeply, however deep', () => {
     expect(errors(`a: ${'['.repeat(70)}${']'.repeat(70)}`)).toEqual([
-      expect.stringContaining('nested deeper than 64 levels'),
+      expect.stringContaining('nested more than 64 levels deep'),
     ])
     expect(errors(`a: ${'['.repeat(50_000)}`).length).toBeGreaterThan(0)
   })
 
   it('duplicate keys, with the line of the first', () => {
-    expect(errors('a: 1\nb: 2\na: 3')).toEqual([
-      'plenum.yaml:3:1: a: this key is written twice in its mapping; the first is in line 1',
-    ])
+    expect(errors('a: 1\nb: 2\na: 3')).toEqual(['plenum.yaml:3:1: a: duplicate key: first defined on line 1'])
     expect(read('a: 1\na: 3').plain).toEqual({ a: 1 })
   })
 

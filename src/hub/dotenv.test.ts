@@ -147,14 +147,14 @@ describe('line numbers', () => {
 
   it('are given for problems without the text of the line', () => {
     expect(parseDotenv('planted value', NOTHING).problems).toEqual([
-      { line: 1, text: 'this line is not KEY=value and is skipped' },
+      { line: 1, text: 'skipped this line: expected KEY=value' },
     ])
   })
 
   it('are given for a bad quote without the name of its variable', () => {
     expect(parseDotenv("A=\"b\nB='c' d", NOTHING).problems).toEqual([
-      { line: 1, text: 'a quote is opened here and never closed; this line is skipped' },
-      { line: 2, text: 'there is text after the closing quote; this line is skipped' },
+      { line: 1, text: 'skipped this line: missing closing quote' },
+      { line: 2, text: 'skipped this line: unexpected text after the closing quote' },
     ])
   })
 

@@ -38,7 +38,7 @@ it.each([`${HEAD}conections: ${DB}`, `${HEAD}projects: { connections: ${DB} }`])
   'says where entries belong: %j',
   (text) => {
     const errors = messagesOf(load(text)).filter(({ code }) => code !== 'hub-empty-project')
-    expect(errors.map(({ hint }) => hint)).toEqual([expect.stringContaining('connections belong below a project')])
+    expect(errors.map(({ hint }) => hint)).toEqual([expect.stringContaining('move connections under a project')])
   },
 )
 

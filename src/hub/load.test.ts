@@ -53,8 +53,8 @@ describe('the example hub', () => {
   it('says where the value should come from when a secret stands in clear', () => {
     const result = load(EXAMPLE.replace('{ env: IBKR_API_KEY }', 'hunter2'), { files: { '/hub/.env': EXAMPLE_ENV } })
     expect(messagesOf(result).map((message) => formatHubMessage(message, '/hub'))).toEqual([
-      'plenum.yaml:29:19: projects.trading.connections.project_trading_ibkr.password: a secret may not be written here in clear text\n' +
-        '    say where it comes from, for example  password: { env: PROJECT_TRADING_IBKR_PASSWORD }',
+      'plenum.yaml:29:19: projects.trading.connections.project_trading_ibkr.password: plaintext secrets are not allowed here\n' +
+        '    use a reference instead, for example  password: { env: PROJECT_TRADING_IBKR_PASSWORD }',
     ])
   })
 })
@@ -225,17 +225,19 @@ projects:
       other: { evn: X }
 `
     expect(shownMessages(load(text))).toEqual([
-      'plenum.yaml:1:10: version: this version of the file format is not known',
-      'plenum.yaml:2:6: hub: the name of a hub has lower-case letters, digits, _ . and -, begins with a letter or digit, and has at most 63 characters',
-      'plenum.yaml:3:1: airflow: provider is missing',
-      'plenum.yaml:3:21: airflow.version: expected a text, found true or false',
-      'plenum.yaml:4:1: this key is not known here',
-      'plenum.yaml:9:9: projects.trading.connections.a.con_type: "con_type" is not known here',
-      'plenum.yaml:10:19: projects.trading.connections.a.password: a secret may not be written here in clear text',
-      'plenum.yaml:11:15: projects.trading.connections.a.port: a port is a whole number from 1 to 65535',
-      expect.stringMatching(/^plenum.yaml:12:7: projects.trading.connections.b\/c: a connection id may not hold "\/"/),
-      'plenum.yaml:12:49: projects.trading.connections.b/c.extra.api_key: a secret may not be written here in clear text',
-      'plenum.yaml:14:17: projects.trading.variables.my_token: a secret may not be written here in clear text',
+      'plenum.yaml:1:10: version: unsupported file format version',
+      'plenum.yaml:2:6: hub: the hub name must start with a letter or digit and consist of at most 63 lower-case letters, digits, underscores, dots or hyphens',
+      'plenum.yaml:3:1: airflow: missing required key provider',
+      'plenum.yaml:3:21: airflow.version: expected a string, found a boolean',
+      'plenum.yaml:4:1: unknown key',
+      'plenum.yaml:9:9: projects.trading.connections.a.con_type: unknown key "con_type"',
+      'plenum.yaml:10:19: projects.trading.connections.a.password: plaintext secrets are not allowed here',
+      'plenum.yaml:11:15: projects.trading.connections.a.port: invalid port: expected a whole number from 1 to 65535',
+      expect.stringMatching(
+        /^plenum.yaml:12:7: projects.trading.connections.b\/c: a connection ID must not contain "\/"/,
+      ),
+      'plenum.yaml:12:49: projects.trading.connections.b/c.extra.api_key: plaintext secrets are not allowed here',
+      'plenum.yaml:14:17: projects.trading.variables.my_token: plaintext secrets are not allowed here',
     ])
   })
 

@@ -59,8 +59,8 @@ describe('an override', () => {
 
   it.each([
     ['{ password: k4nary }', 'x.password'],
-    ['{ hots: h }', '"hots" is not known'],
-    ['{ hots: null }', 'null takes nothing away'],
+    ['{ hots: h }', 'unknown key "hots"'],
+    ['{ hots: null }', 'null has no effect here'],
     ['{ password: { env: UNSET } }', 'UNSET is not set'],
     ['[k4nary]', 'connections.x'],
   ])('%s is reported at its own line', (over, text) => {

@@ -37,7 +37,7 @@ describe('a project with a file of its own', () => {
     const [text, world] = ownFile('owner: me\nconnections:\n  a: { conn_type: http, password: { env: NOT_SET } }\n')
     const other = '  other:\n    variables: { a b: c }\n'
     expect(shownMessages(load(text + other, world))).toEqual([
-      'plenum.yaml:7:18: projects.other.variables.a b: a variable key may not hold " "',
+      'plenum.yaml:7:18: projects.other.variables.a b: a variable key must not contain " "',
       'projects/trading.yaml:3:35: projects.trading.connections.a.password: the environment variable NOT_SET is not set',
     ])
   })
@@ -58,7 +58,7 @@ describe('a project with a file of its own', () => {
 
     it('is told how to write the path when the file lies beside its own', () => {
       const [message] = messagesOf(load(text, { files: { ...files, '/hub/projects/key.txt': 'x' } }))
-      expect(message?.hint).toBe('relative paths begin at the folder of plenum.yaml: write projects/key.txt')
+      expect(message?.hint).toBe('use projects/key.txt instead (relative paths start at the folder of plenum.yaml)')
     })
   })
 })

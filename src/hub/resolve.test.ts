@@ -120,19 +120,24 @@ describe('a `file` reference', () => {
   })
 
   it.each([
-    ['a code page that is not named', '{ file: f }', latin, '/hub/f:1 is not UTF-8 text'],
-    ['UTF-16 without a byte order mark', '{ file: f }', Buffer.from('a\nb', 'utf16le'), '/hub/f:1 is not UTF-8 text'],
+    ['a code page that is not named', '{ file: f }', latin, '/hub/f:1 is not valid UTF-8 text'],
+    [
+      'UTF-16 without a byte order mark',
+      '{ file: f }',
+      Buffer.from('a\nb', 'utf16le'),
+      '/hub/f:1 is not valid UTF-8 text',
+    ],
     [
       'UTF-8 that plenum.yaml calls latin1',
       '{ file: f, encoding: latin1 }',
       Buffer.from('ä'),
-      '/hub/f is UTF-8, not latin1',
+      '/hub/f is encoded as UTF-8, not latin1',
     ],
     [
       'a byte for which the code page has no character',
       '{ file: f, encoding: latin1 }',
       Buffer.from([0x0a, 0x81]),
-      '/hub/f:2 is not latin1 text',
+      '/hub/f:2 is not valid latin1 text',
     ],
   ])('refuses %s', (_, reference, content, said) => {
     expect(failure(secret(reference), { files: { '/hub/f': content } }).message).toContain(said)
@@ -157,7 +162,7 @@ describe('an env file that is not UTF-8', () => {
     ['D', 3],
   ])('refuses %s, names the line, and does not ask a later file', (name, line) => {
     const { message } = failure(text(name), { files })
-    expect(message).toContain(`the environment variable ${name} in /hub/one.env:${line} is not UTF-8 text`)
+    expect(message).toContain(`the environment variable ${name} in /hub/one.env:${line} is not valid UTF-8 text`)
   })
 })
 
@@ -190,10 +195,10 @@ variables:
     expect(error.code).toBe('hub-unresolved')
     expect(error.message.split('\n')).toEqual([
       'plenum.yaml:8:7: projects.trading.connections.a.login: the environment variable ONE is not set',
-      'plenum.yaml:8:7: projects.trading.connections.a.password: the file of this reference cannot be read',
+      'plenum.yaml:8:7: projects.trading.connections.a.password: cannot read the referenced file',
       'plenum.yaml:10:7: projects.trading.secrets.s.k.e.y: the environment variable THREE is not set',
     ])
-    expect(error.hint).toBe('set the variables, or write them into .env')
+    expect(error.hint).toBe('set the environment variables, or add them to .env')
     expect(inspect(error, { depth: 9, showHidden: true })).not.toContain('planted-value')
   })
 
@@ -202,7 +207,7 @@ variables:
     const [first] = hub.entries
     if (first === undefined) throw new Error('no entry')
     expect(() => resolveEntry(first, { hub, ...sources({}) })).toThrow(
-      /ONE is not set\n.*password: the file of this reference cannot be read$/,
+      /ONE is not set\n.*password: cannot read the referenced file$/,
     )
   })
 })
@@ -223,7 +228,7 @@ describe('credentials of an environment', () => {
       { kind: 'file', path: '/hub/Planted9value' },
     ] as const)
       expect(() => resolveText(reference, { hub, ...world })).toThrow(
-        /^environments: the [a-z ]+ of this reference [a-z ]+$/,
+        /^environments: (?:the referenced environment variable is not set|cannot read the referenced file)$/,
       )
   })
 

@@ -16,49 +16,55 @@ describe('hints', () => {
     [
       'connections at the top',
       hub(`${HEAD}connections: {}`),
-      'connections belong below a project: projects: { my-project: { connections: … } }',
+      'move connections under a project: projects: { my-project: { connections: … } }',
     ],
     [
       'a URI that is none',
       project('connections:\n  a: { uri: x }'),
-      'type://login:password@host:port/schema?key=value, each part percent-encoded',
+      'use the format type://login:password@host:port/schema?key=value and percent-encode each part',
     ],
-    ['${NAME}', connection('host: "${DB_HOST}"'), 'write { env: DB_HOST }'],
-    ['${NAME} in a text', connection('host: "${DB_HOST}.x"'), 'make the whole text a variable, and write { env: … }'],
-    ['${name}', variable('a', '${planted}'), 'write { env: … }'],
+    ['${NAME}', connection('host: "${DB_HOST}"'), 'use { env: DB_HOST } instead'],
+    [
+      '${NAME} in a text',
+      connection('host: "${DB_HOST}.x"'),
+      'put the whole string in an environment variable and use { env: … }',
+    ],
+    ['${name}', variable('a', '${planted}'), 'use { env: … } instead'],
     [
       'a merge key',
       connection('"<<": x'),
       'merge keys are not supported: repeat the keys, or use an alias for a whole value',
     ],
-    ['a no-break space', `${HEAD}projects:\u00A0{}`, 'write a normal space instead'],
-    ['a login that is true', connection('login: true'), 'put it in quotes'],
-    ['data/ in a path', withVault('{ connections: data/airflow/connections }'), 'write airflow/connections'],
+    ['a no-break space', `${HEAD}projects:\u00A0{}`, 'replace it with a regular space'],
+    ['a login that is true', connection('login: true'), 'put the value in quotes'],
+    ['data/ in a path', withVault('{ connections: data/airflow/connections }'), 'use airflow/connections instead'],
     [
       'mount and data/ in a reference',
       secret('{ k: { vault: { path: secret/data/a/b, field: f } } }'),
-      'write a/b when that is not meant',
+      'did you mean a/b?',
     ],
-    ['a slash at the ends', withVault('{ mount: /secret/ }'), 'write secret'],
-    ['upper case', `${HEAD}projects: { Trading: { variables: { a: b } } }`, 'write trading'],
+    ['a slash at the ends', withVault('{ mount: /secret/ }'), 'use secret instead'],
+    ['upper case', `${HEAD}projects: { Trading: { variables: { a: b } } }`, 'use trading instead'],
   ])('for %s', (_, text, hint) => {
     expect(hintOf(text)).toBe(hint)
   })
 
   it('for a secret in clear propose a reference or { literal }, at a key that can have them', () => {
-    const reference = 'say where it comes from, for example  '
+    const reference = 'use a reference instead, for example  '
     expect(hintOf(connection('extra: { api_key: x }'))).toBe(
-      `${reference}api_key: { env: A_API_KEY }\nif it is not a secret:  api_key: { literal: … }`,
+      `${reference}api_key: { env: A_API_KEY }\nif it is not a secret, use  api_key: { literal: … }`,
     )
     expect(hintOf(variable('a', '{ b: { password: x } }'))).toBe(
-      `${reference}a: { env: A }\nif it is not a secret:  a: { literal: … }`,
+      `${reference}a: { env: A }\nif it is not a secret, use  a: { literal: … }`,
     )
   })
 
   it('for a missing variable name the env file that it can be written into', () => {
     const text = connection('login: { env: A }').replace('projects:', 'env_files: [.env]\nprojects:')
-    expect(hintOf(text, { files: { '/hub/.env': '' } })).toBe('set A, or write it into .env')
-    expect(hintOf(connection('login: { env: A }'))).toBe('set A, or name a file that has it:  env_files: [.env]')
+    expect(hintOf(text, { files: { '/hub/.env': '' } })).toBe('set A, or add it to .env')
+    expect(hintOf(connection('login: { env: A }'))).toBe(
+      'set A, or specify an env file that defines it:  env_files: [.env]',
+    )
   })
 })
 
@@ -70,9 +76,9 @@ describe('hints for files that are no text', () => {
 
   it('write the file reference in the form that is allowed at its place', () => {
     expect(hintFor(secret('{ k: { file: f } }'), latin)).toBe(
-      'for a file that is not text, such as a keytab:  { file: f, encoding: base64 }\nfor text of an old Windows editor:  { file: f, encoding: windows-1252 }',
+      'for a binary file, such as a keytab, use  { file: f, encoding: base64 }\nfor text saved by an old Windows editor, use  { file: f, encoding: windows-1252 }',
     )
-    const long = 'for a file that is not text, such as a keytab:  { file: { path: f, encoding: base64 } }'
+    const long = 'for a binary file, such as a keytab, use  { file: { path: f, encoding: base64 } }'
     expect(hintFor(variable('a', '{ file: f }'), mixed)).toBe(long)
     expect(hintFor(connection('extra: { x: { file: f } }'), mixed)).toBe(long)
   })
@@ -80,7 +86,7 @@ describe('hints for files that are no text', () => {
   it('have a command that saves a file as UTF-8, unless that would break its other lines', () => {
     const text = hub(`${HEAD}env_files: [.env]`)
     expect(hintFor(text, latin)).toContain('iconv -f windows-1252 -t utf-8 .env.old > .env && rm .env.old')
-    expect(hintFor(text, mixed)).toBe('the other lines are UTF-8: write this one in UTF-8 too')
+    expect(hintFor(text, mixed)).toBe('save this line as UTF-8, like the rest of the file')
   })
 })
 

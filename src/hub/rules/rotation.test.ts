@@ -24,12 +24,12 @@ it.each([
   ['cannot rotate', variable('a', `{ external: true, ${HAND} }`)],
   ['cannot rotate', connection(`external: true, ${HAND}`)],
   ['external entry', secret(`{ external: true, ${HAND} }`)],
-  ['old password back', connection(`password: { env: A }, ${HAND}`)],
-  ['old login back', connection(`login: a, ${KEPT}, ${TURNS}`)],
-  ['another connection', connection(`login: { prompt: a }, ${KEPT}, ${TURNS}`)],
-  ['need each other', connection(`${KEPT}, rotate: { by: postgres, admin: dba }`)],
-  ['need each other', connection(`${KEPT}, rotate: { by: command }`)],
-  ['every is missing or wrong', connection(`${KEPT}, rotate: { by: hand, every: 90 }`)],
+  ['restore the old password', connection(`password: { env: A }, ${HAND}`)],
+  ['restore the old login', connection(`login: a, ${KEPT}, ${TURNS}`)],
+  ['another declared connection', connection(`login: { prompt: a }, ${KEPT}, ${TURNS}`)],
+  ['`admin` and `users` must be used together', connection(`${KEPT}, rotate: { by: postgres, admin: dba }`)],
+  ['`by: command` and the `command` key must be used together', connection(`${KEPT}, rotate: { by: command }`)],
+  ['every is missing or invalid', connection(`${KEPT}, rotate: { by: hand, every: 90 }`)],
   ['Fernet', option('core.fernet_key', `{ value: { prompt: a }, ${HAND} }`)],
   [
     'b copies',
@@ -46,7 +46,9 @@ it("does not take an override of a uri for the operator's consent to a command",
   )
   const overrides =
     'environments: { dev: { vault: embedded, overrides: { trading: { connections: { a: { uri: "http://b" } } } } } }'
-  expect(shownMessages(load(text + overrides, world)).join()).toContain("a project's own file may not")
+  expect(shownMessages(load(text + overrides, world)).join()).toContain(
+    'a project file cannot specify a rotation command',
+  )
 })
 
 it.each([
@@ -59,6 +61,8 @@ it.each([
     `environments: { dev: { vault: embedded, overrides: { trading: { connections: { a: { ${over} } } } } } }`
   const [text, world] = team(keys)
   for (const hub of [text, text + overrides('port: 1')])
-    expect(shownMessages(load(hub, world)).join()).toContain("a project's own file may not")
+    expect(shownMessages(load(hub, world)).join()).toMatch(
+      /a project file(?: cannot specify a rotation command or admin|, the login of a rotated connection cannot be)/,
+    )
   expect(load(text + overrides(keys), { ...team('')[1], references: 'unchecked' }).kind).toBe('hub')
 })

@@ -47,13 +47,17 @@ describe('the file of a reserve', () => {
     const { folder, path, file } = plant('link')
     writeFileSync(join(folder, 'theirs'), 'theirs')
     symlinkSync(join(folder, 'theirs'), path)
-    expect(() => createBallast(file, BALLAST_PIECE).release()).toThrow('is no file of this user')
+    expect(() => createBallast(file, BALLAST_PIECE).release()).toThrow('must be a regular file owned by this user')
     expect(() => file.truncate(0)).toThrow('ELOOP')
     expect(readFileSync(join(folder, 'theirs'), 'utf8')).toBe('theirs')
     const linked = plant('hard-link')
     linkSync(join(folder, 'theirs'), linked.path)
-    expect(() => createBallast(linked.file, BALLAST_PIECE).release()).toThrow('is no file of this user')
-    expect(() => createBallast(linked.file, BALLAST_PIECE).remove()).toThrow('is no file of this user')
+    expect(() => createBallast(linked.file, BALLAST_PIECE).release()).toThrow(
+      'must be a regular file owned by this user',
+    )
+    expect(() => createBallast(linked.file, BALLAST_PIECE).remove()).toThrow(
+      'must be a regular file owned by this user',
+    )
     expect(readFileSync(join(folder, 'theirs'), 'utf8')).toBe('theirs')
   })
 

@@ -50,7 +50,7 @@ describe('a batch sink', () => {
     for (const outcome of outcomes) {
       expect(outcome).toMatchObject({
         status: 'rejected',
-        reason: { code: 'audit-write', message: 'cannot write it: gone' },
+        reason: { code: 'audit-write', message: 'cannot write to it: gone' },
       })
     }
     deliveries[1]?.finish()

@@ -42,17 +42,17 @@ describe('the settings of an audit device', () => {
     ['file', {}, 'file_path is required'],
     ['file', { file_path: 'a', mode: '0888' }, 'mode must be octal permission bits, for example 0600'],
     ['file', { file_path: 'a', mode: '4755' }, 'mode must be octal permission bits, for example 0600'],
-    ['file', { file_path: 'a', format: 'jsonx' }, 'only the format json is supported'],
+    ['file', { file_path: 'a', format: 'jsonx' }, 'only the json format is supported'],
     ['file', { file_path: 'a', hmac_accessor: 'maybe' }, 'error converting input for field "hmac_accessor"'],
     ['socket', {}, 'address is required'],
     ['socket', { address: 'localhost' }, 'address must be a host and a port'],
     ['socket', { address: 'localhost:0' }, 'address must be a host and a port'],
     ['socket', { address: 'localhost:70000' }, 'address must be a host and a port'],
     ['socket', { address: 'a:1', socket_type: 'tcp7' }, 'socket_type must be tcp, udp or unix'],
-    ['socket', { address: 'a:1', write_timeout: '0' }, 'write_timeout must be a duration above 0'],
-    ['socket', { address: 'a:1', write_timeout: 'soon' }, 'write_timeout must be a duration above 0'],
-    ['syslog', { facility: 'planted' }, 'facility must be one of syslog'],
-    ['syslog', { tag: 'two words' }, 'tag must be 1 to 64 letters'],
+    ['socket', { address: 'a:1', write_timeout: '0' }, 'write_timeout must be a duration greater than 0'],
+    ['socket', { address: 'a:1', write_timeout: 'soon' }, 'write_timeout must be a duration greater than 0'],
+    ['syslog', { facility: 'planted' }, 'facility must be a syslog facility'],
+    ['syslog', { tag: 'two words' }, 'tag must be 1 to 64 characters long and contain only letters'],
   ])('refuses %s %j', (type, options, text) => {
     expect(() => target(type, options)).toThrow(text)
   })

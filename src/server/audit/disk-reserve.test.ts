@@ -27,9 +27,9 @@ describe('the disk reserve', () => {
     const { clock, told, look } = plant([64, 63, 10, 64, 65, 1].map((mebibytes) => mebibytes * MIB))
     for (; clock.now < 6000; clock.now += 1000) look()
     expect(told).toEqual([
-      'only 63.0 MiB are free on the disk of the audit logs in /log: make room, a full disk refuses every request',
-      '64.0 MiB are free on the disk of the audit logs in /log again',
-      'only 1.0 MiB are free on the disk of the audit logs in /log: make room, a full disk refuses every request',
+      'only 63.0 MiB free on the disk for the audit logs in /log: free up space, because the server rejects every request when the disk is full',
+      'disk space has recovered: 64.0 MiB free on the disk for the audit logs in /log',
+      'only 1.0 MiB free on the disk for the audit logs in /log: free up space, because the server rejects every request when the disk is full',
     ])
   })
 
@@ -46,8 +46,8 @@ describe('the disk reserve', () => {
     const { clock, told, look } = plant([new Error('ENOSYS'), new Error('ENOSYS'), 100 * MIB])
     for (; clock.now < 3000; clock.now += 1000) look()
     expect(told).toEqual([
-      'cannot tell how much room the audit logs in /log have: ENOSYS',
-      '100.0 MiB are free on the disk of the audit logs in /log again',
+      'cannot check the free disk space for the audit logs in /log: ENOSYS',
+      'disk space has recovered: 100.0 MiB free on the disk for the audit logs in /log',
     ])
   })
 
@@ -58,7 +58,7 @@ describe('the disk reserve', () => {
       now: () => 0,
       report: ({ text }) => told.push(text),
     }).look()
-    expect(told).toEqual([expect.stringMatching(/^only \d+\.\d MiB are free/)])
+    expect(told).toEqual([expect.stringMatching(/^only \d+\.\d MiB free/)])
   })
 })
 
@@ -138,7 +138,7 @@ describe('a reserve that is held', () => {
     write(10)
     // The first piece is not used up yet.
     expect(file.size()).toBe(7 * BALLAST_PIECE)
-    expect(texts()).toEqual([expect.stringMatching(/^error: the disk .* is full: .* of which 1\.8 MiB are left/)])
+    expect(texts()).toEqual([expect.stringMatching(/^error: the disk .* is full, .* reserved space \(1\.8 MiB left\)/)])
     write(3 * BALLAST_PIECE)
     expect(file.size()).toBe(4 * BALLAST_PIECE)
     expect(texts()).toEqual([])
@@ -162,14 +162,14 @@ describe('a reserve that is held', () => {
     fill()
     write(100)
     await look()
-    expect(texts()).toEqual([
-      expect.stringContaining('is full'),
-      expect.stringMatching(/^warn: only 0\.2 MiB are free/),
-    ])
+    expect(texts()).toEqual([expect.stringContaining('is full'), expect.stringMatching(/^warn: only 0\.2 MiB free/)])
     empty()
     await look()
     expect(file.size()).toBe(8 * BALLAST_PIECE)
-    expect(texts()).toEqual([expect.stringContaining('again'), expect.stringMatching(/^info: .*is held again$/)])
+    expect(texts()).toEqual([
+      expect.stringContaining('disk space has recovered'),
+      expect.stringMatching(/^info: .*has been restored$/),
+    ])
   })
 
   it('is not taken where that would make the shortage', async () => {
@@ -199,7 +199,7 @@ describe('a reserve that is held', () => {
     })
     reserve.look()
     await new Promise(setImmediate)
-    expect(told).toEqual(['error: the reserve for the audit logs in /log cannot be held: EACCES'])
+    expect(told).toEqual(['error: cannot reserve disk space for the audit logs in /log: EACCES'])
     expect(() =>
       reserve.giveWay(() => {
         throw Object.assign(new Error('full'), { code: 'ENOSPC' })

@@ -33,7 +33,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
     // The new database has a default of its own, and one id with another value.
     stage.rows.set('airflow_db', 'default').set('a', 'other')
     const stop = await stopOf(pass(stage))
-    expect(stop.message).toContain('a database: the rows of 7 of 8 objects are gone')
+    expect(stop.message).toContain('a database: the rows of 7 of 8 synced entries are missing')
     expect(values(stage)).toEqual(asBefore())
     expect(writes(stage.since().asked)).toEqual([])
     expect(stage.vault.secrets.has('airflow_db')).toBe(false)
