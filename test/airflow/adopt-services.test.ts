@@ -104,9 +104,9 @@ it.each([
   [
     'fails if a DAG no longer loads',
     { 'dags/pit.py': dagWith('1', HIDDEN), 'dags/ore.py': dagWith('1', '', 'ore') },
-    /do not load now: pit/,
+    /no longer load: pit/,
   ],
-  ['fails if no DAG loads', { 'dags/pit.py': dagWith('1', 'import absent') }, /loads no DAG/],
+  ['fails if no DAG loads', { 'dags/pit.py': dagWith('1', 'import absent') }, /did not load any DAGs/],
 ])('with --airflow, adopt %s', async (_, dags, why) => {
   const [folder, options] = [project({ ...SMALL, ...dags }), { ...YES, airflow: pythonOf('3.3') }]
   const { adopted, left } = await adopt(folder, options)

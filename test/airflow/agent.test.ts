@@ -58,7 +58,7 @@ it('fails no task and serves no wrong value while Vault is dead', { timeout: 600
   const agent = startChild(process.execPath, hub.command(['agent']), { env: hub.env })
   onTestFinished(async () => void (await agent.stop()))
   const settings = JSON.parse((await hub.plenum(['airflow', 'config', 'json'])).out)
-  await expect.poll(() => agent.said(), { timeout: 60_000 }).toContain('serves plenum-night-airflow')
+  await expect.poll(() => agent.said(), { timeout: 60_000 }).toContain('serving plenum-night-airflow')
   const airflows = await Promise.all(AIRFLOW_LINES.map((line) => startDags(line, join(hub.folder, line), settings)))
 
   const vault = JSON.parse(readFileSync(join(hub.folder, '.plenum/server.json'), 'utf8'))
@@ -66,7 +66,7 @@ it('fails no task and serves no wrong value while Vault is dead', { timeout: 600
   process.kill(vault.pid, 'SIGKILL')
   const outage = wait(OUTAGE_MS)
   const before = airflows.map(({ got }) => got().length)
-  await expect.poll(() => agent.said(), { timeout: 30_000 }).toContain('Vault is away')
+  await expect.poll(() => agent.said(), { timeout: 30_000 }).toContain('Vault is unavailable')
   await wait(500)
   const knocks: number[] = []
   const counter = createServer(({ socket }) => {

@@ -243,7 +243,7 @@ describe.each(AIRFLOW_LINES)(`Airflow %s (seed ${SEED})`, (line) => {
       )
         return []
       // Airflow reads such a URI, but with a part of the password in another field.
-      if (reading.kind === 'lost' && reading.reason.includes('the password is cut off')) return []
+      if (reading.kind === 'lost' && reading.reason.includes('the password is truncated')) return []
       const type = secret['conn_type']
       // Whether Airflow returns a connection with such a type or not, it finds no hook for the type.
       if (reading.kind === 'lost' && type !== undefined && type !== null && typeof type !== 'string') return []

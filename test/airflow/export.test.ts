@@ -202,7 +202,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
         const wanted = {
           ...fieldsOf(row),
           ...(note.includes('description') ? { description: null } : {}),
-          ...(note.includes('capital letters in its type')
+          ...(note.includes('capital letters in the connection type')
             ? { conn_type: normalizeConnType((type ?? '').toLowerCase()) }
             : {}),
           ...(note.includes('a port of 0') && row.port === 0 ? { port: null } : {}),
@@ -237,7 +237,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
 
   it('connections.env: a note says where Airflow itself reads another host', () => {
     const different = read('connections.env').found.flatMap(({ id, data, notes }) => {
-      const isSaid = notes.some(({ text }) => text.startsWith('its host is stored exactly'))
+      const isSaid = notes.some(({ text }) => text.startsWith('the host is imported exactly'))
       const host = data.reveal()['host'] ?? ''
       const isOther = host !== (exported.hosts[id] ?? '')
       return isSaid === isOther ? [] : [{ id, host, theirs: exported.hosts[id], isSaid }]
@@ -271,17 +271,17 @@ function variableDifferences(row: VariableRow, ours: FoundEntry, keepsAll: boole
   const note = lossy(ours)
   const value = String(ours.data.reveal()['value'])
   const isSaid = {
-    json: note.includes('it is JSON') && meaning(value) === meaning(row.val),
-    quotes: note.includes('without quotes') && meaning(row.val) === JSON.stringify({ text: value }),
-    description: note.includes('no descriptions') && ours.description === undefined,
+    json: note.includes('reformatted this JSON value') && meaning(value) === meaning(row.val),
+    quotes: note.includes('its quotes are lost') && meaning(row.val) === JSON.stringify({ text: value }),
+    description: note.includes('does not export descriptions') && ours.description === undefined,
   }
   return [
     ...(value === row.val || isSaid.json || isSaid.quotes ? [] : ['has another value']),
     ...((ours.description ?? null) === emptyIsNone(row.description) || isSaid.description
       ? []
       : ['has another description']),
-    ...(keepsAll && /quotes|no descriptions/.test(note) ? ['is said to have lost what it has not'] : []),
-    ...(note.includes('it is JSON') && meaning(row.val) === undefined ? ['is no JSON'] : []),
+    ...(keepsAll && /quotes|does not export descriptions/.test(note) ? ['is said to have lost what it has not'] : []),
+    ...(note.includes('reformatted this JSON value') && meaning(row.val) === undefined ? ['is no JSON'] : []),
   ]
 }
 

@@ -86,7 +86,9 @@ describe('the role', () => {
 
     const policy = `path "${name}/*" { capabilities = ["read", "list"] }`
     await target.request('PUT', `sys/policies/acl/plenum-${name}-${PAGE}`, { body: { policy } })
-    expect(await hub.problems()).toContainEqual(expect.stringMatching(/catalog\/trading is allowed as role .*-page$/))
+    expect(await hub.problems()).toContainEqual(
+      expect.stringMatching(/role .*-page is unexpectedly allowed to .*catalog\/trading$/),
+    )
   })
 
   it('exists only while plenum.yaml asks for it, and is renewed and revoked like the others', async () => {
@@ -109,7 +111,7 @@ describe('the role', () => {
 
     await plenum(hub, ['revoke', `role:${PAGE}`, '--yes'])
     const revoked = await list(hub)
-    expect(revoked.error).toContain('Vault refused the login')
+    expect(revoked.error).toContain('Vault rejected the login')
     // More failed logins would lock the role.
     expect(revoked.requests).toEqual(['/v1/auth/approle/login'])
 

@@ -111,7 +111,9 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     const { folder, plenum } = hubFor(line, line)
     expect((await plenum('export', 'variables', '--out', 'variables.json')).status).toBe(0)
     const { stderr } = await plenum('export', 'connections', '--out', 'connections.json')
-    const named = [...stderr.matchAll(/^plenum: connection (\S+) was left out/gm)].map(([, one]) => `connection:${one}`)
+    const named = [...stderr.matchAll(/^plenum: connection (\S+) was not exported/gm)].map(
+      ([, one]) => `connection:${one}`,
+    )
     expect(named).toEqual(NOT_IMPORTED.toSorted())
     const { status, stdout } = await plenum('export', 'dotenv', '--out', 'all.env', '--json')
     expect(status).toBe(1)

@@ -183,7 +183,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     airflow.follow(...OFTEN)
     await airflow.arrive(one, broker, desk2Described, feed2)
     await airflow.commands.run('db', 'reset', '--yes')
-    expect(await airflow.says('objects are gone; nothing was written to Vault')).toBe(true)
+    expect(await airflow.says('synced entries are missing; nothing was written to Vault')).toBe(true)
     await airflow.arrive(one, broker, desk2Described, feed2)
     expect(await airflow.unfollow()).toBe(0)
 

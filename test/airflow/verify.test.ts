@@ -17,7 +17,7 @@ const KWARGS = join(work, '.plenum/credentials/dev/airflow/backend_kwargs.json')
 const VAULT_BACKEND = 'airflow.providers.hashicorp.secrets.vault.VaultBackend'
 /** An option of Airflow's own configuration, which Airflow reads from Vault. */
 const DATABASE = `sqlite:///${join(work, '100% of airflow.db')}`
-const FOUND = '3 of 3 look-ups give the same'
+const FOUND = '3 of 3 lookups return the same'
 let proxy: Server
 let proxyAddress: string
 
@@ -95,12 +95,12 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     [
       'a proxy that takes the requests for Vault',
       () => ({ HTTP_PROXY: proxyAddress }),
-      'HTTP_PROXY sends its requests for 127.0.0.1 to a proxy',
+      "HTTP_PROXY routes Airflow's requests for 127.0.0.1 through a proxy",
     ],
     [
       'airflow.cfg with another backend',
       () => ({ AIRFLOW_HOME: airflowHome(`other-${line}`, `[secrets]\nbackend = ${otherBackend}\n`) }),
-      `[secrets] backend in ${work}/other-${line}/airflow.cfg names ${otherBackend}, which is not VaultBackend`,
+      `[secrets] backend in ${work}/other-${line}/airflow.cfg selects the secrets backend ${otherBackend} instead of VaultBackend`,
     ],
     [
       'airflow.cfg with another path',
@@ -110,23 +110,25 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
           `[secrets]\nbackend = ${VAULT_BACKEND}\nbackend_kwargs_cmd = sed s,airflow/,elsewhere/, ${KWARGS}\n`,
         ),
       }),
-      `[secrets] backend_kwargs_cmd in ${work}/path-${line}/airflow.cfg has other keyword arguments than Plenum wrote: connections_path, variables_path`,
+      `[secrets] backend_kwargs_cmd in ${work}/path-${line}/airflow.cfg has keyword arguments that differ from those written by Plenum: connections_path, variables_path`,
     ],
     [
       'kwargs in the environment, which go before the command',
       () => ({ VAULT_TOKEN: 'unused', AIRFLOW__SECRETS__BACKEND_KWARGS: '{"mount_point": "secret"}' }),
-      'AIRFLOW__SECRETS__BACKEND_KWARGS has other keyword arguments than Plenum wrote: auth_type',
+      'AIRFLOW__SECRETS__BACKEND_KWARGS has keyword arguments that differ from those written by Plenum: auth_type',
     ],
   ])('fails for %s', async (_, environment, cause) => {
     const { status, out, errors } = await verify(line, environment())
-    expect(`${out}${errors}`).toContain('0 of 3 look-ups give the same')
+    expect(`${out}${errors}`).toContain('0 of 3 lookups return the same')
     expect(out).toContain(cause)
     expect(status).toBe(1)
   })
 
   it('names the setting that no backend can be built with', async () => {
     const { status, errors } = await verify(line, { AIRFLOW__SECRETS__BACKEND_KWARGS: "{'mount_point': 'planted'}" })
-    expect(errors).toMatch(/cannot be built: \w+, with the keyword arguments of AIRFLOW__SECRETS__BACKEND_KWARGS/)
+    expect(errors).toMatch(
+      /cannot create the secrets backend: \w+ \(keyword arguments from AIRFLOW__SECRETS__BACKEND_KWARGS/,
+    )
     expect(errors).not.toContain('planted')
     expect(status).toBe(1)
   })

@@ -60,7 +60,8 @@ describe('a store that cannot be opened', () => {
     {
       name: 'of a later version',
       spoil: ({ vault }) => overwrite(join(vault, 'store.json'), /"version":3/, '"version":7'),
-      message: /is of version 7, this Plenum knows versions 1 to 3: use the Plenum that wrote it, or a later one/,
+      message:
+        /has format version 7, but this version of Plenum supports 1 to 3: upgrade to the Plenum version that wrote it, or later/,
     },
     {
       name: 'whose store.json is damaged',
@@ -88,7 +89,7 @@ describe('a store that cannot be opened', () => {
         rmSync(vault, { recursive: true })
         writeFileSync(vault, 'x')
       },
-      message: /cannot be opened: ENOTDIR/,
+      message: /cannot open the store .*: ENOTDIR/,
     },
     {
       name: 'in a .plenum that is a file',
@@ -96,7 +97,7 @@ describe('a store that cannot be opened', () => {
         rmSync(run, { recursive: true })
         writeFileSync(run, 'x')
       },
-      message: /\.plenum'  \[system\]\n +there is a file where a folder is needed/,
+      message: /\.plenum'  \[system\]\n +expected a folder, but found a file/,
     },
     {
       name: 'whose audit file is a folder',
@@ -104,33 +105,33 @@ describe('a store that cannot be opened', () => {
         rmSync(join(run, 'audit.log'))
         mkdirSync(join(run, 'audit.log'))
       },
-      message: /cannot open the audit log .*\n +the server refuses what it cannot audit/,
+      message: /cannot open the audit log .*\n +check that .*the server rejects requests that it cannot audit/,
       opened: true,
     },
     {
       name: 'that was copied without its key',
       spoil: ({ unseal }) => rmSync(unseal, { recursive: true }),
-      message: /there is no key file .*\n +was `\.plenum` copied from elsewhere\?/,
+      message: /key file .* not found.*\n +if `\.plenum` was copied from another machine/,
     },
     {
       name: 'whose key file others can read',
       spoil: (place) => chmodSync(keyFile(place), 0o644),
-      message: /can be read by others than its owner.*chmod 600/,
+      message: /is accessible to other users.*chmod 600/,
     },
     {
       name: 'whose key file is damaged',
       spoil: (place) => writeFileSync(keyFile(place), 'nonsense'),
-      message: /is not a key file of this Plenum: put back/,
+      message: /is not a valid key file for this version of Plenum: restore/,
     },
     {
       name: 'whose key file is of another store',
       spoil: (place) => overwrite(keyFile(place), /"store":"......../, '"store":"00000000'),
-      message: /holds the key of another store: name the right file/,
+      message: /contains the key of a different store: specify the correct key file/,
     },
     {
       name: 'whose key file holds another key',
       spoil: (place) => overwrite(keyFile(place), /"key":"......../, '"key":"00000000'),
-      message: /does not open this store: put back the one that was written for it/,
+      message: /does not unseal this store: restore the store's original key file/,
     },
   ])('$name', async ({ spoil, message, opened = false }) => {
     const place = goodPlace()
@@ -207,7 +208,7 @@ describe('a server', () => {
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve))
     try {
       const port = String(portOf(other))
-      const message = /is taken by another process.*\n +see who has it/
+      const message = /is in use by another process.*\n +find the process/
       expectRefusal(await plenum(place, ['up', '--port', port, '-q']), { message })
       expectRefusal(await plenum(place, ['server', '--dev', '--port', port]), { message })
     } finally {
@@ -262,9 +263,9 @@ describe('a server', () => {
       const env = { VAULT_TOKEN: 'planted-token', VAULT_MAX_RETRIES: '0' }
       const at = `127.0.0.1:${portOf(other)}`
       const plain = await plenum(place, ['plan'], { env: { ...env, VAULT_ADDR: `http://${at}` } })
-      expectRefusal(plain, { message: /but not as a Vault does/ })
+      expectRefusal(plain, { message: /but the response does not appear to come from Vault/ })
       const tls = await plenum(place, ['plan'], { env: { ...env, VAULT_ADDR: `https://${at}` } })
-      expectRefusal(tls, { message: /the server does not speak TLS there/ })
+      expectRefusal(tls, { message: /the server does not use TLS on this port/ })
       expect(plain.stderr + tls.stderr).not.toContain('planted-token')
     } finally {
       other.close()
@@ -284,7 +285,7 @@ describe('a server', () => {
       expectRefusal(await ask('planted-token'), { message: /sealed|not initialized/i })
       const { keys } = await server.core.initialize({ shares: 1, threshold: 1 })
       expectRefusal(await ask('planted-token'), {
-        message: /Vault is sealed.*\n +ask Vault.s administrator to unseal it/,
+        message: /Vault is sealed.*\n +run `vault operator unseal`, or ask the Vault administrator/,
       })
       for (const key of keys) await server.core.unsealWithKey(key)
       expect(server.core.initialized).toBe(true)
@@ -293,7 +294,7 @@ describe('a server', () => {
     it('that the token is wrong', async () => {
       for (const args of [['plan'], ['apply', '--yes']]) {
         const ran = await ask('planted-token', args)
-        expectRefusal(ran, { message: /403 permission denied.*\n +`plenum whoami` shows whether your login is valid/ })
+        expectRefusal(ran, { message: /403 permission denied.*\n +run `plenum whoami` to check your login/ })
         expect(ran.stderr).not.toContain('planted-token')
       }
     })
@@ -313,7 +314,7 @@ describe('an output that goes away', () => {
     const { status, stderr } = await plenum(newPlace(), ['airflow', 'config', '-q'], { redirect: '> /dev/full' })
     expect([status, stderr]).toEqual([
       1,
-      'plenum: the output could not be written: ENOSPC: no space left on device, write  [system]\n',
+      'plenum: cannot write to standard output: ENOSPC: no space left on device, write  [system]\n',
     ])
   })
 })

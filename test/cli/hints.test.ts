@@ -156,7 +156,7 @@ describe('in another environment than dev', () => {
     ],
   ])('%s is repaired with --overwrite, as the message says', async (_, breakIt) => {
     const [place, said] = await broken(breakIt)
-    expect(said).toContain('with --overwrite')
+    expect(said).toContain('add --overwrite')
     const [apply = []] = commandsIn(said)
     await follow(place, [[...apply, '--overwrite']], TOKEN)
     expect((await plenum(place, staging, TOKEN)).status).toBe(0)
@@ -180,7 +180,9 @@ describe('on the embedded server', () => {
       const elsewhere = { env: { VAULT_ADDR: address, VAULT_TOKEN: 'root' } }
       const { stdout, stderr, status } = await plenum(place, ['verify'], elsewhere)
       expect([status, stdout]).toEqual([2, ''])
-      expect(stderr).toMatch(/VAULT_ADDR leads to another Vault than that of environment dev.*\n +unset it/)
+      expect(stderr).toMatch(
+        /VAULT_ADDR points to a Vault that does not belong to environment dev.*\n +unset VAULT_ADDR/,
+      )
       expect((await plenum(place, ['verify'])).status).toBe(0)
     })
   })
@@ -204,7 +206,7 @@ describe('on the embedded server', () => {
       const [down = [], up = []] = commandsIn(stderr)
       await follow(place, [down])
       await plenum(place, [...up, '--port', '0', '--detach'])
-      expect((await plenum(place, ['plan'])).stdout).toContain('Vault has no such field')
+      expect((await plenum(place, ['plan'])).stdout).toContain('which does not exist in Vault')
     })
   })
 })

@@ -46,7 +46,7 @@ describe('what the user may not do', () => {
         rmSync(run, { recursive: true })
         chownSync(hub, 0, 0)
       },
-      message: /EACCES: permission denied, mkdir '.*\.plenum'  \[system\]\n +see who owns it/,
+      message: /EACCES: permission denied, mkdir '.*\.plenum'  \[system\]\n +check the path's owner/,
     },
     {
       name: 'read plenum.yaml',
@@ -55,27 +55,27 @@ describe('what the user may not do', () => {
         chownSync(join(hub, 'plenum.yaml'), 0, 0)
         chmodSync(join(hub, 'plenum.yaml'), 0o600)
       },
-      message: /plenum\.yaml cannot be read: EACCES.*\n +see who owns it/,
+      message: /cannot read .*plenum\.yaml: EACCES.*\n +check the file's owner/,
     },
     {
       name: 'use a .plenum of somebody else',
       forbid: ({ run }) => chownSync(run, 0, 0),
-      message: /EPERM: operation not permitted, chmod '.*\.plenum'  \[system\]\n +see who owns it/,
+      message: /EPERM: operation not permitted, chmod '.*\.plenum'  \[system\]\n +check the path's owner/,
     },
     {
       name: 'write the audit file',
       forbid: ({ run }) => chownSync(join(run, 'audit.log'), 0, 0),
-      message: /cannot open the audit log .*EACCES.*\n +the server refuses what it cannot audit/,
+      message: /cannot open the audit log .*EACCES.*\n +check that .*the server rejects requests that it cannot audit/,
     },
     {
       name: 'open the store',
       forbid: ({ vault }) => chownSync(join(vault, 'data.mdb'), 0, 0),
-      message: /the store .* cannot be opened: .*this user owns/,
+      message: /cannot open the store .*: .*owned by the current user/,
     },
     {
       name: 'read the key',
       forbid: (place) => chownSync(keyFile(place), 0, 0),
-      message: /cannot read the key file .*EACCES.*\n +see who owns it/,
+      message: /cannot read the key file .*EACCES.*\n +check the key file's owner/,
     },
     {
       name: 'write a new key',
@@ -84,7 +84,7 @@ describe('what the user may not do', () => {
         rmSync(join(home, 'config'), { recursive: true })
         chownSync(home, 0, 0)
       },
-      message: /cannot write the key file .*EACCES.*\n +see who owns that folder/,
+      message: /cannot write the key file .*EACCES.*\n +check the owner of the key file's folder/,
     },
   ])('$name', async ({ args = UP, forbid, message }, { skip }) => {
     if (why !== undefined) skip(why)

@@ -33,7 +33,7 @@ it('an empty folder of authorities is blamed on VAULT_CAPATH', async () => {
   const folder = join(place.hub, 'authorities')
   mkdirSync(folder)
   const { stderr } = await plenum(place, ['plan'], { env: { VAULT_TOKEN: 'unused', VAULT_CAPATH: folder } })
-  expect(stderr).toMatch(/VAULT_CAPATH.*authorities holds no files/)
+  expect(stderr).toMatch(/VAULT_CAPATH.*authorities contains no files/)
 })
 
 it('an empty project map gives a warning', async () => {
@@ -41,5 +41,5 @@ it('an empty project map gives a warning', async () => {
   writeFileSync(join(place.hub, 'more.env'), 'AIRFLOW_VAR_C=d\n')
   writeFileSync(join(place.hub, 'map.yaml'), '')
   const { stderr } = await plenum(place, ['import', 'env-file', 'more.env', '--project-map', 'map.yaml', '--dry-run'])
-  expect(stderr).toContain('map.yaml has no rules')
+  expect(stderr).toContain('map.yaml contains no rules')
 })

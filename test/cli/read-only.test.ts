@@ -35,7 +35,7 @@ function filesOf({ hub }: Place): Map<string, string> {
 
 const LOOKS: readonly (readonly [string, readonly string[], RegExp])[] = [
   ['import --dry-run', ['import', 'env-file', '.env', '--dry-run'], /nothing was changed/],
-  ['import --check', ['import', 'env-file', '.env', '--check'], /no credentials of/],
+  ['import --check', ['import', 'env-file', '.env', '--check'], /no credentials for role/],
   ['import --undo --list', ['import', 'env-file', '.env', '--undo', '--list'], /plenum/],
 ]
 
@@ -56,7 +56,7 @@ describe('where there is no store', () => {
     // Vault has nothing yet that sync could follow.
     expect([ran.status, ran.stderr]).toEqual([
       1,
-      expect.stringContaining('`plenum apply` makes the KV version 2 mount'),
+      expect.stringContaining('run `plenum apply` to create the KV version 2 mount'),
     ])
     expect(filesOf(place)).toEqual(before)
   })

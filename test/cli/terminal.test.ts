@@ -108,7 +108,7 @@ describe('a terminal', () => {
 
   it('Ctrl-C ends `up` well: status 0, the data stays', async () => {
     const terminal = new Terminal('plenum up --port 0')
-    await terminal.shows(/Ctrl-C stops it, the data stays\./)
+    await terminal.shows(/Press Ctrl-C to stop the server\. Its data will not be deleted\./)
     expect((await plenum('plan')).stdout).toMatch(/^no changes/)
     terminal.press('C-c')
     await terminal.shows(/stopping\nstatus 0/)
@@ -137,7 +137,7 @@ describe('a terminal', () => {
     expect((await plenum('up', '--port', '0', '--detach', '-q')).status).toBe(0)
     declare('project_trading_day: tuesday')
     const terminal = new Terminal('plenum apply')
-    await terminal.shows(/Make 1 change to environment dev at http:\/\/127\.0\.0\.1:/)
+    await terminal.shows(/Apply 1 change to environment dev at http:\/\/127\.0\.0\.1:/)
     terminal.press('C-c')
     await terminal.shows(/nothing was changed\nstatus 1/)
     expect((await plenum('plan', '--exit-code')).status).toBe(3)
@@ -146,12 +146,12 @@ describe('a terminal', () => {
   it('`apply` asks: n changes nothing, y does it', async () => {
     declare('project_trading_day: tuesday')
     const no = new Terminal('plenum apply')
-    await no.shows(/Make 1 change/)
+    await no.shows(/Apply 1 change/)
     no.press('n')
     await no.shows(/nothing was changed\nstatus 1/)
     expect((await plenum('plan', '--exit-code')).status).toBe(3)
     const yes = new Terminal('plenum apply')
-    await yes.shows(/Make 1 change/)
+    await yes.shows(/Apply 1 change/)
     yes.press('y')
     await yes.shows(/1 of 1 changed: 1 variable \(.* s\)\nstatus 0/)
     expect((await plenum('plan', '--exit-code')).status).toBe(0)
@@ -167,7 +167,7 @@ describe('a terminal', () => {
     expect(terminal.text()).not.toContain('planted')
     expect((await plenum('plan', '--exit-code')).stdout).toMatch(/^no changes/)
     const before = await plenum('verify')
-    expect([before.status, before.stdout]).toEqual([0, expect.stringMatching(/^1 of 1 look-ups? resolves? /)])
+    expect([before.status, before.stdout]).toEqual([0, expect.stringMatching(/^1 of 1 Airflow lookups succeeded /)])
   })
 
   it('stores a paste whole, marked or not, and leaves nothing for the next prompt or the shell', async () => {
@@ -214,11 +214,11 @@ describe('a terminal', () => {
     )
     const terminal = new Terminal('plenum add connection snow')
     for (const [question = '', text] of [
-      ['Type', 'Snowflake'],
+      ['Connection type', 'Snowflake'],
       ['Schema', 'public'],
       ['Login', 'app'],
-      ['Private key', 'nowhere.p8'],
-      ['does not exist[^]*Private key', 'key.p8'],
+      ['private key PEM file', 'nowhere.p8'],
+      ['does not exist[^]*private key PEM file', 'key.p8'],
       ['Passphrase', 'planted-wrong'],
       ['Wrong passphrase', 'planted'],
       ['Account', 'acme'],
@@ -230,7 +230,7 @@ describe('a terminal', () => {
     await terminal.shows(/Add connection snow in dev\?/)
     declare('project_trading_day: sunday')
     terminal.press('Enter')
-    await terminal.shows(/edited at the same time[^]*Try again with what you typed\?/)
+    await terminal.shows(/changed on disk while this command was running[^]*Try again with what you typed\?/)
     terminal.press('Enter')
     await terminal.shows(/Try again[^]*Add connection snow in dev\?/)
     terminal.press('Enter')
@@ -246,7 +246,7 @@ describe('a terminal', () => {
     )
     const terminal = new Terminal('plenum set project_trading_eve')
     await terminal.answer('value of variable', 'friday')
-    await terminal.shows(/takes this value too[^]*Change variable/)
+    await terminal.shows(/also uses this value[^]*Change variable/)
     terminal.press('Enter')
     await terminal.shows(/Discard what you typed\?/)
     terminal.press('Enter')
@@ -294,11 +294,11 @@ describe('a terminal', () => {
     }
     await given.shows(/Unseal share 1 of 2/)
     type('planted-no-share')
-    await given.shows(/warning: share 1: this is no unseal share/)
+    await given.shows(/warning: share 1: not a valid unseal share/)
     type(shares[0] ?? '')
     await given.shows(/Unseal share 2 of 2/)
     type(shares[0] ?? '')
-    await given.shows(/warning: that share was given before/)
+    await given.shows(/warning: that share was already entered/)
     type(shares[1] ?? '')
     await given.shows(/^hvs\.\w{24}\n[^]*status 0/m)
     for (const secret of ['planted', ...shares.map((share) => share.slice(0, 20))])

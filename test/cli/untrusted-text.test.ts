@@ -87,7 +87,7 @@ it('doctor finds a committed password with a "/", and shows no part of it', asyn
     placeWith({ 'prod.env': 'AIRFLOW_CONN_DB=postgres://etl:12/canary@db.corp.net/sales\n' }),
     'doctor',
   )
-  expect(text).toContain('AIRFLOW_CONN_DB has a password in plaintext')
+  expect(text).toContain('AIRFLOW_CONN_DB contains a plaintext password')
   expect(text).not.toContain('canary')
 })
 
@@ -100,7 +100,7 @@ it.each(['env-file .env', 'compose compose.yaml'])(
       '.env': `A_KEY=-----BEGIN KEY-----\nCANARY=\nB_KEY=${'a'.repeat(76)}\ncaNary=\nC_KEY=${'a'.repeat(64)}\nEMPTY=\n`,
     })
     const text = await output(place, `import ${source} --dry-run`)
-    expect(text.match(/looks like the end of a value/g)).toHaveLength(2)
+    expect(text.match(/looks like the end of an unquoted multi-line value/g)).toHaveLength(2)
     expect(text).not.toMatch(/canary/i)
   },
 )

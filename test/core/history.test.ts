@@ -265,7 +265,7 @@ it.each(waysThat('refuses'))(
 it.each(waysThat('refuses'))('$way writes nothing if $refuses may not write the settings', async (way) => {
   const hub = await hubWith(way.from, 15, SETTINGS)
   await hub.signIn(way.refuses)
-  await expect(way.copy(hub)).rejects.toThrow(/may not|denied/)
+  await expect(way.copy(hub)).rejects.toThrow(/is not allowed to write the settings|denied/)
   expect((await hub.stored(way.to)).values).toEqual([])
 })
 

@@ -80,11 +80,11 @@ describe('a secret', () => {
       'value',
       'code',
     ])
-    expect(held.text).toContain('password goes back to the value of version 1, from PASSWORD in .env')
+    expect(held.text).toContain('password would revert to the value of version 1, from PASSWORD in .env')
     expect([await password(hub), await password(hub, 'follower')]).toEqual(['3', '3'])
 
     const forced = await apply(hub.folder, { overwrite: true })
-    expect(forced.text).toContain('password goes back to the value of version 1')
+    expect(forced.text).toContain('password would revert to the value of version 1')
     expect([forced.isApplied, await password(hub), await password(hub, 'follower')]).toEqual([true, 'leaked', 'leaked'])
     expect(await hub.pending('prod')).toEqual([])
   })
@@ -110,7 +110,7 @@ describe('a secret', () => {
     ])
       await hub.put('.env', uri(host, text)).apply('prod')
     const { text } = await apply(hub.put('.env', uri('c', 1)).folder)
-    expect(text).toContain('password goes back to the value of version 1, from URI in .env')
+    expect(text).toContain('password would revert to the value of version 1, from URI in .env')
   })
 
   it('does not come back with an entry that was removed, which may be declared again as it was', async () => {
@@ -130,7 +130,7 @@ describe('a secret', () => {
     await hub.set('prod', 'api_token', 'value', `${CANARY}-new`)
     const current = hub.text('.env')
     const { text, changes } = await apply(edit(hub.put('.env', envOf()), 'api_token', 'shop_token').folder)
-    expect(text).toContain('value goes back to the value of version 1 of api_token, from TOKEN in .env')
+    expect(text).toContain('value would revert to the value of version 1 of api_token, from TOKEN in .env')
     expect(changes).toEqual([])
     const renamed = await apply(hub.put('.env', current).folder)
     expect([renamed.isApplied, renamed.changes.length]).toEqual([true, 2])
@@ -139,7 +139,7 @@ describe('a secret', () => {
   it('is named beside the drift that an overwrite would undo', async () => {
     const hub = await applied()
     await hub.write('prod', 'api_token', 'x')
-    expect((await apply(hub.folder)).text).toContain('with --overwrite, value goes back to the value of version 1')
+    expect((await apply(hub.folder)).text).toContain('with --overwrite, value would revert to the value of version 1')
   })
 
   it('is held back by an import, which names its file', async () => {
@@ -150,7 +150,7 @@ describe('a secret', () => {
     }
     for (const text of ['leaked', 'new']) expect(await load(text)).toMatchObject({ status: 0 })
     const { status, stdout, stderr } = await load('leaked')
-    expect(stdout + stderr).toContain('password goes back to the value of version 1, from old.env:1')
+    expect(stdout + stderr).toContain('password would revert to the value of version 1, from old.env:1')
     expect([status, await password(hub)]).toEqual([1, 'new'])
   })
 })
@@ -161,7 +161,7 @@ describe('a revoked secret', () => {
     const stale = checkout(hub)
     await revokedAndGone(hub)
     const { text, isApplied } = await hub.as('ci', () => apply(stale))
-    expect(text).toContain('password goes back to a revoked value, from PASSWORD in .env')
+    expect(text).toContain('password would revert to a revoked value, from PASSWORD in .env')
     expect([isApplied, await password(hub)]).toEqual([false, 'new'])
     writeFileSync(join(stale, 'plenum.yaml'), hub.text().replaceAll('broker', 'dealer'))
     expect((await hub.as('ci', () => apply(stale))).drifted).toMatchObject([{ address: 'connection:dealer' }])
@@ -185,14 +185,14 @@ describe('a revoked secret', () => {
     await replace(hub, 'new')
     const { stderr } = await run(hub, 'revoke', 'broker', '--lift')
     expect(stderr).toContain(
-      'since it was revoked: extra.api_key of connection broker, password of connection follower\n',
+      'since they were revoked: extra.api_key of connection broker, password of connection follower\n',
     )
-    expect((await replace(hub, 'leaked')).notes).toContain('DANGER: this value of password was revoked')
+    expect((await replace(hub, 'leaked')).notes).toContain('DANGER: the new value of password was previously revoked')
   })
 
   it('is found in other entries, and keeps its id while it is revoked', async () => {
     const hub = await new TwoVaults(PROJECTS).put('.env', envOf({ CODE: 'leaked' })).apply('prod')
-    expect((await run(hub, 'revoke', 'broker')).stderr).toMatch(/still served as .*code of secret shop\/radio/)
+    expect((await run(hub, 'revoke', 'broker')).stderr).toMatch(/still in use as .*code of secret shop\/radio/)
     const { status, stderr } = await run(hub, 'rename', 'broker', 'dealer')
     expect([status, stderr]).toEqual([1, expect.stringContaining('[revocation-in-force]')])
   })
@@ -210,7 +210,7 @@ describe('a revoked secret', () => {
     await run(hub, 'revoke', 'shift')
     await edit(hub, 'night', 'day').apply('prod')
     const { text } = await apply(edit(hub, 'day', 'night').folder)
-    expect(text).toContain('value goes back to the revoked value of version 1')
+    expect(text).toContain('value would revert to the revoked value of version 1')
   })
 
   it("is known to a team's pipeline, which cannot read another team's digests", async () => {
@@ -279,7 +279,7 @@ describe('another field', () => {
     await hub.apply('prod')
     const held = await hub.as('ci', () => apply(pipeline))
     expect(held.drifted[0].returns).toMatchObject([{ field: 'extra.region' }, { field: 'host', reason: 'set' }])
-    expect(held.text).toContain('these files lack a change that `plenum set` made')
+    expect(held.text).toContain('your files are missing a change made with `plenum set`')
 
     writeFileSync(join(pipeline, 'plenum.yaml'), hub.text())
     expect(await hub.as('ci', () => apply(pipeline))).toMatchObject({ isApplied: true, changes: [] })
@@ -325,7 +325,9 @@ describe('a sample file', () => {
     hub.put('.env', '').put('.env.example', `${envOf()}PASSWORD=${value}\n`)
     const { blocked, isApplied } = await apply(hub.folder, { overwrite: true })
     expect(blocked).toMatchObject([
-      { text: 'password comes from PASSWORD in .env.example: a sample file never replaces a secret' },
+      {
+        text: 'password comes from PASSWORD in .env.example: Plenum never overwrites a secret with a value from a sample file',
+      },
     ])
     expect([isApplied, await password(hub)]).toEqual([false, 'leaked'])
     await hub.put('.env', envOf()).apply('dev')
@@ -342,7 +344,7 @@ describe('a promotion', () => {
     await replace(hub, 'new')
     const { steps } = (await hub.put('.env', envOf()).promote({ ids: ['broker'] })).plan
     expect(steps).toMatchObject([
-      { action: 'conflict', reason: 'password goes back to the value of version 1, from PASSWORD in .env' },
+      { action: 'conflict', reason: 'password would revert to the value of version 1, from PASSWORD in .env' },
     ])
     expect(await password(hub)).toBe('new')
   })
@@ -365,7 +367,7 @@ describe('a promotion', () => {
     await hub.promote({ ids: ['one'] })
     await hub.write('dev', 'api_token', 'abac')
     await hub.promoteLosing(3, 'outage', 'api_token')
-    const text = 'its promotion from dev was interrupted, so version 1 may be an old value'
+    const text = 'the promotion from dev was interrupted, so version 1 may be an old value'
     expect(await hub.pending('prod')).toMatchObject([{ address: 'variable:api_token', text }])
     const { status, stdout, stderr } = await run(hub, 'up')
     expect([status, (stdout + stderr).split(text).length - 1]).toEqual([1, 2])

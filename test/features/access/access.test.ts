@@ -157,22 +157,22 @@ it('finds exactly the unused grants, and no request of the log fails without the
 })
 
 it.each<[string, () => Record<string, string>]>([
-  ['begins only', () => ({ 'audit.log': traffic((day) => day < 89.9) })],
+  ['does not start until', () => ({ 'audit.log': traffic((day) => day < 89.9) })],
   ['ends at', () => ({ 'audit.log': traffic((day) => day > 0) })],
-  ['has nothing from', () => ({ 'audit.log': traffic((day) => Math.floor(day) !== 40) })],
-  ['has no request', () => ({ 'audit.log': '' })],
+  ['has no records from', () => ({ 'audit.log': traffic((day) => Math.floor(day) !== 40) })],
+  ['contains no requests', () => ({ 'audit.log': '' })],
+  ['a rotated file of', () => ({ 'audit.log': traffic((day) => day < 9), 'audit.log.2': traffic((day) => day >= 9) })],
+  ['has unreadable lines', () => ({ 'audit.log': `{"time\n${traffic()}` })],
+  ['audit device was disabled', () => ({ 'audit.log': traffic() + line(3, 'admin', 'delete', 'sys/audit/file') })],
   [
-    'lacks a rotated file',
-    () => ({ 'audit.log': traffic((day) => day < 9), 'audit.log.2': traffic((day) => day >= 9) }),
+    "does not refer to any of this Vault's mounts",
+    () => ({ 'audit.log': traffic().replaceAll('"path"', '"mount_accessor":"kv_0","path"') }),
   ],
-  ['cannot be read', () => ({ 'audit.log': `{"time\n${traffic()}` })],
-  ['turned off', () => ({ 'audit.log': traffic() + line(3, 'admin', 'delete', 'sys/audit/file') })],
-  ['names no mount', () => ({ 'audit.log': traffic().replaceAll('"path"', '"mount_accessor":"kv_0","path"') })],
 ])('calls nothing unused with the gap "%s"', async (gap, files) => {
   const done = await review(files())
   expect(done.gaps).toEqual([expect.stringContaining(gap)])
   expect(done.grants.filter(({ verdict }) => verdict === 'unused')).toEqual([])
-  expect(reportOf(done)).toContain('## Grants that can go\n\nNone.')
+  expect(reportOf(done)).toContain('## Grants that can be removed\n\nNone.')
 })
 
 it('knows that a group which was written by its id may have a new grant', async () => {
@@ -204,15 +204,15 @@ it("needs each node's whole log where standbys serve reads", async () => {
     progress() {},
   }
   expect((await surveyLogs({ holders: [], policies: new Map() }, survey)).gaps).toEqual([
-    'there are logs of 2 of the 3 nodes',
-    expect.stringContaining('b-audit.log begins only'),
+    'found audit logs for only 2 of the 3 nodes',
+    expect.stringContaining('b-audit.log does not start until'),
   ])
 })
 
 it('allows a declared silence, but never a late beginning', async () => {
   const log = traffic((day) => day < 89 && Math.floor(day) !== 40)
   expect((await review({ 'audit.log': log }, { maxSilence: 72 * HOUR })).gaps).toEqual([
-    expect.stringContaining('begins only'),
+    expect.stringContaining('does not start until'),
   ])
 })
 
@@ -282,7 +282,7 @@ it.each(['false', 'true'])("reads the server's own log with log_raw=%s, and pass
   ])
   const done = await reviewAccess(hub.open(), { ...agreeing(), auditLog: [file] })
   await hub.target.request('DELETE', `sys/audit/${raw}`)
-  expect(done.gaps).toEqual([expect.stringContaining('begins only')])
+  expect(done.gaps).toEqual([expect.stringContaining('does not start until')])
   expect(having(done, 'used')).toEqual([
     'wide: busy',
     'wide: create data/x/*',

@@ -73,7 +73,7 @@ it('adopts a hub with a dev server that is built, and lists what the repository 
   const wired = Object.keys(services).filter((name) => JSON.stringify(services[name]).includes('/run/plenum'))
   expect([services.vault, wired]).toEqual([undefined, ['airflow-webserver', 'airflow-scheduler', 'airflow-init']])
   expect(await whileUp(folder, 'add connection x --type http --host x --project trading --dry-run')).toContain(
-    'add -e compose',
+    'pass -e compose',
   )
 })
 
@@ -191,7 +191,7 @@ it("keeps a dev server that another service's code uses, and does not wire over 
     'compose.yaml': compose,
     'start.sh': 'export AIRFLOW__SECRETS__BACKEND=own.Backend\n',
   })
-  expect((await adopt(exported, DRY)).left[0]?.text).toContain('start.sh sets a secrets backend')
+  expect((await adopt(exported, DRY)).left[0]?.text).toContain('start.sh configures a secrets backend')
 })
 
 it('takes a compose file that another one includes for a part of that one', async () => {
@@ -330,13 +330,13 @@ it('ends with a numbered list and status 1 where it cannot wire, and with status
   expect([status, text]).toEqual([
     1,
     expect.stringMatching(
-      /\nNot adopted:\n {2}1\. Airflow does not read Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n$/,
+      /\nNot adopted:\n {2}1\. Airflow is not connected to Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n$/,
     ),
   ])
-  expect(text).not.toMatch(/Adopted\.|no result changes|verified/)
+  expect(text).not.toMatch(/Adopted\.|all results are the same|verified/)
   const skipped = await plenumIn(folder, 'adopt', '--yes', '--skip', 'wiring')
   expect(skipped).toEqual({
     status: 0,
-    text: expect.stringContaining('Skipped: wiring. Airflow does not read Vault yet.'),
+    text: expect.stringContaining('Skipped: wiring. Airflow is not connected to Vault yet.'),
   })
 })

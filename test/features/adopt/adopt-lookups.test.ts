@@ -83,8 +83,8 @@ it.each([
 const worker = (environment: string): string => `  worker:\n    ${IMAGE}\n    environment: { ${environment} }\n`
 
 it.each([
-  ['another value', 'AIRFLOW_VAR_TIDE_KEY: other', 'would get another value'],
-  ['none', 'TZ: UTC', 'worker does not get the variable tide_key today'],
+  ['another value', 'AIRFLOW_VAR_TIDE_KEY: other', 'would read a different value'],
+  ['none', 'TZ: UTC', 'worker currently cannot find the variable tide_key'],
 ])('leaves a value where a worker has %s, until the user accepts that', async (_, environment, why) => {
   const folder = project({ ...BASE, ...READS, 'compose.yaml': BASE['compose.yaml'] + worker(environment) })
   const done = await adopt(folder, QUICK)
@@ -98,7 +98,7 @@ it('imports nothing from an env file that Airflow does not get', async () => {
   const files = { '.env': BASE['.env'], 'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n` }
   const done = await adopt(project({ ...files, 'dags/pit.py': dagWith('Variable.get("tide_key", "x")') }), DRY)
   expect([idsOf(done), done.adopted]).toEqual([[], true])
-  expect(done.notes.map(({ text }) => text).join()).toContain('no Airflow service gets it')
+  expect(done.notes.map(({ text }) => text).join()).toContain('no Airflow service reads it')
 })
 
 it('imports the value that Airflow uses, where two sources differ', async () => {
@@ -114,7 +114,7 @@ it('does not let a stale .env replace what Airflow reads from Vault', async () =
   const again = await adopt(folder, QUICK)
   expect([again.status, again.notes.map(({ text }) => text).join()]).toEqual([
     'unchanged',
-    expect.stringContaining('Airflow gets another value from Vault'),
+    expect.stringContaining('Airflow already gets a different value from Vault'),
   ])
 })
 
@@ -181,7 +181,7 @@ it('takes no comment, test or other deployment for a reader, and warns of tests 
   expect(filesOf(folder)['.env']).not.toContain('kanary')
   expect(notes).toContainEqual({
     kind: 'tests',
-    text: expect.stringMatching(/tests\/test_pit\.py.*Vault's real values/),
+    text: expect.stringMatching(/tests\/test_pit\.py.*the real values from Vault/),
     commands: ['AIRFLOW__SECRETS__BACKEND= pytest'],
   })
   expect(notes.at(-1)?.text).toContain('compose.prod.yaml, deploy/pod.yaml')
@@ -218,7 +218,7 @@ it('imports no value that a script replaces when the service starts', async () =
 it('takes a service with an unknown command for one that runs DAGs', async () => {
   const compose = `${BASE['compose.yaml']}  gpu:\n    ${IMAGE}\n    command: /start.sh\n`
   const { left } = await adopt(project({ ...BASE, ...READS, 'compose.yaml': compose }), DRY)
-  expect(left[0]?.text).toContain('gpu does not get the variable tide_key today')
+  expect(left[0]?.text).toContain('gpu currently cannot find the variable tide_key')
 })
 
 it('repeats the choices of a run in the commands that it prints', async () => {
@@ -243,7 +243,7 @@ it('import --finish keeps the copy that a service without the backend reads', as
   const folder = project({ ...BASE, ...READS, 'compose.yaml': composeWith(BACKEND) + unwired })
   expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)
   expect((await plenumIn(folder, ...IMPORT, '--finish')).text).toContain(
-    'worker gets the variable tide_key from the environment',
+    'worker currently reads the variable tide_key from the environment',
   )
   expect(filesOf(folder)['.env']).toBe(BASE['.env'])
   writeFileSync(join(folder, 'compose.yaml'), composeWith(BACKEND))
@@ -255,6 +255,6 @@ it('import --finish keeps a variable that mounted code may ask for in a spelling
   const compose = `${composeWith(BACKEND)}    volumes: [./pipeline:/opt/airflow/dags]\n`
   const folder = project({ ...BASE, 'compose.yaml': compose, 'pipeline/pit.py': dagWith('Variable.get(f"{a}_KEY")') })
   expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)
-  expect((await plenumIn(folder, ...IMPORT, '--finish')).text).toContain('TIDE_KEY from the environment today')
+  expect((await plenumIn(folder, ...IMPORT, '--finish')).text).toContain('TIDE_KEY from the environment, but would')
   expect(readFileSync(join(folder, '.env'), 'utf8')).toBe(BASE['.env'])
 })

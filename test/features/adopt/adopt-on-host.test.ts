@@ -42,7 +42,7 @@ it('moves the values, takes the installed versions, and ends with `plenum run`',
   expect(files['.env']).not.toContain('kanary')
   expect(parse(files['plenum.yaml'] ?? '')).toMatchObject({ airflow: { version: '2.11', provider: '4.7.1' } })
   expect(filesOf(home)['bin/ran']).toBe('')
-  expect(proof?.findings.map(({ hint }) => hint)).toEqual([expect.stringMatching(/^start it with `plenum run/)])
+  expect(proof?.findings.map(({ hint }) => hint)).toEqual([expect.stringMatching(/^start Airflow with `plenum run/)])
   expect(await adopt(folder, options)).toMatchObject({ status: 'unchanged', adopted: true, next })
 
   appendFileSync(join(folder, '.env'), 'AIRFLOW_VAR_GATE_TOKEN=stale\n')
@@ -62,27 +62,32 @@ it('accepts a stopped server until `plenum up` has served it, and warns of old v
   const statuses = async () => [(await plenum('status')).status, (await plenum('verify')).status]
   expect(readFileSync(join(folder, '.plenum/started-by'), 'utf8')).toBe('run\n')
   expect(await statuses()).toEqual([0, 0])
-  expect((await plenum('verify')).text).toContain('makes 4 requests')
-  expect(await plenum('run -- true')).toMatchObject({ status: 0, text: expect.not.stringContaining('4 requests') })
+  expect((await plenum('verify')).text).toContain('makes 4 Vault requests')
+  expect(await plenum('run -- true')).toMatchObject({
+    status: 0,
+    text: expect.not.stringContaining('4 Vault requests'),
+  })
   expect((await plenum('doctor --no-tools')).text).toMatch(
     /^Airflow 2\.11[^]*Not checked: .* Airflow's database[^]*gitleaks did not run/,
   )
 
   expect((await plenum('adopt --undo --dry-run')).text).not.toContain('warning')
   await whileUp(folder, 'set gate_token --from-file .env --yes')
-  expect((await plenum('adopt --undo --dry-run')).text).toContain('Vault has a newer value of variable gate_token')
+  expect((await plenum('adopt --undo --dry-run')).text).toContain('Vault has a newer value for variable gate_token')
   await plenum('run -- true')
   expect(await statuses()).toEqual([1, 1])
 
   const oldRow = /still has a row for gate_token[^]*airflow variables delete gate_token[^]*`plenum uses gate_token`/
   expect(await plenum('remove gate_token')).toMatchObject({ status: 2, text: expect.stringMatching(oldRow) })
   expect((await plenum('rename gate_token gate --yes')).text).toMatch(oldRow)
-  expect((await plenum('adopt --undo --dry-run')).text).toContain('removed from Vault since adopt: variable gate_token')
+  expect((await plenum('adopt --undo --dry-run')).text).toContain(
+    'removed from Vault after the adoption: variable gate_token',
+  )
 })
 
 it.each<[string, Record<string, string>, Record<string, string>, NodeJS.ProcessEnv?]>([
-  ['lacks the provider', {}, virtualenv(null)],
-  ['start.sh starts it without Vault', { 'start.sh': '. ./.env\nexec airflow scheduler\n' }, virtualenv()],
+  ['does not have the HashiCorp provider', {}, virtualenv(null)],
+  ['start.sh starts Airflow without Vault', { 'start.sh': '. ./.env\nexec airflow scheduler\n' }, virtualenv()],
   ['runs in a container', { Dockerfile: 'FROM python:3.12\nCMD ["airflow"]\n' }, virtualenv()],
   ['another secrets backend', {}, virtualenv(), { AIRFLOW__SECRETS__BACKEND: OTHER_BACKEND }],
   [

@@ -91,9 +91,9 @@ it('keeps marks and line ends, and changes no file when one is edited during the
 })
 
 it.each([
-  ['another store', '    environment: [AIRFLOW__SECRETS__BACKEND=own.Backend]\n'],
-  ['shares an anchor', '    volumes: &all [./data:/data]\n  web:\n    image: nginx:1\n    volumes: *all\n'],
-  ["Vault's keys would be stored in it", `    volumes: ["${work}:/host"]\n`],
+  ['another secret store', '    environment: [AIRFLOW__SECRETS__BACKEND=own.Backend]\n'],
+  ['shares a YAML anchor', '    volumes: &all [./data:/data]\n  web:\n    image: nginx:1\n    volumes: *all\n'],
+  ["which would contain Vault's keys", `    volumes: ["${work}:/host"]\n`],
 ])('leaves settings, values and code where it says "%s"', async (why, lines) => {
   const folder = project({ ...SMALL, 'compose.yaml': SMALL['compose.yaml'] + lines })
   const { files, remarks } = await adopt(folder, { ...YES, dryRun: true })
@@ -166,7 +166,7 @@ it('edits the code of a repository that has DAGs alone, for the Airflow that its
   const after = filesOf(folder)
   expect(after['dags/a.py']).toContain('def tell():\n    URL = Variable.get("url")\n')
   expect(parse(after['plenum.yaml'] ?? '')).toMatchObject({ airflow: { version: '2.8' } })
-  expect(left[0]?.text).toContain('Airflow does not read Vault yet')
+  expect(left[0]?.text).toContain('Airflow is not connected to Vault yet')
   expect((await adopt(folder, YES)).status).toBe('unchanged')
   await undoAdoption(folder, YES)
   expect(filesOf(folder)).toEqual(before)
@@ -298,7 +298,9 @@ it.each(['there', 'missing'])('neither follows nor replaces a link to a file out
 it('says that it takes an airflow.cfg for old, and wires it when the version is given', async () => {
   const files = { 'airflow.cfg': '[core]\nkilled_task_cleanup_time = 60\n', 'dags/a.py': '' }
   const { left } = await adopt(project(files), { ...YES, skip: ['proof'] })
-  expect(left).toMatchObject([{ kind: 'wiring', text: expect.stringContaining('looks older than 2.7') }])
+  expect(left).toMatchObject([
+    { kind: 'wiring', text: expect.stringContaining('appears to be from before Airflow 2.7') },
+  ])
   expect((await adopt(project(files), { ...YES, skip: ['proof'], airflowVersion: '2.6.3' })).adopted).toBe(true)
 })
 
@@ -348,7 +350,7 @@ it('runs nothing of the project without a yes', async () => {
   onTestFinished(() => void vi.stubEnv('VIRTUAL_ENV', undefined))
 
   const dry = JSON.stringify(await adopt(folder, { ...YES, dryRun: true }))
-  expect(dry).toMatch(/will load the DAGs.*fernet_key_cmd was not run/)
+  expect(dry).toMatch(/will load the DAGs.*fernet_key_cmd was not approved/)
   expect(dry).not.toContain('kanary')
   const mayRun = vi.fn<typeof YES.mayRun>(async () => false)
   await adopt(folder, { ...YES, mayRun, skip: ['proof'] })

@@ -99,7 +99,7 @@ it('doctor --fix edits no file that is excluded', async () => {
 it('doctor --fix rewrites no file that git could not bring back', async () => {
   const folder = project({ ...FAULTY, '.gitignore': 'dags\n' })
   commit(folder)
-  await expect(fixFindings(folder, YES)).rejects.toThrow('git could not bring back dags/a.py')
+  await expect(fixFindings(folder, YES)).rejects.toThrow('cannot safely edit files that git does not track: dags/a.py')
 })
 
 it.each<[string, string, Record<string, string>]>([
@@ -125,16 +125,16 @@ it.each<[string, string, Record<string, string>]>([
 })
 
 it.each<[string, Record<string, string>]>([
-  ['may not start', { '.env': MISSPELT + KWARGS.replace('"token_path": "/kanary"', '"auth_type": "approle"') }],
-  ['may not start', { '.env': MISSPELT }],
+  ['may fail to start', { '.env': MISSPELT + KWARGS.replace('"token_path": "/kanary"', '"auth_type": "approle"') }],
+  ['may fail to start', { '.env': MISSPELT }],
   [
-    'would overrule',
+    'would override',
     { 'values.yaml': 'extraEnv: |\n  - { name: AIRFLOW__CORE__HIDE_SENSITIVE_VAR_CONN_FIELDS, value: "False" }\n' },
   ],
   ['already', { '.env': `${MISSPELT}AIRFLOW__SECRETS__BACKEND=own.Backend\n` }],
-  ['meant as a variable', { '.env': 'AIRFLOW_CONN_TIDE=postgres://u:$kanary@db/t\n' }],
+  ['intentional variable reference', { '.env': 'AIRFLOW_CONN_TIDE=postgres://u:$kanary@db/t\n' }],
   [
-    'set up with',
+    'initialized with',
     {
       '.env': 'DB_PASSWORD=pa$kanary\n',
       'compose.yaml': `${SMALL['compose.yaml']}  db: { image: "postgres:16", env_file: .env }\n`,
@@ -142,19 +142,19 @@ it.each<[string, Record<string, string>]>([
   ],
   ['which project', { 'plenum.yaml': HUB, 'dags/a.py': NEEDS_GLAZE }],
   [
-    'not be valid',
+    'would make plenum.yaml invalid',
     { 'plenum.yaml': `${HUB}    connections: { Glaze: { conn_type: http } }\n`, 'dags/pit.py': NEEDS_GLAZE },
   ],
-  ['nothing shows that', { 'prod/airflow.cfg': `[core]\nfernet_key = ${KEY}\n` }],
+  ['cannot confirm that', { 'prod/airflow.cfg': `[core]\nfernet_key = ${KEY}\n` }],
   [
-    'has another',
+    'already sets a different',
     {
       'airflow.cfg': `[core]\nfernet_key = ${KEY}\n`,
       'compose.yaml': composeWith(`AIRFLOW__CORE__FERNET_KEY: \${AIRFLOW__CORE__FERNET_KEY:-${KEY.toUpperCase()}}`),
     },
   ],
   [
-    'find no connection',
+    'fail to load any connection',
     {
       'compose.yaml': EMPTY_KEY.replace(IMAGE, 'build: .'),
       'requirements.txt': 'apache-airflow==2.11.2\ncryptography\n',

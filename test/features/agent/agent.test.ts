@@ -69,7 +69,7 @@ async function newWorker({ onTestFinished }: TestContext) {
       expect(child.said()).not.toContain(CANARY)
     })
     const says = (part: string | RegExp) => soon(() => expect(child.said()).toMatch(part))
-    await says(/serves plenum-|cannot listen/)
+    await says(/serving plenum-|cannot listen/)
     const kill = async () => {
       child.process.kill('SIGKILL')
       await once(child.process, 'close')
@@ -108,7 +108,7 @@ it.concurrent('refuses in an outage what was taken away before it, although no c
   link.seen = []
   await soon(() => expect(link.seen.filter((url) => url.endsWith(KEY)).length).toBeGreaterThan(2))
   link.isAway = true
-  await agent.says('Vault is away')
+  await agent.says('Vault is unavailable')
   const all = [KEY, BROKER, SYMBOLS, `${KEY}?version=1`, 'variables/trading/other']
   expect(await statuses(...all)).toEqual([200, 403, 404, 503, 503])
   await agent.kill()
@@ -120,7 +120,7 @@ it.concurrent('refuses in an outage what was taken away before it, although no c
     data: { data: { value: CANARY } },
     warnings: [expect.stringContaining(`${old.age} s old`)],
   })
-  await again.says(`${KEY} as it was`)
+  await again.says(`${KEY} from the cache`)
   expect(await again.stop()).toBe(0)
   expect(readFileSync(join(worker, String(stores()[0])), 'latin1')).not.toMatch(/planted|trading/)
 
@@ -139,7 +139,7 @@ it.concurrent('follows a renewed secret-id, drops everything of a revoked role, 
   // The agent may have logged in between the deny and the end of its secret-id. Another id makes it try at once.
   appendFileSync(join(worker, 'secret_id'), '0')
   await ask(SYMBOLS)
-  await agent.says('dropped all')
+  await agent.says('has cleared its cache')
   expect(JSON.parse((await ask('/v1/sys/health')).text).agent).toMatchObject({ vault: 'shut-out', kept: 0 })
   await agent.kill()
   link.isAway = true
@@ -147,7 +147,7 @@ it.concurrent('follows a renewed secret-id, drops everything of a revoked role, 
   expect(await statuses(KEY)).toEqual([503])
   link.seen = []
   link.isAway = false
-  await again.says('dropped all')
+  await again.says('has cleared its cache')
   await new Promise((resolve) => setTimeout(resolve, 3000))
   expect([await statuses(KEY), logins()]).toEqual([[403], 1])
 
@@ -160,7 +160,7 @@ it.concurrent('follows a renewed secret-id, drops everything of a revoked role, 
 it.concurrent('passes on reads alone, answers no browser, and does not start twice', async (context) => {
   const { hub, port, link, start, ask } = await newWorker(context)
   await (await start()).says('every user')
-  await (await start()).says('runs already')
+  await (await start()).says('already in use, possibly by another agent')
   link.seen = []
   const withHeader = (name: string, value: string) => ({
     headers: { 'x-vault-token': hub.target.token, [name]: value },
@@ -199,17 +199,17 @@ embeddedOnly(() => {
     const args = ['--socket', socketPath]
     const first = await start({ args })
     expect(statSync(socketPath).mode & 0o777).toBe(0o600)
-    await (await start({ args })).says('runs already')
+    await (await start({ args })).says('already in use, possibly by another agent')
     expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
     await soon(() => expect(stores()).toHaveLength(1))
     await first.kill()
 
     const full = await start({ args: [...args, '--socket-mode', '660'], shell: 'ulimit -f 0;' })
-    await full.says('serves from memory')
+    await full.says('the cache is only in memory')
     expect([statSync(socketPath).mode & 0o777, stores()]).toEqual([0o660, []])
     await ask(KEY, { socketPath })
     link.isAway = true
-    await full.says('Vault is away')
+    await full.says('Vault is unavailable')
     expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
   })
 })

@@ -80,7 +80,7 @@ it('shuts out again what came after the backup, and only that, when the store an
   expect(said).toContain('the revocation log is complete only up to')
   expect(said).toContain('an apply would write them again')
   expect(said).toContain('airflow has no secret ID left')
-  expect(said.match(/(?<=shut out again: ).*/g)).toEqual([
+  expect(said.match(/(?<=blocked again: ).*/g)).toEqual([
     'person:victim was revoked',
     'role:project-trading was revoked',
     'variable:project_trading_token was revoked',
@@ -118,7 +118,7 @@ it('stays red after a no or an interrupt, until a second run has shut out what o
     return true
   }
   await expect(restoreBackup(open(), { ...how, replace: true, approve, signal: stop.signal })).rejects.toThrow('abort')
-  expect(await run('verify', 1)).toContain('a restore is not finished')
+  expect(await run('verify', 1)).toContain('a restore has not finished')
   expect(await restoreBackup(open(), { ...how, approve: async () => false })).toMatchObject({
     shutOut: [{ what: 'role:project-trading was revoked', state: 'open', reason: 'declined' }],
     unfinished: expect.any(String),
@@ -139,12 +139,12 @@ it('stays red after a no or an interrupt, until a second run has shut out what o
   rmSync(log)
   await inVault((client) => writeValues(client, REPORT, 1, 1))
 
-  expect(await run('up --port 0 --detach', 1)).toContain('a restore is not finished')
+  expect(await run('up --port 0 --detach', 1)).toContain('a restore has not finished')
   expect(await run('monitor --once', 1)).toContain('PlenumRestoreUnfinished')
   await run(restore, 2)
   expect(await run(`${restore} --replace --yes`)).toMatch(
     new RegExp(
-      `resuming the unfinished restore of ${name}[^]*is missing: only Vault's[^]*shut out again: role:project-trading`,
+      `resuming the unfinished restore of ${name}[^]*is missing: only the copies in Vault[^]*blocked again: role:project-trading`,
     ),
   )
   expect(await inVault((client) => valuesOf(client, REPORT))).toEqual([1])
@@ -182,7 +182,7 @@ it('says when the log is missing or damaged, and lets it do nothing but take acc
   const gaps = (text: string) => [expect.stringContaining(`is ${text}: anything that was revoked`)]
   expect((await restore()).revocationLog).toEqual({ file: 'damaged', knownUntil: null, gaps: gaps('damaged') })
   await takeBackup(open(), how)
-  expect(warnings.at(-1)).toMatchObject({ text: expect.stringContaining('was damaged, and is rebuilt') })
+  expect(warnings.at(-1)).toMatchObject({ text: expect.stringContaining('was damaged and has been rebuilt') })
   expect(existsSync(`${log}.damaged`)).toBe(true)
   rmSync(log)
   expect((await restore()).revocationLog).toEqual({ file: 'missing', knownUntil: null, gaps: gaps('missing') })
@@ -192,7 +192,7 @@ it('revokes although no destination responds, and logs it with the next backup',
   const { how, warnings, open, run, inVault } = await running()
   await takeBackup(open(), how)
   renameSync(how.place, `${how.place}.unmounted`)
-  expect(await run('revoke role:airflow --yes')).toContain('not in the revocation log beside the backups yet')
+  expect(await run('revoke role:airflow --yes')).toContain('not yet in the revocation log stored with the backups')
   expect(existsSync(how.place)).toBe(false)
   renameSync(`${how.place}.unmounted`, how.place)
   await takeBackup(open(), how)
@@ -210,7 +210,10 @@ it('revokes although no destination responds, and logs it with the next backup',
 
   silentServer.close().closeAllConnections()
   const retired = await run(`credentials retire ci sync --machine ${hostname()} --yes`)
-  expect([retired.match(/destroy secret ID/g)?.length, retired.match(/revocation-unlogged/g)?.length]).toEqual([2, 1])
+  expect([
+    retired.match(/permanently revoke secret ID/g)?.length,
+    retired.match(/revocation-unlogged/g)?.length,
+  ]).toEqual([2, 1])
 })
 
 it('names stale and untested entries after a restore of one entry or of all, and revokes a restored value again', async () => {
@@ -223,13 +226,15 @@ it('names stale and untested entries after a restore of one entry or of all, and
   writeFileSync(join(place.hub, 'provider.sh'), provider)
   await run('rotate tide --yes --after 0s')
   await takeBackup(open(), how)
-  expect(await run(`${restore} --entry tide --yes`)).toContain('variable tide works at its provider')
+  expect(await run(`${restore} --entry tide --yes`)).toContain(
+    'variable tide was tested against its provider and works',
+  )
   await run('revoke tide --yes')
   await run('revoke tide --lift --yes')
   const current = readFileSync(join(place.hub, 'key'), 'utf8')
 
   const ofOne = await run(`${restore} --entry tide --yes`)
-  expect(ofOne).toMatch(/shut out again: variable:tide was revoked[^]*variable tide is stale/)
+  expect(ofOne).toMatch(/blocked again: variable:tide was revoked[^]*variable tide is stale/)
   expect(ofOne).not.toContain('manual')
   await run('down')
   expect(await run(`${restore} --replace --yes`)).toMatch(/variable tide is stale[^]*variable manual was not tested/)

@@ -126,7 +126,7 @@ it('backs up although files cannot be fetched, reports them, and neither counts 
   expect(removed).toEqual([names[1]])
   expect(warnings).toMatchObject(denied.toReversed().map((file) => ({ text: expect.stringContaining(file) })))
   expect(await run('list --from s3://safe')).toMatchObject({ status: 1, stderr: expect.stringContaining('2 of 4') })
-  await expect(findBackup(hub, how)).rejects.toThrow('the newest backup is unknown')
+  await expect(findBackup(hub, how)).rejects.toThrow('cannot determine the newest backup')
   denied.length = 0
   expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([backup.name, names[3], names[2], names[0]])
 })
@@ -139,7 +139,7 @@ it('says what pruning did: only a delete marker, or nothing', async () => {
   mayDelete = true
   const { stdout, stderr } = await backup('--keep 1 --json')
   expect(JSON.parse(stdout).retained).toContain(name)
-  expect(stderr).toMatch(new RegExp(`marked ${name} as deleted.*keeps their data`, 's'))
+  expect(stderr).toMatch(new RegExp(`marked ${name} as deleted.*the data of deleted backups remains`, 's'))
   expect(stderr).not.toContain('removed')
 })
 
@@ -151,7 +151,10 @@ it('warns when the recorded backup is gone, and not after retention has removed 
   expect((await run('list --from s3://safe')).stderr).not.toContain('gone')
   const { name } = (await takeBackup(hub, how)).backup
   objects.clear()
-  const gone = { status: 0, stderr: expect.stringMatching(new RegExp(`${name}.* is gone.*delete markers`, 's')) }
+  const gone = {
+    status: 0,
+    stderr: expect.stringMatching(new RegExp(`${name}.* is missing from.*delete markers`, 's')),
+  }
   expect(await run('list --from s3://safe/')).toMatchObject(gone)
   expect((await run('list --from s3://safe/other')).stderr).not.toContain('gone')
   expect(await backup('--keep 1')).toMatchObject(gone)
@@ -159,7 +162,7 @@ it('warns when the recorded backup is gone, and not after retention has removed 
 
 it('writes a unit that requires the file with the keys', async () => {
   const { folder, backup } = await setUp(() => undefined)
-  expect((await backup('--schedule systemd')).stderr).toContain('fails without AWS_ACCESS_KEY_ID')
+  expect((await backup('--schedule systemd')).stderr).toContain('will fail without AWS_ACCESS_KEY_ID')
   expect(readFileSync(join(folder, 'schedule/plenum-backup-demo-dev.service'), 'utf8')).toContain(
     'EnvironmentFile=/etc',
   )

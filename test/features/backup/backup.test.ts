@@ -63,7 +63,7 @@ it('brings back one entry of a week ago with its history, and changes nothing el
   const asked = { ...how, entry, at: Date.now() - 7 * DAY }
   await restoreBackup(hub, { ...asked, approve: async () => false })
   expect(await inVault((client) => allBut(client, ''))).toEqual(all)
-  expect((await restoreBackup(hub, asked)).notes[0]).toContain('version 2 is deleted')
+  expect((await restoreBackup(hub, asked)).notes[0]).toContain('skipped version 2, which is marked as deleted')
   expect((await restoreBackup(hub, asked)).outcome).toBe('unchanged')
   expect(await inVault((client) => valuesOf(client, REPORT))).toEqual([5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 1, 3, 4])
   expect(await inVault((client) => allBut(client, REPORT))).toEqual(others)
@@ -100,7 +100,9 @@ it('removes the oldest, but not the proven one, one of another store, or what it
   expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([last.name, proven.name, foreign])
   expect(readdirSync(how.place)).toHaveLength(7)
   expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-format' }))
-  await expect(takeBackup(hub, { ...how, keep: 1, prove: true, seal: 'absent' })).rejects.toThrow('no key file')
+  await expect(takeBackup(hub, { ...how, keep: 1, prove: true, seal: 'absent' })).rejects.toThrow(
+    /key file .* not found/,
+  )
   expect(readdirSync(how.place)).toHaveLength(9)
 })
 
@@ -112,7 +114,7 @@ it('chooses among the backups of the running store, and asks for a name if it ha
   await withVault({ hub, port: 0, observer: silent, work: async () => undefined })
   const mistake = await take()
   expect(warnings.find(({ code }) => code === 'backup-incomplete')).toMatchObject({
-    text: expect.stringMatching(/lacks (\d) of \1 declared entries: .*project_trading_key/),
+    text: expect.stringMatching(/is missing (\d) of \1 declared entries: .*project_trading_key/),
   })
   await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toMatchObject({
     code: 'backup-ambiguous',
@@ -124,14 +126,16 @@ it('chooses among the backups of the running store, and asks for a name if it ha
   rmSync(hub.run.vault, { recursive: true })
   await expect(restoreBackup(hub, how)).rejects.toMatchObject({ code: 'backup-ambiguous' })
   await withVault({ hub, port: 0, observer: silent, work: async () => undefined })
-  await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toThrow('none of the running one')
+  await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toThrow(
+    'none of the backups is from the one now running',
+  )
   expect((await restoreBackup(hub, { ...how, name: real, replace: true })).outcome).toBe('restored')
 
   expect((await restoreBackup(hub, { ...how, replace: true })).name).toBe(real)
   expect((await proveBackup(hub, how)).name).toBe(real)
-  expect(warnings.at(-1)).toMatchObject({ text: expect.stringContaining('has backups of 2 stores') })
+  expect(warnings.at(-1)).toMatchObject({ text: expect.stringContaining('contains backups of 2 stores') })
   const { stdout } = await plenum(place, ['backup', 'list', '--from', how.place])
-  expect(stdout).toMatch(new RegExp(`^${mistake} .*; LACKS .*; of ANOTHER store \\S+\n${real} .*; of store `))
+  expect(stdout).toMatch(new RegExp(`^${mistake} .*; MISSING .*; from ANOTHER store \\S+\n${real} .*; from store `))
 })
 
 it("does not count old versions of Plenum's own record as gone", async () => {
@@ -157,9 +161,9 @@ it('counts no backup whose file is missing, cut off or altered', async () => {
   truncateSync(cut, 1000)
   rmSync(proven)
   const { status, stdout } = await list()
-  expect([status, stdout.match(/cut off|altered|missing|\w*proven/g)]).toEqual([
+  expect([status, stdout.match(/cut off|altered|missing|\w*verified/g)]).toEqual([
     1,
-    ['cut off', 'altered', 'unproven', 'missing'],
+    ['cut off', 'altered', 'unverified', 'missing'],
   ])
   expect(await alerts()).toEqual([
     expect.stringMatching(/^PlenumBackupOld: .* is cut off$/),
@@ -183,7 +187,7 @@ it.each([400, -400])('is not misled by a backup that was taken with a clock %i d
   expect((await findBackup(hub, how)).name).toBe(wrong)
   expect((await findBackup(hub, { ...how, at: Date.now() })).name).toBe(second)
 
-  await expect(take({ prove: true, seal: 'absent' })).rejects.toThrow('no key file')
+  await expect(take({ prove: true, seal: 'absent' })).rejects.toThrow(/key file .* not found/)
   expect(await alerts()).toEqual([expect.stringContaining('PlenumBackupProofFailed')])
   const { backup, removed } = await takeBackup(hub, { ...how, keep: 2, prove: true })
   expect(removed).toEqual([wrong, second, first])
@@ -242,7 +246,7 @@ it('tells a missing, unreadable or altered version from what was written since',
   expect(faults.sort()).toEqual([
     'version 1 of new is missing',
     `version 2 of ${REPORT} cannot be read`,
-    `version 3 of ${REPORT} has another value`,
+    `version 3 of ${REPORT} has a different value`,
   ])
 })
 
@@ -261,7 +265,7 @@ it('backs up a running hub from the command line, and restores it where nothing 
   expect(taken.stderr).toMatch(/not in the backup: the unseal key[^]*--seal/)
   expect(taken.stdout + taken.stderr + textsIn(how.place)).not.toContain(CANARY)
   for (const name of readdirSync(how.place)) expect(statSync(join(how.place, name)).mode & 0o77).toBe(0)
-  await expect(restoreBackup(hub, how)).rejects.toThrow('has a store already')
+  await expect(restoreBackup(hub, how)).rejects.toThrow('already has a store')
   expect(existsSync((await restoreBackup(hub, { ...how, replace: true })).before ?? '')).toBe(true)
 
   const seal = join(place.home, 'kept.json')

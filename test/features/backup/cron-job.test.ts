@@ -49,9 +49,9 @@ it.each([
 })
 
 it.each([
-  ['--to /', 'cannot have a volume at /'],
-  ['--to /tmp/', 'cannot have a volume at /tmp'],
-  ['--to /usr/backups', 'cannot have a volume at /usr/backups'],
+  ['--to /', "cannot mount the CronJob's volume at /"],
+  ['--to /tmp/', "cannot mount the CronJob's volume at /tmp"],
+  ['--to /usr/backups', "cannot mount the CronJob's volume at /usr/backups"],
   ['--to /backups --namespace Jobs', 'lower-case'],
 ])('refuses %s, and writes nothing', async (words, message) => {
   expect(await schedule(words)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) })
@@ -60,22 +60,22 @@ it.each([
 
 it.each(['', ' --schedule cron'])("does not take --namespace%s for Vault's namespace", async (more) => {
   const ran = await backup(`--to backups --namespace team${more}`)
-  expect(ran).toMatchObject({ status: 2, stderr: expect.stringContaining('--namespace needs --schedule') })
+  expect(ran).toMatchObject({ status: 2, stderr: expect.stringContaining('--namespace requires --schedule') })
 })
 
 it('keeps the stored login of a job without --namespace, and does not connect', async () => {
   declare(POD_LOGIN)
   const { status, stderr } = await schedule('--to s3://backups/plenum', { AWS_REGION: 'eu-west-1' })
   expect([status, pod().serviceAccountName, claims()]).toEqual([0, undefined, ['plenum-hub']])
-  expect(stderr).toContain('add --namespace')
-  expect(stderr).toContain('does not get AWS_REGION')
+  expect(stderr).toContain('pass --namespace')
+  expect(stderr).toContain('does not inherit AWS_REGION')
 })
 
 it("warns of Airflow's own namespace, and writes no job whose role it cannot write", async () => {
   declare(POD_LOGIN)
   const { status, stderr } = await schedule('--to s3://backups/plenum --namespace airflow')
   expect([status, existsSync(join(folder, 'schedule'))]).toEqual([1, false])
-  expect(stderr).toContain('whoever may create pods there')
+  expect(stderr).toContain('anyone who can create pods there')
   expect(stderr).toContain('not logged in')
 })
 

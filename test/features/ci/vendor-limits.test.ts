@@ -49,8 +49,8 @@ const generate = (place: Place, system: string, env: Record<string, string> = {}
 
 describe('GitHub', () => {
   it.each([
-    [['DB_KEY', 'db_key'], 'DB_KEY and db_key would get the same secret'],
-    [['GITHUB_KEY', 'PLENUM_GITHUB_KEY'], 'GITHUB_KEY and PLENUM_GITHUB_KEY would get the same secret'],
+    [['DB_KEY', 'db_key'], 'DB_KEY and db_key would map to the same secret'],
+    [['GITHUB_KEY', 'PLENUM_GITHUB_KEY'], 'GITHUB_KEY and PLENUM_GITHUB_KEY would map to the same secret'],
     [['1ST'], 'letters, digits and _'],
     [['A }}${{ secrets.B'], 'letters, digits and _'],
   ])('writes no workflow for %j', async (names, message) => {
@@ -65,7 +65,7 @@ describe('GitHub', () => {
     expect(status).toBe(0)
     expect(stderr.match(/^warning: .*/gm)).toEqual([
       ...(count > 100 ? [expect.stringContaining('needs 101 secrets')] : []),
-      expect.stringContaining('KEY_7: larger than the 48 KB'),
+      expect.stringContaining("KEY_7: the value exceeds GitHub's 48 KB"),
     ])
     expect(stderr).not.toContain('canary')
   })
@@ -84,14 +84,14 @@ describe('GitLab', () => {
     expect(status).toBe(0)
     expect(stderr.match(/^warning: .*/gm)).toEqual([
       expect.stringContaining(' LINES, SHORT, SPACE: GitLab cannot mask'),
-      expect.stringContaining(' PRICE: GitLab changes a value'),
+      expect.stringContaining(' PRICE: GitLab alters values'),
     ])
     expect(stderr).not.toContain('canary')
   })
 
   it("warns that an included file can act as the pipeline, and keeps other files' variables from the apply", async () => {
     const place = repository([], 'apart')
-    expect((await generate(place, 'gitlab')).stderr).toContain('any file that .gitlab-ci.yml includes')
+    expect((await generate(place, 'gitlab')).stderr).toContain('any file included by .gitlab-ci.yml')
     expect(parse(readFileSync(join(place.hub, '.gitlab/plenum-quay-prod.yml'), 'utf8'))).toMatchObject({
       'plenum-quay-prod:apply': { inherit: { variables: false } },
     })

@@ -97,7 +97,9 @@ it('destroys nothing after a renewal that was cut short, and finishes it', async
   const [old, kwargs] = [held(hub), held(hub, 'backend_kwargs.json')]
   await renewCredentials(hub.open(), { ...how, roles: ['airflow'] })
   writeFileSync(hub.file('airflow', 'backend_kwargs.json'), kwargs)
-  await expect(retireCredentials(hub.open(), ['airflow'], how)).rejects.toThrow('no new secret-id')
+  await expect(retireCredentials(hub.open(), ['airflow'], how)).rejects.toThrow(
+    'do not contain a new, working secret ID',
+  )
   await renewCredentials(hub.open(), how)
   expect(held(hub, 'backend_kwargs.json')).toContain(held(hub))
   writeFileSync(hub.file('airflow', 'secret_id'), old)
@@ -126,9 +128,9 @@ it("knows uses only as far back as every node's log reaches, and not through a l
 it("warns two weeks ahead, also of the pipeline's old copy and of a certificate", async () => {
   const hub = await newHub()
   expect(await warningsOnDay(hub, 75)).toBe('')
-  expect(await warningsOnDay(hub, 77)).toMatch(/^the secret-id of ci ends on [\d-]+$/)
+  expect(await warningsOnDay(hub, 77)).toMatch(/^the secret ID of role ci expires on [\d-]+$/)
   await renewCredentials(hub.open(), { ...how, roles: ['ci'] })
-  expect(await warningsOnDay(hub, 77)).toContain('the old secret-id of ci ends')
+  expect(await warningsOnDay(hub, 77)).toContain('the old secret ID of role ci expires')
   const { authority } = await issueDevPair({
     names: ['localhost'],
     commonName: 'localhost',
@@ -137,17 +139,17 @@ it("warns two weeks ahead, also of the pipeline's old copy and of a certificate"
   })
   writeFileSync(join(hub.folder, 'ca.pem'), authority)
   hub.declare({ vault: { address: 'https://localhost', ca_cert: 'ca.pem' } })
-  expect(await warningsOnDay(hub, 20_000)).toContain('ca.pem ended on')
+  expect(await warningsOnDay(hub, 20_000)).toContain('ca.pem expired on')
 })
 
 it('warns in plan, verify and up from a record of format 1, and a damaged one fails no plan', async () => {
   const hub = await newHub()
   const record = hub.file('ci', 'issued.json')
   copyFileSync(join(import.meta.dirname, '../../older-hubs/issued-1/issued.json'), record)
-  expect(await warnings((observer) => hub.plan({ observer }))).toContain('ci ended on 2026-01-01')
-  expect(await warnings((observer) => hub.problems({ observer }))).toContain('ci ended on 2026-01-01')
+  expect(await warnings((observer) => hub.plan({ observer }))).toContain('ci expired on 2026-01-01')
+  expect(await warnings((observer) => hub.problems({ observer }))).toContain('ci expired on 2026-01-01')
   writeFileSync(record, JSON.stringify({ format: 1, replaced: [{ accessor: 'old', expiresAt: onDay(3) }] }))
-  expect(await warnings((observer) => hub.up({ observer }))).toContain('the old secret-id of ci ends')
+  expect(await warnings((observer) => hub.up({ observer }))).toContain('the old secret ID of role ci expires')
   writeFileSync(record, '{')
   expect(await warnings((observer) => hub.plan({ observer }))).toContain('issued.json is damaged')
 })
@@ -183,14 +185,14 @@ it('shows who issued each secret ID, and retires one alone with its tokens', asy
 
   for (const choice of [{ accessors: [...accessors, 'typo'] }, { accessors, roles: ['airflow'] }, { machine: 'other' }])
     await expect(retire(choice)).rejects.toMatchObject({ code: 'credentials-unknown' })
-  await expect(retire({ roles: ['ci'] })).rejects.toThrow('no secret ID is chosen')
+  await expect(retire({ roles: ['ci'] })).rejects.toThrow('no secret ID was specified')
   await expect(retire({ issuer: 'unknown' }, lost)).rejects.toMatchObject({ code: 'vault-denied' })
   expect([await ofCi(), await status(lost)]).toMatchObject([{ length: 3 }, 200])
 
-  expect((await retire({ accessors })).steps.join()).not.toContain('STOPS WORKING')
+  expect((await retire({ accessors })).steps.join()).not.toContain('STOP WORKING')
   await retire({ issuer: 'unknown' })
   expect(await Promise.all([lost, ...kept].map(status))).toEqual([403, 200, 200])
   expect([await ofCi(), await hub.problems()]).toMatchObject([[{ state: 'valid' }], []])
   const { steps } = await retire({ roles: ['airflow'], machine: hostname() })
-  expect(steps.join()).toMatch(/STOPS WORKING.*this machine uses it.*batch tokens cannot be revoked/)
+  expect(steps.join()).toMatch(/WILL STOP WORKING.*this machine uses this secret ID.*batch tokens cannot be revoked/)
 })

@@ -62,7 +62,7 @@ describe('the reports', () => {
     })
     const text = await doctor(cwd, 'my hub', '--all', '--sarif', 'log')
     expect(text.status).toBe(1)
-    expect(text.stdout).toMatch(/1\. error settings-lost-to-quoting[^]*my hub\/a\.env:3:1[^]*to do:[^]*warning[^]*note/)
+    expect(text.stdout).toMatch(/1\. error settings-lost-to-quoting[^]*my hub\/a\.env:3:1[^]*fix:[^]*warning[^]*note/)
     expect(text.stdout).not.toContain('\u001b')
     expect(text.stderr).toContain('::error file=my hub/a.env,line=1,col=1,')
     const json = (await doctor(project({}), '--hub', join(cwd, 'my hub'), '--json')).stdout
@@ -90,7 +90,7 @@ describe('the reports', () => {
     })
     const { stdout } = await doctor(cwd)
     expect(stdout.match(/\.env/g)).toHaveLength(1)
-    expect(stdout).toMatch(/AIRFLOW_VAR_V3, … \(35 places\)[^]*1 warning, 1 note; --all/)
+    expect(stdout).toMatch(/AIRFLOW_VAR_V3, … \(35 locations\)[^]*1 warning, 1 note; use --all/)
     expect((await doctor(cwd, '--fail-on', 'note')).stdout).toContain('note fernet-key-empty')
     expect((await doctor(cwd, '--all')).stdout.match(/\.env:/g)).toHaveLength(35)
     expect(JSON.parse((await doctor(cwd, '--json')).stdout).findings).toHaveLength(36)
@@ -112,7 +112,7 @@ describe('the reports', () => {
 
   it.each(['{"version":2,"findings":[]}', LEAK])('never write a baseline over %j', (text) => {
     const folder = project({ 'plenum-baseline.json': text })
-    expect(() => applyBaseline([], folder, { writeBaseline: true })).toThrow('is no baseline')
+    expect(() => applyBaseline([], folder, { writeBaseline: true })).toThrow('is not a valid baseline file')
     expect(readFileSync(join(folder, 'plenum-baseline.json'), 'utf8')).toBe(text)
   })
 
@@ -200,7 +200,7 @@ describe('bad input', () => {
     try {
       expect(projectFiles(folder, process.env)).toMatchObject({
         paths: ['.env'],
-        unread: new Map([['closed', 'it cannot be read (EACCES)']]),
+        unread: new Map([['closed', 'cannot be read (EACCES)']]),
       })
     } finally {
       if (isRoot) process.seteuid?.(0)

@@ -100,12 +100,12 @@ it.each([
   ['connection x --type http --database sales', '', /does not apply/, 2],
   ['connection x --type postgres --database a --schema b', '', /the same field/, 2],
   ['secret x', 'planted-trading-key', /expected a JSON object/, 1],
-  ['secret x', '{"a": ""}', /a value for each/, 1],
-  ['secret x --field key=planted-trading-key', 'v', /only its name/, 2],
+  ['secret x', '{"a": ""}', /no empty values/, 1],
+  ['secret x --field key=planted-trading-key', 'v', /expected only a field name/, 2],
   ['secret x --field a --field b', 'v', /only one --field/, 2],
   ['secret trading/a/b --field a', 'v', /hub-id/, 1],
   ['secret nobody/x --field a', 'v', /project-unknown/, 2],
-  ['secret trading/x --project other --field a', 'v', /different projects/, 2],
+  ['secret trading/x --project other --field a', 'v', /does not match --project/, 2],
 ])('refuses add %s with input %j', async (line, input, message, status) => {
   expectRefusal(await plenum(`add ${line} --yes`, input), { message, status })
   expect(readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')).not.toMatch(/\bx:/)
@@ -114,7 +114,7 @@ it.each([
 it('a service gets the secrets that were added, after the first `up`', async () => {
   await succeeds('add secret stripe --field api_key --yes', 'planted-one\n')
   await succeeds('add secret trading/mail --yes', '{"user": "bot", "password": "planted-two"}')
-  expectRefusal(await plenum('add secret stripe --field other --yes', 'v'), { message: /exists already/ })
+  expectRefusal(await plenum('add secret stripe --field other --yes', 'v'), { message: /already exists/ })
   await succeeds(`${UP.join(' ')} --detach`)
   try {
     const { stdout } = await plenum('env --project trading --reveal')
