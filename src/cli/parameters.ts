@@ -1,21 +1,45 @@
 /** Converts a command's option and argument tables into commander objects. */
-import { Argument, Option } from 'commander'
+import { Argument, type Command, Option } from 'commander'
 import type { Parameter, ParameterTable } from '../terminal/parameters.ts'
 
 export function optionsOf(table: ParameterTable = {}): Option[] {
-  return entriesOf(table).map(([flags, parameter]) => {
-    const { help, repeat, required = false, hidden = false, preset, env, conflicts = [], implies } = parameter
-    const option = new Option(flags, repeat ? `${help} (repeatable)` : help)
-    if (repeat) option.argParser((value, earlier?: readonly string[]) => [...(earlier ?? []), value])
-    if (preset !== undefined) option.preset(preset)
-    if (env !== undefined) option.env(env)
-    if (implies !== undefined) option.implies(implies)
-    option
-      .makeOptionMandatory(required)
-      .hideHelp(hidden)
-      .conflicts([...conflicts])
-    return withValues(option, parameter)
+  return entriesOf(table).flatMap(([flags, parameter]) => {
+    const option = optionOf(flags, parameter)
+    if (parameter.formerly === undefined) return [option]
+    // Commander has no option aliases, so the previous name is a separate option that sets the same value.
+    const alias = optionOf(parameter.formerly, { ...parameter, hidden: true })
+    return [option, Object.assign(alias, { attributeName: () => option.attributeName() })]
   })
+}
+
+function optionOf(flags: string, parameter: Parameter): Option {
+  const { help, repeat, required = false, hidden = false, preset, env, conflicts = [], implies, group } = parameter
+  const option = new Option(flags, repeat ? `${help} (repeatable)` : help)
+  if (repeat) option.argParser((value, earlier?: readonly string[]) => [...(earlier ?? []), value])
+  if (preset !== undefined) option.preset(preset)
+  if (env !== undefined) option.env(env)
+  if (implies !== undefined) option.implies(implies)
+  if (group !== undefined) option.helpGroup(`${group}:`)
+  option
+    .makeOptionMandatory(required)
+    .hideHelp(hidden)
+    .conflicts([...conflicts])
+  return withValues(option, parameter)
+}
+
+/**
+ * Returns the options on the command line that a parent command parsed, but that `command` does not have. Commander
+ * accepts a parent's options anywhere, so they would otherwise be ignored without notice.
+ */
+export function unusedOptions(command: Command): string[] {
+  const own = new Set(command.options.map((option) => option.attributeName()))
+  const unused = new Map<string, string>()
+  for (let parent = command.parent; parent !== null; parent = parent.parent)
+    for (const option of parent.options.toReversed()) {
+      const name = option.attributeName()
+      if (!own.has(name) && parent.getOptionValueSource(name) === 'cli') unused.set(name, option.long ?? option.flags)
+    }
+  return [...unused.values()]
 }
 
 /** Returns an error message for the first option that was passed without the option that it requires. */

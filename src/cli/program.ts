@@ -13,7 +13,7 @@ import { createScreen } from '../terminal/screen.ts'
 import { addCompletion } from './completion.ts'
 import { formatMainHelp } from './help.ts'
 import { IoCommand } from './io-command.ts'
-import { argumentsOf, optionsOf, missingRequiredOption } from './parameters.ts'
+import { argumentsOf, optionsOf, missingRequiredOption, unusedOptions } from './parameters.ts'
 import { throwUsageError, unknownCommand } from './usage-errors.ts'
 import { readVersion } from '../base/system/version.ts'
 
@@ -80,6 +80,7 @@ export function rejectStrayFlags(program: Command, args: readonly string[]): voi
 function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {
   const words = `${above} ${spec.name}`
   const command = parent.command(spec.name).summary(spec.summary).description(spec.description)
+  if (spec.group !== undefined) command.helpGroup(`${spec.group}:`)
   command.exitOverride((error) => throwUsageError(error, command, spec.excessHint))
   command.addHelpText('after', `\nExamples:\n${spec.examples.map((example) => `  $ ${example}`).join('\n')}`)
   for (const argument of argumentsOf(spec.arguments)) command.addArgument(argument)
@@ -95,6 +96,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
     if (only !== undefined && command.args.length > 0) throw unknownCommand(command, command.args)
     const unmet = missingRequiredOption(spec.options, command.opts())
     if (unmet !== undefined) throw usageError(unmet)
+    const unused = unusedOptions(command)
+    if (unused.includes('--dry-run')) throw usageError(`\`${words}\` does not support --dry-run`)
     const args = Object.fromEntries(
       command.registeredArguments.map((one, at) => [one.name(), command.processedArgs[at]]),
     )
@@ -103,7 +106,11 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
       processEnv: invocation.io.env,
       commandName: words.replace(/^plenum /, ''),
     }
-    invocation.finish(await runReported(run, words, options, args, invocation))
+    const warnAndRun: typeof run = (given, screen, values) => {
+      for (const flag of unused) screen.warn(`${flag} has no effect on \`${words}\``)
+      return run(given, screen, values)
+    }
+    invocation.finish(await runReported(warnAndRun, words, options, args, invocation))
   })
 }
 

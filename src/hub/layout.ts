@@ -84,7 +84,7 @@ export function optionKey(hub: Layout, secret: string): string {
   return secret.replace(/^[^/]+/, (project) => vaultNameOf(hub, project))
 }
 
-/** Returns the folder for Plenum's own data, such as sync's key and the undo records of `import --finish`. */
+/** Returns the folder for Plenum's own data, such as sync's key and the undo records of `import finish`. */
 export function ownFolder(hub: Pick<Hub, 'name'>): string {
   return `${OWN_ROOT}/${hub.name}`
 }

@@ -8,6 +8,8 @@ export interface CommandSpec {
   /** One short line that starts with a capitalized verb. */
   readonly summary: string
   readonly description: string
+  /** The heading that the parent's help lists this command under. Defaults to `Commands`. */
+  readonly group?: string
   readonly examples: readonly string[]
   readonly arguments?: ParameterTable
   /** Added to the error for too many arguments. */

@@ -23,6 +23,10 @@ export interface Parameter {
   readonly needs?: string
   readonly implies?: Readonly<Record<string, true>>
   readonly hidden?: true
+  /** The option's previous name, which still works but is hidden from help. */
+  readonly formerly?: string
+  /** The heading that help lists the option under. Defaults to `Options`. */
+  readonly group?: string
 }
 
 /**
@@ -30,6 +34,16 @@ export interface Parameter {
  * <port>`, `<id>`, `[file...]`. A string value is shorthand for `{ help }`.
  */
 export type ParameterTable = Readonly<Record<string, string | Parameter>>
+
+/** Returns a copy of `table` in which every option has these settings. */
+export function withAll<const T extends ParameterTable>(settings: Pick<Parameter, 'group' | 'hidden'>, table: T): T {
+  const entries = Object.entries(table).map(([flags, one]) => [
+    flags,
+    { ...(typeof one === 'string' ? { help: one } : one), ...settings },
+  ])
+  // Neither setting affects the types of the parsed values, which is all that `T` is used for.
+  return Object.fromEntries(entries) as T
+}
 
 /**
  * The parsed values of a parameter table: `{ '--dry-run': '…', '<id>': '…' }` gives `{ dryRun?: boolean; id: string }`.

@@ -46,7 +46,8 @@ export function scheduleOptions(usual: Period = 'day') {
 
 /** The option for commands whose CronJob can log in with its service account. */
 export const REPLACE_ROLE = {
-  '--replace-role': {
+  '--overwrite-role': {
+    formerly: '--replace-role',
     help: 'for a CronJob: rebind its role to this namespace or audience, which LOCKS OUT the installed job',
     needs: 'namespace',
   },
@@ -58,12 +59,13 @@ export const SERVICE_OPTION = {
   choices: ['systemd'],
 } as const
 
+const ROLE_FLAG = /^--(?:overwrite|replace)-role$/
 const OWN_OPTION = /^--(?:schedule|every|image|namespace)$/
 
 function withoutSchedule(args: readonly string[]): string[] {
   return args.filter(
     (word, at) =>
-      !OWN_OPTION.test(word.split('=')[0] ?? '') && !OWN_OPTION.test(args[at - 1] ?? '') && word !== '--replace-role',
+      !OWN_OPTION.test(word.split('=')[0] ?? '') && !OWN_OPTION.test(args[at - 1] ?? '') && !ROLE_FLAG.test(word),
   )
 }
 

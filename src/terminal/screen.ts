@@ -52,8 +52,8 @@ export interface Screen extends Observer, Messages {
   print(text: string): void
   /** Like `print`, but without escaping. Use it for a value or file contents that the user requested. */
   verbatim(text: string): void
-  /** Prints the command's single JSON document if `--json` is set. */
-  document(value: unknown): void
+  /** Prints the command's single JSON document, with `formatVersion` added, if `--json` is set. */
+  document(value: object): void
   /** Prints a message to stderr, unless `-q` is set. */
   say(text: string): void
   /** Prints a finding to stderr without a prefix, even with `-q`. */
@@ -66,6 +66,9 @@ export interface Screen extends Observer, Messages {
   /** Whether the command runs in a terminal and can prompt the user. */
   readonly interactive: boolean
 }
+
+/** The version of the `--json` output. It changes only if a field is removed or its meaning changes. */
+export const FORMAT_VERSION = 1
 
 /** The indent for continuation lines, which aligns them with the text after `plenum: `. */
 const INDENT = ' '.repeat('plenum: '.length)
@@ -104,7 +107,7 @@ export function createScreen(options: ScreenOptions): Screen {
     document(value) {
       if (!json || documented) return
       documented = true
-      io.stdout.write(`${printableJson(JSON.stringify(value, replacer, 2))}\n`)
+      io.stdout.write(`${printableJson(JSON.stringify({ formatVersion: FORMAT_VERSION, ...value }, replacer, 2))}\n`)
     },
     say(text) {
       if (!quiet) toStderr(text)

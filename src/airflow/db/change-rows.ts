@@ -53,6 +53,6 @@ export function rowChanged({ table, rowId, before, after }: RowChange): AirflowD
   const name = typeof key === 'string' ? `${table} ${JSON.stringify(key)} (row ${rowId})` : `${table} row ${rowId}`
   const text = before === undefined ? 'exists again' : 'was modified after it was read'
   return new AirflowDatabaseError('finish-row-changed', `${name} ${text}; nothing was changed`, {
-    hint: 'the row was edited in Airflow in the meantime; import again, then run --finish',
+    hint: 'the row was edited in Airflow in the meantime; import again, then run `plenum import finish`',
   })
 }

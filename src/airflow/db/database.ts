@@ -41,7 +41,7 @@ export interface RowChange {
 
 export interface DatabaseOptions {
   readonly target: DatabaseTarget
-  /** Only `--finish` needs `write` access. */
+  /** Only `import finish` needs `write` access. */
   readonly access: 'read' | 'write'
   /** Time limit for connecting and for each statement, in ms. Default 15 s. */
   readonly timeoutMs?: number

@@ -1,5 +1,5 @@
 /**
- * Defines the emptied row that `--finish` leaves behind. The row remains so that users can see where the secret went,
+ * Defines the emptied row that `import finish` leaves behind. The row remains so that users can see where the secret went,
  * and it is emptied so that Airflow cannot fall back to it.
  *
  * Invariant: `isEmptied` is true only for exactly this form. If a user fills in even one field, the row counts as

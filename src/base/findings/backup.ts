@@ -114,7 +114,7 @@ export const BACKUP = {
   },
   'backup-target-in-use': {
     happened: 'the target of a full restore is a Vault that is already initialised or running. Nothing was changed',
-    mend: 'restore into empty nodes, or pass `--replace`. For the embedded server, stop it first with `plenum down`',
+    mend: 'restore into empty nodes, or pass `--overwrite`. For the embedded server, stop it first with `plenum down`',
   },
   'backup-lacks-entry': {
     happened: 'the entry did not exist, or had been deleted, when the backup was taken',

@@ -23,7 +23,7 @@ export const CLEANING = {
   },
   'finish-undo-unknown': {
     happened: 'no undo record with the specified id was found',
-    mend: 'list the undo records with `--undo --list`',
+    mend: 'list the undo records with `plenum import undo list`',
   },
   'finish-undo-broken': {
     happened: 'the undo record is incomplete, or was written by a newer version of Plenum',

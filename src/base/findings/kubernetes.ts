@@ -23,7 +23,7 @@ export const KUBERNETES = {
   'job-role-in-use': {
     happened:
       "the CronJob's Vault role is bound to a different namespace or audience, and changing the role would lock out the job that is already installed",
-    hint: 'check --namespace; to move the job, pass --replace-role, apply the new manifests, and delete any CronJob in the old namespace',
+    hint: 'check --namespace; to move the job, pass --overwrite-role, apply the new manifests, and delete any CronJob in the old namespace',
   },
   'job-outdated': {
     happened: "a CronJob's copy of the hub's files differs from the current files or from what was applied to Vault",

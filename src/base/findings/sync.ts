@@ -21,11 +21,11 @@ export const SYNCING = {
   },
   'sync-pass-unknown': {
     happened:
-      'the sync pass specified with `--undelete` did not delete anything, or all entries that it deleted have been restored',
-    mend: 'list the passes with `plenum sync --undelete --dry-run`',
+      'the sync pass passed to `plenum sync undelete` did not delete anything, or all entries that it deleted have been restored',
+    mend: 'list the passes with `plenum sync undelete --dry-run`',
   },
   'sync-not-running': {
-    happened: '`--status` did not find a running `plenum sync` at the `--listen` address',
+    happened: '`plenum sync status` did not find a running `plenum sync` at the `--listen` address',
     mend: 'start `plenum sync`, or pass its address with `--listen HOST:PORT`',
   },
   'sync-key': {

@@ -74,7 +74,7 @@ export const REVIEWER_SECRET: readonly string[] = [`--namespace=${REVIEWER.names
 export const WAIT_FOR_TOKEN: readonly string[] = ['wait', '--for=jsonpath={.data.token}', ...REVIEWER_SECRET]
 
 export const PINNED_KEYS =
-  "Vault cannot fetch the issuer's keys, so it was configured with a static copy. When the cluster rotates its keys, logins will fail until you run the setup again with --reconfigure"
+  "Vault cannot fetch the issuer's keys, so it was configured with a static copy. When the cluster rotates its keys, logins will fail until you run the setup again with --overwrite"
 
 export function manifestOf(objects: readonly Json[]): string {
   return objects.map(kubernetesYaml).join('---\n')

@@ -94,7 +94,7 @@ export function refusedAccountHint(hub: OpenHub): string {
   const causes = new Set(podLogins(hub.target).map(({ kind }) => BROKEN_METHOD[kind]))
   return [
     `run \`${commandLineFor('plan', hub)}\` to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
-    `to set up the auth method again for this cluster, run \`${commandLineFor('airflow config helm', hub)} --setup --reconfigure --kubectl\``,
+    `to set up the auth method again for this cluster, run \`${commandLineFor('airflow config helm', hub)} --setup --overwrite --kubectl\``,
   ].join('\n')
 }
 

@@ -87,7 +87,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         warn(
           observer,
           "rows in Airflow's database were cleaned up after the adoption, and this undo does not restore them",
-          'to restore them, first rerun the same `plenum import` with --undo instead of --finish, while plenum.yaml still exists',
+          'to restore them, first run `plenum import undo` while plenum.yaml still exists',
         )
       const contents = await Promise.all(
         records.map(async ({ id }) => (await readUndo(ports.store, id, signal)).record),

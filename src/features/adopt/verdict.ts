@@ -137,7 +137,7 @@ function* database(
       'notes',
       'database',
       `Airflow's database still contains rows for ${someOf(rows.map(({ id }) => id))}. Vault takes precedence, so editing them in Airflow's UI has no effect. Airflow falls back to these old rows whenever Vault returns no value: while the server is stopped, or after an entry is removed or renamed. Once Airflow is connected to Vault, remove the rows`,
-      inEnvironment(`plenum import airflow-db ${databaseFlags(survey)} --finish remove`, hub),
+      inEnvironment(`plenum import finish airflow-db ${databaseFlags(survey)} --remove`, hub),
     ]
   if (source.state === 'exported')
     yield [

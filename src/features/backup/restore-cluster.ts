@@ -58,7 +58,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
       'backup-target-in-use',
       `${cluster.endpoint.address} is already initialised; nothing was changed`,
       {
-        hint: 'pass --replace and --recipient to back up and replace all its data, or --entry ID to restore one entry',
+        hint: 'pass --overwrite and --recipient to back up and replace all its data, or --entry ID to restore one entry',
       },
     )
   const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, backup, given) } : given

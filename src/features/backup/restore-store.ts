@@ -47,7 +47,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     (earlier?.name !== backup.name || earlier.entries !== undefined)
   )
     throw new CommandError('backup-target-in-use', `${hub.environment} already has a store`, {
-      hint: 'pass --replace to move the current store aside, or --entry ID to restore one entry',
+      hint: 'pass --overwrite to move the current store aside, or --entry ID to restore one entry',
     })
   const keyFile = hub.config.unsealKey(backup.origin)
   const { seal = keyFile } = options

@@ -19,7 +19,7 @@ import {
   readHubFile,
   shown,
 } from '../../core/runtime/open-hub.ts'
-import type { ImportOptions } from './options.ts'
+import type { SourceOptions } from './options.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
 
 export interface ImportHub {
@@ -59,7 +59,7 @@ export interface ChangedFile {
  * plenum.yaml.
  */
 export function openImportHub(
-  options: ImportOptions,
+  options: SourceOptions,
   observer: Observer,
   detected: readonly DetectedVersion[],
 ): ImportHub {
@@ -90,7 +90,7 @@ export function openImportHub(
         for (const one of additions) requireNotExcluded(current, one, ', or skip it with --except ID')
       const entries = additions.filter(({ kind, id }) => !overridden.has(`${kind}:${id}`))
       // A new hub needs at least one project, even if there are no entries.
-      const wanted = text === undefined && entries.length + projects.length === 0 ? [options.holding] : projects
+      const wanted = text === undefined && entries.length + projects.length === 0 ? [options.holding ?? name] : projects
       const base = wanted
         .filter((project) => !entries.some((one) => one.project === project))
         .filter((project) => current?.hub.projects.some((one) => one.name === project) !== true)
@@ -117,7 +117,7 @@ export function openImportHub(
   }
 }
 
-function locate({ hub }: ImportOptions): FoundHub {
+function locate({ hub }: SourceOptions): FoundHub {
   try {
     return findHub(hub)
   } catch (error) {
@@ -130,7 +130,7 @@ function locate({ hub }: ImportOptions): FoundHub {
 }
 
 function versionsOf(
-  { airflowVersion, provider, seenVersion, installedVersions = [] }: ImportOptions,
+  { airflowVersion, provider, seenVersion, installedVersions = [] }: SourceOptions,
   detected: readonly DetectedVersion[],
 ): ChosenVersions {
   const isDetected = detected.some(({ of, versions }) => of === 'airflow' && versions.length > 0)

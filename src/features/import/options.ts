@@ -83,3 +83,6 @@ export interface ImportOptions extends HubOptions {
   readonly projectsPath?: string
   readonly withVersions?: boolean
 }
+
+/** The options that locate the hub and the source. An undo needs only these, because it selects no entries. */
+export type SourceOptions = Omit<ImportOptions, 'holding' | 'names' | 'spelling'> & { readonly holding?: string }

@@ -122,7 +122,7 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 
 /**
  * Returns the project for entries that belong to no team. `plenum adopt` stores them in the project `shared` or in a
- * project named after the hub. For `--check` and `--finish`, falls back to the only project that has an `ENV_SECRET`
+ * project named after the hub. For `import check` and `import finish`, falls back to the only project that has an `ENV_SECRET`
  * secret. That guess is safe, because values are compared before anything is removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {

@@ -33,7 +33,7 @@ import { decodeLossy } from '../../base/text/index.ts'
 import { commandRequest, requireDatabaseConsent } from './database-consent.ts'
 import { bytesOf, diskFilesWith, openText } from './files.ts'
 import { filesOfFolder, type FolderFiles, type TextSource } from './folder.ts'
-import type { ImportOptions, ImportSource } from './options.ts'
+import type { ImportOptions, ImportSource, SourceOptions } from './options.ts'
 import { UnreadableSources } from './missing.ts'
 import { openUnedited, type UneditedFile, withoutEdits } from './unedited-files.ts'
 import { reading } from './reading.ts'
@@ -281,7 +281,7 @@ export async function readDatabase(source: DatabaseSource, signal: AbortSignal):
 export async function databaseOfSource(
   source: ImportSource,
   paths: readonly string[],
-  options: ImportOptions,
+  options: SourceOptions,
 ): Promise<DatabaseSource> {
   if (source !== 'folder' || options.dsn !== undefined) return databaseOf(options)
   const { airflowHome, texts } = filesOfFolder(paths[0] ?? '.', options)

@@ -18,7 +18,7 @@ import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { portsOf, storeOf } from './clean-up-ports.ts'
-import type { ImportOptions, ImportSource } from './options.ts'
+import type { ImportSource, SourceOptions } from './options.ts'
 import { databaseOfSource, openForWriting } from './sources.ts'
 
 export interface RecordOptions extends OperationOptions {
@@ -36,7 +36,7 @@ export interface UndoOptions extends RecordOptions {
   readonly source: ImportSource
   readonly paths: readonly string[]
   /** The `undo` option selects the undo record: an id, or `last`. */
-  readonly options: ImportOptions
+  readonly options: SourceOptions
   readonly approve: (index: UndoIndex) => Promise<boolean>
 }
 
@@ -88,7 +88,7 @@ export async function removeRecord(
     warn(
       observer,
       `the undo record ${id} remains in Vault because your token is not allowed to delete it`,
-      `run \`plenum apply\` to grant that permission to the \`operator\` role, then pass --undo --forget ${id}`,
+      `run \`plenum apply\` to grant that permission to the \`operator\` role, then run \`plenum import undo forget ${id}\``,
     )
   }
 }

@@ -50,7 +50,7 @@ export function writeMonitoringFiles({ hub, environment }: OpenHub, options: Mon
   if (differing.length > 0 && !force)
     throw usageError(
       `this command would overwrite ${differing.map(({ path }) => shown(path)).join(' and ')}`,
-      'pass --force to overwrite, saving each previous version as .old',
+      'pass --overwrite to replace them, saving each previous version as .old',
     )
   mkdirSync(out, { recursive: true })
   // Make the `.old` copies private, because a user may have added the mail server's password to a file.

@@ -49,9 +49,7 @@ export async function checkSync(url: string): Promise<Checked> {
   return {
     samples: [
       sample('plenum_sync_age_seconds', lagSeconds ?? Infinity),
-      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, [
-        'run `plenum sync --status` for details',
-      ]),
+      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, ['run `plenum sync status` for details']),
     ],
   }
 }

@@ -126,7 +126,7 @@ export async function requireSameDatabase(
     'finish-other-database',
     `the rows in undo record ${index.id} came from ${whose}, not from ${here.label}`,
     {
-      hint: `specify the original database, or choose another record (\`--undo --list\` shows each record's database). If this is the same database after a move or restore, pass \`--undo ${index.id} --restored\``,
+      hint: `specify the original database, or choose another record (\`plenum import undo list\` shows each record's database). If this is the same database after a move or restore, pass --restored`,
     },
   )
 }

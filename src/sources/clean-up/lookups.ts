@@ -1,6 +1,6 @@
 /**
  * Simulates the lookups that Airflow code performs, before and after a change. Each process checks its secrets backend,
- * then its environment, then the database. `plenum adopt` and `plenum import --finish` never make a change that alters
+ * then its environment, then the database. `plenum adopt` and `plenum import finish` never make a change that alters
  * the result of a lookup. Pure.
  */
 import { connectionEnvName, type JsonObject, storedVariable, variableEnvName } from '../../airflow/index.ts'

@@ -179,7 +179,7 @@ export async function forgetUndo(store: UndoStore, id: string, signal?: AbortSig
 
 function unknown(store: UndoStore, id: string): FinishError {
   return new FinishError('finish-undo-unknown', `undo record ${id} not found in the hub ${store.hub}`, {
-    hint: 'pass `--undo --list` to list the undo records',
+    hint: 'run `plenum import undo list` to list the undo records',
   })
 }
 

@@ -28,7 +28,7 @@ export const SOURCE_KINDS = [
 ] as const
 export type SourceKind = (typeof SOURCE_KINDS)[number]
 
-/** The location of a value in its source, so that `--finish` can find it again. */
+/** The location of a value in its source, so that `import finish` can find it again. */
 export type ValueLocation =
   | { readonly kind: 'row'; readonly table: 'connection' | 'variable'; readonly rowId: number }
   /** The lines that set `name`. `file` is an absolute path, and the line numbers are 1-based and inclusive. */

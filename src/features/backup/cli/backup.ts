@@ -39,7 +39,7 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
       if (account === undefined) return
       const hub = openHub(flags, silent, 'unchecked')
       await interruptible((signal) =>
-        setUpBackupAccount(hub, account, { replaceRole: flags.replaceRole, observer: screen, signal }),
+        setUpBackupAccount(hub, account, { replaceRole: flags.overwriteRole, observer: screen, signal }),
       )
     }
     return writeSchedule(
@@ -162,7 +162,9 @@ export async function prove(name: string | undefined, flags: ProveFlags, screen:
 
 export async function restore(name: string | undefined, flags: RestoreFlags, screen: Screen): Promise<number> {
   const approve = approving(flags, screen)
-  const done = await run(flags, flags.from, screen, (hub, options) => restoreBackup(hub, { ...options, name, approve }))
+  const done = await run(flags, flags.from, screen, (hub, options) =>
+    restoreBackup(hub, { ...options, name, approve, replace: flags.overwrite }),
+  )
   const texts = {
     restored: `restored from ${done.name}${done.before === undefined ? '' : `; the previous data is saved in ${done.before}`}`,
     unchanged: `nothing to restore: Vault already has every version of this entry that is in ${done.name}`,

@@ -78,7 +78,7 @@ function byHandText({ where, ids, text }: ManualStep): string {
 
 export function reportFinishOutcome(outcome: FinishOutcome, screen: Screen): void {
   screen.say(`cleaned up: ${extentOf(outcome) || 'nothing was left to remove'}`)
-  screen.say(`to undo the clean-up, pass \`--undo ${outcome.id}\` (the undo record is stored in Vault)`)
+  screen.say(`to undo the clean-up, run \`plenum import undo ${outcome.id}\` (the undo record is stored in Vault)`)
   for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)
 }
 
@@ -86,7 +86,7 @@ export function finishDocument(
   { files, rows, byHand, left }: FinishPlan,
   continued: readonly FinishOutcome[],
   outcome: FinishOutcome | undefined,
-): unknown {
+): object {
   return {
     files: files.map(({ path, names, notes }) => ({ path, names, notes })),
     rows: rows.map(({ kind, id, where }) => ({ kind, id, where })),

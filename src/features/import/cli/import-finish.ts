@@ -1,5 +1,5 @@
 /**
- * Implements `plenum import SOURCE --finish`, which removes imported values from their source. First shows what would
+ * Implements `plenum import finish`, which removes imported values from their source. First shows what would
  * change, without secret values, and asks for confirmation.
  */
 import type { FinishOutcome, FinishPlan, UndoIndex } from '../../../sources/clean-up/index.ts'
@@ -63,7 +63,7 @@ function warnAboutOtherCleanUp({ id, source, database }: UndoIndex, screen: Scre
   const databaseLabel = database === undefined ? '' : `, ${database.label},`
   screen.warn(
     `a clean-up of ${source}${databaseLabel} was interrupted (${id})`,
-    `run \`plenum import ${source} --finish\` to resume it, or pass --undo ${id} to undo it`,
+    `run \`plenum import finish ${source}\` to resume it, or \`plenum import undo ${id}\` to undo it`,
   )
 }
 

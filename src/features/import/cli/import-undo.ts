@@ -1,12 +1,12 @@
 /**
- * Implements `plenum import SOURCE --undo`, which restores what `--finish` removed and deletes its undo record.
- * `--list` shows all undo records, and `--forget` deletes one without restoring anything. No secret values are shown.
+ * Implements `plenum import undo`, which restores what `import finish` removed, and its subcommands `list` and
+ * `forget`. No secret values are shown.
  */
 import type { UndoListed, UndoState } from '../../../sources/clean-up/index.ts'
 import { openImportHub, requireImported } from '../import-hub.ts'
-import type { ImportOptions, ImportSource } from '../options.ts'
+import type { ImportSource, SourceOptions } from '../options.ts'
 import { forgetCleanUp, listCleanUps, undoCleanUp } from '../undo.ts'
-import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import type { HubOptions, OpenHub } from '../../../core/runtime/open-hub.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -14,28 +14,16 @@ import { extentOf } from './finish-output.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
 
-export async function undoCommand(
-  source: ImportSource,
-  options: ImportOptions,
-  screen: Screen,
-  paths: readonly string[],
-): Promise<number> {
-  const current = requireImported(openImportHub(options, screen, []), 'undo')
-  return interruptible(async (signal) => {
-    const run: Run = { hub: current, source, paths, options, screen, signal }
-    if (options.list === true)
-      return reportUndoRecords(await listCleanUps(current, { port: options.port, observer: screen, signal }), screen)
-    return options.forget === undefined ? undo(run) : forget(run, options.forget)
-  })
+type RecordFlags = HubOptions & Pick<SourceOptions, 'port' | 'dryRun' | 'yes'>
+
+function openImportedHub(options: RecordFlags, screen: Screen): OpenHub {
+  return requireImported(openImportHub(options, screen, []), 'undo')
 }
 
-interface Run {
-  readonly hub: OpenHub
-  readonly source: ImportSource
-  readonly paths: readonly string[]
-  readonly options: ImportOptions
-  readonly screen: Screen
-  readonly signal: AbortSignal
+export async function listCommand(options: RecordFlags, screen: Screen): Promise<number> {
+  const hub = openImportedHub(options, screen)
+  const listed = await interruptible((signal) => listCleanUps(hub, { port: options.port, observer: screen, signal }))
+  return reportUndoRecords(listed, screen)
 }
 
 const STATES: Readonly<Record<UndoState, string>> = {
@@ -71,30 +59,38 @@ function dateOf(time: number): string {
     .replace(/:\d\d\.\d+Z$/, 'Z')
 }
 
-async function undo({ hub, source, paths, options, screen, signal }: Run): Promise<number> {
+export async function undoCommand(
+  source: ImportSource,
+  options: SourceOptions,
+  screen: Screen,
+  paths: readonly string[],
+): Promise<number> {
+  const hub = openImportedHub(options, screen)
   const approve = createConfirm(options, screen)
-  const outcome = await undoCleanUp(hub, {
-    source,
-    paths,
-    options,
-    observer: screen,
-    signal,
-    approve: (index) => approve(`restore what the clean-up ${index.id} removed (${extentOf(index)})`),
-  })
+  const outcome = await interruptible((signal) =>
+    undoCleanUp(hub, {
+      source,
+      paths,
+      options,
+      observer: screen,
+      signal,
+      approve: (index) => approve(`restore what the clean-up ${index.id} removed (${extentOf(index)})`),
+    }),
+  )
   if (outcome === undefined) return options.dryRun === true ? 0 : 1
   for (const { shown: file, names } of outcome.files) screen.say(`restored in ${file}: ${names.join(', ')}`)
   if (outcome.rows.length > 0) screen.say(`restored ${plural(outcome.rows.length, 'row')} in the database`)
   for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)
   if (outcome.left.length > 0)
     screen.insist(
-      'The undo record was kept. Revert the later edits at these locations and run --undo again, or print a value with `plenum show ID --reveal FIELD`.',
+      'The undo record was kept. Revert the later edits at these locations and run the command again, or print a value with `plenum show ID --reveal FIELD`.',
     )
   screen.document(outcome)
   return outcome.left.length === 0 ? 0 : 1
 }
 
 /** Returns a function that asks for confirmation. In a dry run, the function only prints what would be done. */
-function createConfirm(options: ImportOptions, screen: Screen): (what: string) => Promise<boolean> {
+function createConfirm(options: RecordFlags, screen: Screen): (what: string) => Promise<boolean> {
   return async (what) => {
     if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true
     screen.say(options.dryRun === true ? `would ${what}` : 'nothing was changed')
@@ -102,18 +98,21 @@ function createConfirm(options: ImportOptions, screen: Screen): (what: string) =
   }
 }
 
-async function forget({ hub, options, screen, signal }: Run, id: string): Promise<number> {
+export async function forgetCommand(id: string, options: RecordFlags, screen: Screen): Promise<number> {
+  const hub = openImportedHub(options, screen)
   const approve = createConfirm(options, screen)
-  const isForgotten = await forgetCleanUp(hub, id, {
-    port: options.port,
-    observer: screen,
-    signal,
-    isDryRun: options.dryRun === true,
-    approve(one) {
-      const held = one.kind === 'record' ? extentOf(one.index) : 'incomplete record'
-      return approve(`permanently delete the undo record ${id} (${held})`)
-    },
-  })
+  const isForgotten = await interruptible((signal) =>
+    forgetCleanUp(hub, id, {
+      port: options.port,
+      observer: screen,
+      signal,
+      isDryRun: options.dryRun === true,
+      approve(one) {
+        const held = one.kind === 'record' ? extentOf(one.index) : 'incomplete record'
+        return approve(`permanently delete the undo record ${id} (${held})`)
+      },
+    }),
+  )
   if (!isForgotten) return options.dryRun === true ? 0 : 1
   screen.say(`deleted the undo record ${id}`)
   screen.document({ forgotten: id })

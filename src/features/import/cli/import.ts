@@ -1,6 +1,6 @@
 /**
  * Implements `plenum import SOURCE`: reads a source, shows the plan, asks for confirmation, writes to Vault and
- * plenum.yaml, and verifies the result. `--check` runs only the verification. `--finish` and `--undo` are in
+ * plenum.yaml, and verifies the result. `import check` runs only the verification. `finish` and `undo` are in
  * `import-finish.ts` and `import-undo.ts`.
  */
 import type { ImportReport } from '../../../sources/read/index.ts'
@@ -41,7 +41,12 @@ export async function importCommand(
   const isPiped = mode !== 'undo' && source !== 'folder' && paths.includes(STANDARD_INPUT)
   const options = { ...given, decrypt: true, ...(isPiped ? { input: await readPipe(screen) } : {}) }
   if (mode === 'finish') return (await import('./import-finish.ts')).finishCommand(source, options, screen, paths)
-  if (mode === 'undo') return (await import('./import-undo.ts')).undoCommand(source, options, screen, paths)
+  if (mode === 'undo') {
+    const { forgetCommand, listCommand, undoCommand } = await import('./import-undo.ts')
+    if (options.list === true) return listCommand(options, screen)
+    if (options.forget !== undefined) return forgetCommand(options.forget, options, screen)
+    return undoCommand(source, options, screen, paths)
+  }
   return interruptible(async (signal) => {
     const opened = await openImport(source, paths, options, screen, signal)
     const report = reportSelection(opened, options, screen)

@@ -13,7 +13,7 @@ import type { ImportOutcome } from '../outcome.ts'
 import { readBackSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
 
-/** Prints the report. With `--check`, which imports nothing, prints only the errors from reading the source. */
+/** Prints the report. With `import check`, which imports nothing, prints only the errors from reading the source. */
 export function reportSelection(
   { readings, selection }: OpenedImport,
   { all = false, check = false }: ImportOptions,
@@ -65,7 +65,7 @@ export function writeReport(
   screen.say(`report written to ${shown(file)}`)
 }
 
-function importDocument(report: ImportReport, outcome: ImportOutcome | undefined): unknown {
+function importDocument(report: ImportReport, outcome: ImportOutcome | undefined): object {
   if (outcome === undefined) return { ...report, outcome: null }
   // The published JSON name of this field is `application`.
   const { applied: application, ...rest } = outcome

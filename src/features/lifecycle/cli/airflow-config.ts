@@ -19,8 +19,8 @@ export async function airflowConfig(
   const needsMethod = format === 'helm' || format === 'patch'
   if (!needsMethod && options.setup === true)
     throw usageError('--setup can only be used with the helm and patch formats')
-  if (!needsMethod && options.reconfigure === true)
-    throw usageError('--reconfigure can only be used with the helm and patch formats')
+  if (!needsMethod && options.overwrite === true)
+    throw usageError('--overwrite can only be used with the helm and patch formats')
   if (format === 'astro' || format === 'mwaa' || format === 'composer') return managedConfig(options, screen, format)
   const hub = openHub(options, screen, 'unchecked')
   const {

@@ -23,7 +23,7 @@ export function prepareAuthMethods(
   if (kubernetesHost !== undefined && !(URL.canParse(kubernetesHost) && kubernetesHost.startsWith('https://')))
     throw usageError('--kubernetes-host must be an https URL')
   return interruptible(async (signal) => {
-    const { methods, script } = await checkAuthMethods(hub, { ...flags, roles, signal })
+    const { methods, script } = await checkAuthMethods(hub, { ...flags, reconfigure: flags.overwrite, roles, signal })
     if (setup && methods.length === 0) screen.say('nothing to set up: no role logs in with a service account')
     let isDone = true
     for (const method of methods) {
@@ -51,16 +51,14 @@ async function setUp(
   screen: Screen,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (method.state === 'ready' && flags.reconfigure !== true) {
+  if (method.state === 'ready' && flags.overwrite !== true) {
     screen.say(
-      `${method.text}, and was left unchanged. Login was not tested. If logins from this cluster fail, pass --reconfigure. If the auth method serves another cluster, ${OTHER_MOUNT}`,
+      `${method.text}, and was left unchanged. Login was not tested. If logins from this cluster fail, pass --overwrite. If the auth method serves another cluster, ${OTHER_MOUNT}`,
     )
     return true
   }
   if (method.state === 'ready') {
-    screen.warn(
-      `${method.text}. If that is a different cluster, it will no longer be able to log in after --reconfigure`,
-    )
+    screen.warn(`${method.text}. If that is a different cluster, it will no longer be able to log in after --overwrite`)
     if (!(await confirmOrFail(`replace the configuration of auth/${method.mount}`, flags, screen))) return false
   }
   if (method.state === 'other-type') {
@@ -74,7 +72,13 @@ async function setUp(
     return given
   }
   try {
-    const about = await setUpAuthMethod(hub, method, { ...flags, kubectl, observer: screen, signal })
+    const about = await setUpAuthMethod(hub, method, {
+      ...flags,
+      reconfigure: flags.overwrite,
+      kubectl,
+      observer: screen,
+      signal,
+    })
     screen.say(
       `configured auth/${method.mount} for ${about}. Login was not tested: run \`plenum verify --kubectl\` to test it`,
     )

@@ -100,7 +100,12 @@ export async function setup(options: GlobalOptions, screen: Screen): Promise<num
 
 export function config(options: ConfigFlags, screen: Screen): number {
   const { mailTo = '' } = options
-  const files = writeMonitoringFiles(openHub(options, screen, 'unchecked'), { ...options, mailTo, observer: screen })
+  const files = writeMonitoringFiles(openHub(options, screen, 'unchecked'), {
+    ...options,
+    mailTo,
+    force: options.overwrite,
+    observer: screen,
+  })
   for (const file of files) screen.print(shown(file))
   screen.document({ files })
   return 0

@@ -39,6 +39,6 @@ export const CONFIG_OPTIONS = {
   '--smtp <place>': { help: 'HOST:PORT of the mail server', default: 'localhost:25' },
   '--runbook <url>': { help: "URL where your team can read Plenum's alerts documentation", default: 'docs/alerts.md' },
   '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',
-  '--force': 'replace files that differ, saving the previous versions as .old',
+  '--overwrite': { help: 'overwrite files that differ, saving the previous versions as .old', formerly: '--force' },
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>

@@ -50,7 +50,7 @@ function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<n
   const setUp = (account: PlatformLogin | undefined): Promise<void> =>
     interruptible(async (signal) => {
       if (account !== undefined)
-        return setUpRotationAccount(hub, account, { replaceRole: options.replaceRole, observer: screen, signal })
+        return setUpRotationAccount(hub, account, { replaceRole: options.overwriteRole, observer: screen, signal })
       const login = await setUpRotationTimer(hub, { observer: screen, signal })
       if (login === undefined)
         screen.warn("this token is not allowed to create or update the rotation timer's role", SET_UP)

@@ -115,7 +115,7 @@ function counted(count: number): string {
   return count.toLocaleString('en-US')
 }
 
-export function statusDocument({ address, seal, details }: StatusReport): unknown {
+export function statusDocument({ address, seal, details }: StatusReport): object {
   const { initialized, sealed, threshold, shares, progress, version, storageType } = seal
   return {
     address,

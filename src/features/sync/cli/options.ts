@@ -1,8 +1,34 @@
-/** The options of `plenum sync`. */
+/** The options of `plenum sync` and its subcommands. */
 import { parseDuration, parseMoment, parseHostAndPort, parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
+import { withAll } from '../../../terminal/parameters.ts'
 import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
-import { DATABASE, PROJECT_RULES } from '../../../terminal/shared-options.ts'
+import { DATABASE, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
+
+const LISTEN = { default: '127.0.0.1:9464', parse: parseHostAndPort } as const
+
+export const STATUS_OPTIONS = { '--listen <place>': { ...LISTEN, help: 'HOST:PORT of the running sync' } } as const
+export type StatusFlags = Flags<typeof STATUS_OPTIONS>
+
+export const UNDELETE_OPTIONS = {
+  '--since <time>': { help: 'restore deletions since this time (2h, 3d, 2026-01-31T12:00Z)', parse: parseMoment },
+  '--dry-run': 'show what would be restored without changing anything',
+  ...YES,
+  '--port <port>': { help: 'port of the embedded server, if it must be started', parse: parsePort },
+} as const
+export type UndeleteFlags = Flags<typeof UNDELETE_OPTIONS>
+
+/** The previous way to run the subcommands, which still works. */
+const SUBCOMMAND_FLAGS = withAll(
+  { hidden: true },
+  {
+    '--status': 'same as `sync status`',
+    '--print-trigger': 'same as `sync trigger`',
+    '--undelete [pass]': { help: 'same as `sync undelete`', preset: 'last' },
+    '--since <time>': UNDELETE_OPTIONS['--since <time>'],
+    ...YES,
+  },
+)
 
 export const SYNC_OPTIONS = {
   ...DATABASE,
@@ -13,11 +39,7 @@ export const SYNC_OPTIONS = {
     help: 'how often to run a full comparison with Vault (default: 10m; 1m with --both-ways)',
     parse: parseDuration,
   },
-  '--listen <place>': {
-    help: 'HOST:PORT to serve /healthz and /metrics on, or none',
-    default: '127.0.0.1:9464',
-    parse: parseHostAndPort,
-  },
+  '--listen <place>': { ...LISTEN, help: 'HOST:PORT to serve /healthz and /metrics on, or none' },
   // The choices are repeated here because importing `CONFLICT_RULES` would load sync, the hub and both clients on every
   // command's startup.
   '--on-conflict <rule>': {
@@ -31,17 +53,6 @@ export const SYNC_OPTIONS = {
     conflicts: ['keepGone'],
   },
   '--keep-gone <set>': 'reject a bulk deletion that paused sync: keep this set in Vault',
-  '--undelete [pass]': {
-    help: 'restore entries that sync deleted from Vault (default: the last bulk deletion)',
-    preset: 'last',
-  },
-  '--since <time>': {
-    help: 'with --undelete: restore deletions since this time (2h, 3d, 2026-01-31T12:00Z)',
-    parse: parseMoment,
-  },
-  '-y, --yes': 'with --undelete: skip the confirmation prompt',
-  '--status': 'show the status of the sync at --listen; exit 1 if it needs attention',
-  '--print-trigger': 'print the SQL trigger that makes PostgreSQL notify sync of changes, and exit',
   '--only <pattern>': {
     help: 'sync only matching IDs: a pattern with * and ?, or kind:pattern (variable:report_*)',
     repeat: true,
@@ -51,6 +62,7 @@ export const SYNC_OPTIONS = {
   '--with-defaults': "also sync Airflow's unmodified default connections",
   '--open-teams': "do not warn that every team's tasks can read one Airflow team's entries",
   '--port <port>': { help: 'port of the embedded server, if --once has to start it', parse: parsePort },
+  ...SUBCOMMAND_FLAGS,
   '--schedule <by>': {
     ...SERVICE_OPTION,
     conflicts: ['once', 'dryRun', 'status', 'undelete', 'printTrigger', 'deleteGone', 'keepGone'],

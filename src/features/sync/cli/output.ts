@@ -1,6 +1,7 @@
 /** Formats sync events as text or JSON, one line per event. Pure. */
 import type { Paint, Row } from '../../../core/plan/index.ts'
 import type { SyncConflictKind, Health, SkipReason, Outcome, OutcomeKind, SyncEvent } from '../model/index.ts'
+import { FORMAT_VERSION } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
 
@@ -111,12 +112,19 @@ export function seconds(ms: number): string {
 
 /** Formats an event as one line of JSON, for `--json`. `now` is in Unix ms. */
 export function eventJson(event: SyncEvent, now: number): string {
-  const at = new Date(now).toISOString()
+  const head = { formatVersion: FORMAT_VERSION, at: new Date(now).toISOString() }
   if (event.kind === 'pass') {
     // Only the number of findings is included, because each finding was already emitted as its own event.
     const { kind, looked, findings } = event.result
-    return JSON.stringify({ at, event: 'pass', kind, looked, findings: findings?.length, durationMs: event.durationMs })
+    return JSON.stringify({
+      ...head,
+      event: 'pass',
+      kind,
+      looked,
+      findings: findings?.length,
+      durationMs: event.durationMs,
+    })
   }
   const { kind, ...rest } = event
-  return JSON.stringify({ at, event: kind, ...rest })
+  return JSON.stringify({ ...head, event: kind, ...rest })
 }

@@ -1,17 +1,17 @@
 /**
- * `plenum sync --status`: fetches and shows the status of a running sync. Does not need a hub, Vault or the database.
+ * `plenum sync status`: fetches and shows the status of a running sync. Does not need a hub, Vault or the database.
  */
 import { fetchSyncHealth } from '../fetch-status.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
-import type { SyncFlags } from './options.ts'
+import type { StatusFlags } from './options.ts'
 
 /** Returns exit status 1 if sync is failing or if any entries need attention. */
-export async function syncStatus({ listen }: SyncFlags, screen: Screen): Promise<number> {
+export async function syncStatus({ listen }: StatusFlags, screen: Screen): Promise<number> {
   if (listen === 'none') {
-    throw usageError('--status cannot be used with --listen none', 'pass the --listen HOST:PORT of the running sync')
+    throw usageError('cannot request the status with --listen none', 'pass the --listen HOST:PORT of the running sync')
   }
   const url = urlOf(listen)
   const health = await fetchSyncHealth(url)

@@ -1,16 +1,16 @@
-/** `plenum sync --undelete`: restores entries that sync deleted from Vault. */
+/** `plenum sync undelete`: restores entries that sync deleted from Vault. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { type FoundDeleted, passName, undeleteSynced } from '../undelete.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { deletedLine } from './output.ts'
-import type { SyncFlags } from './options.ts'
+import type { UndeleteFlags } from './options.ts'
 import { plural } from '../../../base/text/plural.ts'
 
-export async function undelete(options: SyncFlags, screen: Screen): Promise<number> {
+export async function undelete(pass: string, options: UndeleteFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
-  const { undelete: pass = 'last', since, port, dryRun = false } = options
+  const { since, port, dryRun = false } = options
   const { chosen, isDone, ...found } = await interruptible((signal) =>
     undeleteSynced(hub, {
       pass,
@@ -33,12 +33,16 @@ export async function undelete(options: SyncFlags, screen: Screen): Promise<numb
   return isDone || dryRun || objects.length === 0 ? 0 : 1
 }
 
-async function confirmUndelete({ passes, chosen }: FoundDeleted, options: SyncFlags, screen: Screen): Promise<boolean> {
+async function confirmUndelete(
+  { passes, chosen }: FoundDeleted,
+  options: UndeleteFlags,
+  screen: Screen,
+): Promise<boolean> {
   const objects = chosen.flat()
   for (const { address, version } of objects) screen.print(deletedLine(address, version, screen.paint))
   for (const pass of passes.filter((one) => !chosen.includes(one))) {
     screen.say(
-      `not included: ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (--undelete ${passName(pass)})`,
+      `not included: ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (\`plenum sync undelete ${passName(pass)}\`)`,
     )
   }
   if (objects.length === 0) {

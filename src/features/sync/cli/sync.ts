@@ -1,6 +1,6 @@
 /**
  * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` runs a single pass, and
- * `--dry-run` only shows what a pass would do. `--status` and `--undelete` are implemented in separate files.
+ * `--dry-run` only shows what a pass would do. `sync status` and `sync undelete` are implemented in separate files.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
 import { describeFailure, usageError } from '../../../base/findings/failure.ts'
@@ -11,21 +11,19 @@ import { keepHeapSmall } from '../../../terminal/heap.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { writeService } from '../../../terminal/schedule.ts'
 import { describeSyncService } from '../unit.ts'
-import type { Screen } from '../../../terminal/screen.ts'
+import { FORMAT_VERSION, type Screen } from '../../../terminal/screen.ts'
 import { listenForStatus } from '../../../terminal/status-listener.ts'
 import { CONFLICT_HINT, countText, eventJson, objectLine, seconds } from './output.ts'
 import type { SyncFlags } from './options.ts'
 import { printableJson } from '../../../base/text/printable.ts'
 
 export async function sync(options: SyncFlags, screen: Screen): Promise<number> {
-  if (options.printTrigger === true) {
-    screen.io.stdout.write(NOTIFY_SQL)
-    return 0
-  }
+  if (options.printTrigger === true) return printTrigger(screen)
   if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
-  if (options.undelete !== undefined) return (await import('./sync-undelete.ts')).undelete(options, screen)
+  if (options.undelete !== undefined)
+    return (await import('./sync-undelete.ts')).undelete(options.undelete, options, screen)
   try {
-    if (options.since !== undefined) throw usageError('--since requires --undelete')
+    if (options.since !== undefined) throw usageError('--since applies only to `plenum sync undelete`')
     const hub = openHub(options, screen, 'unchecked')
     if (options.schedule !== undefined) {
       const port = options.listen === 'none' ? undefined : options.listen.port
@@ -51,10 +49,15 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
     for (const { code, message, hint } of problems) screen.fail(message, hint, code)
     const errors = problems.map((problem) => ({ ...problem, hint: problem.hint && screen.calls(problem.hint) }))
     screen.io.stdout.write(
-      `${printableJson(JSON.stringify({ at: new Date().toISOString(), event: 'failed', errors }))}\n`,
+      `${printableJson(JSON.stringify({ formatVersion: FORMAT_VERSION, at: new Date().toISOString(), event: 'failed', errors }))}\n`,
     )
     return status
   }
+}
+
+export function printTrigger(screen: Screen): number {
+  screen.io.stdout.write(NOTIFY_SQL)
+  return 0
 }
 
 async function onePass(hub: OpenHub, call: SyncCall, { port, dryRun }: SyncFlags, screen: Screen): Promise<number> {

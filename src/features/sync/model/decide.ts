@@ -25,7 +25,7 @@ export type RowState =
     }
   | { readonly kind: 'absent' }
   /**
-   * The row exists but sync ignores it, because `--finish` emptied it, it is unreadable, it was not selected, or its ID
+   * The row exists but sync ignores it, because `import finish` emptied it, it is unreadable, it was not selected, or its ID
    * collides with another row's.
    */
   | { readonly kind: 'unusable' }

@@ -16,7 +16,7 @@ import { plural } from '../../../base/text/plural.ts'
 export type RowReading =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** The row was emptied by `--finish`. */
+  /** The row was emptied by `import finish`. */
   | { readonly kind: 'blanked' }
 
 export interface RowReader {

@@ -176,7 +176,7 @@ function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBL
 }
 
 /**
- * Creates the entry. It has no line range for `--finish` to edit, because removing the source would make the item in
+ * Creates the entry. It has no line range for `import finish` to edit, because removing the source would make the item in
  * `secrets` invalid.
  */
 function object(

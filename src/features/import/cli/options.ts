@@ -1,0 +1,148 @@
+/** The options of `plenum import` and its subcommands, in the groups that help shows them in. */
+import { parsePort, parseVersion } from '../../../terminal/arguments.ts'
+import { withAll } from '../../../terminal/parameters.ts'
+import { DATABASE, KUBECTL, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
+
+const { '--project <rule>': PROJECT, ...OTHER_PROJECT_RULES } = PROJECT_RULES
+
+const FILTERS = {
+  '--only <pattern>': {
+    help: 'select only ids that match (with * and ?), or kind:pattern such as variable:report_*',
+    repeat: true,
+  },
+  '--except <pattern>': { help: 'skip entries that match this pattern', repeat: true },
+  '--project <rule>': PROJECT,
+} as const
+
+const PREVIEW = { '--dry-run': 'show what would change without changing anything', ...YES } as const
+
+const SELECTION = withAll(
+  { group: 'Selection options' },
+  {
+    ...OTHER_PROJECT_RULES,
+    '--with-defaults': "also import Airflow's unmodified default connections",
+    '--open-teams': "do not warn that one team's Airflow entries become readable by all teams",
+    '--names <how>': {
+      help: 'how to import environment variables other than AIRFLOW_CONN_* and AIRFLOW_VAR_*',
+      choices: ['secrets', 'variables', 'none'],
+      default: 'secrets',
+    },
+    '--class <class>': {
+      help: 'class of environment variables to import: secret (default), configuration or unknown',
+      repeat: true,
+    },
+    '--spelling <case>': {
+      help: 'case for ids from environment variables, unless a source, DAG or plenum.yaml shows it',
+      choices: ['lower', 'upper'],
+      default: 'lower',
+    },
+    '--prefer <source>': 'source to use when two sources have different values for an id',
+  },
+)
+
+const NEW_HUB = withAll(
+  { group: 'Options for plenum.yaml' },
+  {
+    '--out <file>': 'write the declarations to this file instead of plenum.yaml',
+    '--name <hub>': 'name of the hub, for a new plenum.yaml',
+    '--airflow-version <version>': { help: 'version of Airflow, for a new plenum.yaml', parse: parseVersion },
+    '--provider <version>': {
+      help: 'version of apache-airflow-providers-hashicorp, for a new plenum.yaml',
+      parse: parseVersion,
+    },
+  },
+)
+
+export const PORT = {
+  '--port <port>': { help: 'port for the embedded server, if it must be started', parse: parsePort },
+} as const
+
+const OTHER = withAll(
+  { group: 'Other options' },
+  {
+    ...KUBECTL,
+    '--kubectl': "read back as Airflow's service accounts, with tokens from kubectl's current context",
+    '--report <file>': 'also write the report to a .json, .md or .txt file',
+    ...PORT,
+    '--all': 'do not truncate long lists',
+  },
+)
+
+export const CHECK_OPTIONS = { ...FILTERS, ...SELECTION, ...OTHER } as const
+
+const MOVED = {
+  '--moved <name>': { help: 'also remove a variable whose program now reads Vault (supports * and ?)', repeat: true },
+} as const
+
+export const FINISH_OPTIONS = {
+  ...PREVIEW,
+  '--remove': 'delete the lines and rows, instead of blanking their values',
+  ...MOVED,
+  ...CHECK_OPTIONS,
+} as const
+
+const RESTORED = { '--restored': 'confirm that this is the same database, after a move or restore' } as const
+
+export const FORGET_OPTIONS = { ...PREVIEW, ...PORT } as const
+
+export const UNDO_OPTIONS = {
+  ...FORGET_OPTIONS,
+  ...withAll(
+    { group: 'Options for restoring database rows' },
+    {
+      '--folder <dir>': 'find the database in this folder, as `import folder` does',
+      ...DATABASE,
+      ...RESTORED,
+    },
+  ),
+} as const
+
+/** The previous way to run `import check`, `import finish` and `import undo`, which still works. */
+const SUBCOMMAND_FLAGS = withAll(
+  { hidden: true },
+  {
+    '--check': 'same as `import check`',
+    '--finish [how]': { help: 'same as `import finish`', choices: ['blank', 'remove'], preset: 'blank' },
+    ...MOVED,
+    '--undo [id]': { help: 'same as `import undo`', preset: 'last' },
+    '--list': 'same as `import undo list`',
+    '--forget <id>': 'same as `import undo forget`',
+    ...RESTORED,
+  },
+)
+
+export const IMPORT_OPTIONS = {
+  ...PREVIEW,
+  '--overwrite': 'also overwrite entries in Vault that differ from the source',
+  ...FILTERS,
+  ...SELECTION,
+  ...NEW_HUB,
+  ...OTHER,
+  ...SUBCOMMAND_FLAGS,
+} as const
+
+export const EXPORT_SOURCE = {
+  '--what <objects>': {
+    help: 'what the export files contain, if it cannot be detected',
+    choices: ['connections', 'variables'],
+  },
+} as const
+
+export const VAULT_SOURCE = {
+  '--from-address <url>': "address of the source Vault (default: the hub's Vault)",
+  '--from-token-file <file>': { help: 'file containing a token for the source Vault', env: 'PLENUM_IMPORT_TOKEN_FILE' },
+  '--mount <path>': { help: 'mount to read', default: 'secret' },
+  '--kv-version <n>': { help: 'KV version of the source mount', choices: ['1', '2'], default: '2' },
+  '--prefix <path>': { help: 'folder to read; omit to read the whole mount', default: '' },
+  ...withAll(
+    { group: 'Source options' },
+    {
+      '--from-ca-cert <file>': "PEM file with the source Vault's CA certificate",
+      '--from-namespace <name>': 'namespace in the source Vault',
+      '--connections-path <path>': { help: 'source folder that contains connections', default: 'airflow/connections' },
+      '--variables-path <path>': { help: 'source folder that contains variables', default: 'airflow/variables' },
+      '--projects-path <path>': { help: 'source folder that contains service secrets', default: 'projects' },
+      '--with-versions': 'also import older versions',
+    },
+  ),
+} as const
