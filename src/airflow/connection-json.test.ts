@@ -46,7 +46,7 @@ describe('parseConnectionJson', () => {
 
   it('suggests the keys that were probably meant', () => {
     expect(() => parse('{"Conn Type": "http", "LOGIN": "planted", "planted": 1}')).toThrow(
-      'its JSON form has keys that no connection has: did you mean conn_type, login?',
+      'the connection JSON has unknown keys: did you mean conn_type, login?',
     )
   })
 

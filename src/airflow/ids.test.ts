@@ -24,7 +24,7 @@ describe('ids', () => {
   it.each(['a/b', 'a/../b', '/a', '../variables/x'])('%j is an error for a connection', (id) => {
     expect(checkConnectionId(id)).toMatchObject({
       severity: 'error',
-      text: expect.stringContaining('may not hold "/"') as string,
+      text: expect.stringContaining('must not contain "/"') as string,
     })
   })
 
@@ -32,7 +32,7 @@ describe('ids', () => {
     expect(checkVariableKey('project_trading/api_key')).toEqual({
       severity: 'warning',
       text: expect.stringMatching(
-        /environment variable.*\{\{ var\.value\.project_trading\/api_key \}\} is a division.*another team/,
+        /environment variable.*\{\{ var\.value\.project_trading\/api_key \}\} as a division.*another team/,
       ) as string,
       hint: expect.stringContaining('project_trading_api_key') as string,
     })

@@ -65,7 +65,7 @@ describe('splitAuthority', () => {
   it.each(['h:x', 'h:-1', 'h:+80', 'h: 80', 'h:8_0', 'h:80:90', 'h:65536', 'h:\u0663'])(
     'refuses the port of %j, without showing it',
     (text) => {
-      expect(() => splitAuthority(text)).toThrow(/^its port is not a number from 0 to 65535/)
+      expect(() => splitAuthority(text)).toThrow(/^the port is not a number from 0 to 65535/)
     },
   )
 })

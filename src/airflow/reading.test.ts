@@ -16,7 +16,7 @@ function read(secret: Secret, generation: ProviderGeneration): unknown {
   return Object.fromEntries(fields.filter(([name, value]) => value !== undefined && name !== 'connId'))
 }
 
-const NO_OBJECT = 'its "extra" is not a JSON object'
+const NO_OBJECT = 'the "extra" field is not a JSON object'
 
 describe('readStoredConnection', () => {
   it.each<[Secret, unknown, unknown]>([
@@ -37,15 +37,15 @@ describe('readStoredConnection', () => {
     [{ port: '5432' }, { port: '5432' }, { port: 5432 }],
     [{ port: '' }, { port: '' }, {}],
     [{ port: 0 }, { port: 0 }, {}],
-    [{ port: 'http' }, { port: 'http' }, 'its "port" is not a number'],
+    [{ port: 'http' }, { port: 'http' }, 'the "port" field is not a number'],
     [{ extra: '{"a": 1}' }, { extra: { a: 1 } }, { extra: { a: 1 } }],
     [{ extra: '' }, {}, {}],
     [{ extra: null, host: null }, {}, {}],
     [{ extra: '[1]' }, NO_OBJECT, NO_OBJECT],
     [{ extra: 'text' }, NO_OBJECT, NO_OBJECT],
     [{ extra: [1] }, NO_OBJECT, NO_OBJECT],
-    [{ password: 5 }, 'its "password" is not text', 'its "password" is not text'],
-    [{ conn_type: 5 }, 'its "conn_type" is not text', 'its "conn_type" is not text'],
+    [{ password: 5 }, 'the "password" field is not a string', 'the "password" field is not a string'],
+    [{ conn_type: 5 }, 'the "conn_type" field is not a string', 'the "conn_type" field is not a string'],
     [{ login: 5 }, { login: 5 }, { login: 5 }],
   ])('reads %j', (secret, old, current) => {
     expect(read(secret, 'constructor')).toEqual(old)
@@ -55,7 +55,7 @@ describe('readStoredConnection', () => {
   it.each(['owner', 'rotated_at', 'conn_id', 'extra_dejson', 'team_name', 'value'])(
     'a connection with the key %j is lost with every provider',
     (key) => {
-      const reason = `it has the key "${key}", which no connection has`
+      const reason = `it contains keys that are not connection fields: "${key}"`
       expect(read({ conn_type: 'http', [key]: 'planted' }, 'constructor')).toBe(reason)
       expect(read({ conn_type: 'http', [key]: 'planted' }, 'json')).toBe(reason)
     },
@@ -70,17 +70,17 @@ describe('readStoredConnection', () => {
       ],
       [
         { conn_uri: '' },
-        'it has the key "conn_uri", which no connection has',
-        'it has the key "conn_uri", which no connection has',
+        'it contains keys that are not connection fields: "conn_uri"',
+        'it contains keys that are not connection fields: "conn_uri"',
       ],
-      [{ conn_uri: 5 }, 'its "conn_uri" is not text', 'its "conn_uri" is not text'],
-      [{ conn_uri: 'x://u:planted@h:bad' }, 'its URI cannot be read', 'its URI cannot be read'],
+      [{ conn_uri: 5 }, 'the "conn_uri" field is not a string', 'the "conn_uri" field is not a string'],
+      [{ conn_uri: 'x://u:planted@h:bad' }, 'the URI is invalid', 'the URI is invalid'],
       [{ conn_uri: 'x://h?__extra__=planted' }, NO_OBJECT, NO_OBJECT],
       [{ conn_uri: ' {"port": "80"}' }, { connType: '', host: '', schema: '"port": "80"}' }, { port: 80 }],
       [
         { conn_uri: '{planted' },
         { connType: '', host: '', schema: 'planted' },
-        'its "conn_uri" starts like JSON, but is not valid JSON',
+        'the "conn_uri" field starts with "{" but is not valid JSON',
       ],
     ])('wins over all other keys: %j', (secret, old, current) => {
       expect(read(secret, 'constructor')).toEqual(old)
@@ -90,7 +90,7 @@ describe('readStoredConnection', () => {
 
   describe('uri', () => {
     const fields = { connType: 'x', host: 'h', schema: '' }
-    const mixed = 'it has a "uri" and other fields, which cannot be mixed'
+    const mixed = 'the "uri" field cannot be combined with other fields'
     it.each<[Secret, unknown, unknown]>([
       [{ uri: 'x://h' }, fields, fields],
       [{ uri: 'x://h', port: 0, extra: {} }, fields, fields],
@@ -99,8 +99,8 @@ describe('readStoredConnection', () => {
       [{ uri: 'x://h', description: 'd' }, { ...fields, description: 'd' }, mixed],
       [{ uri: '', host: 'i' }, { host: 'i' }, mixed],
       [{ uri: null, host: 'i' }, { host: 'i' }, { host: 'i' }],
-      [{ uri: 5 }, 'its "uri" is not text', 'its "uri" is not text'],
-      [{ uri: 0 }, {}, 'its "uri" is not text'],
+      [{ uri: 5 }, 'the "uri" field is not a string', 'the "uri" field is not a string'],
+      [{ uri: 0 }, {}, 'the "uri" field is not a string'],
       [{ uri: '' }, {}, {}],
     ])('cannot be mixed with other fields: %j', (secret, old, current) => {
       expect(read(secret, 'constructor')).toEqual(old)
@@ -116,11 +116,11 @@ describe('readStoredVariable', () => {
   })
 
   it.each<[Secret, string]>([
-    [{}, 'it has no "value"'],
-    [{ value: null }, 'it has no "value"'],
-    [{ Value: 'planted' }, 'it has no "value"'],
-    [{ value: 5 }, 'its "value" is not text'],
-    [{ value: { planted: 1 } }, 'its "value" is not text'],
+    [{}, 'the "value" field is missing'],
+    [{ value: null }, 'the "value" field is missing'],
+    [{ Value: 'planted' }, 'the "value" field is missing'],
+    [{ value: 5 }, 'the "value" field is not a string'],
+    [{ value: { planted: 1 } }, 'the "value" field is not a string'],
   ])('%j is lost', (secret, reason) => {
     expect(readStoredVariable(sensitive(secret))).toEqual({ kind: 'lost', reason })
   })

@@ -60,9 +60,9 @@ describe('secretsSettings', () => {
     ['http://127.0.0.1.example.com', 1],
     ['https://vault.example.com', 0],
   ])('%s gives %i warnings about clear text', (address, count) => {
-    expect(secretsSettings({ ...options, address }).warnings.filter((text) => text.includes('in clear'))).toHaveLength(
-      count,
-    )
+    expect(
+      secretsSettings({ ...options, address }).warnings.filter((text) => text.includes('in plaintext')),
+    ).toHaveLength(count)
   })
 
   it('includes the warnings about the versions', () => {
@@ -70,7 +70,7 @@ describe('secretsSettings', () => {
   })
 
   it.each<[string, Partial<SettingsOptions>, RegExp | undefined]>([
-    ['Airflow 2.6.1', { airflowVersion: '2.6.1' }, /does not read backend_kwargs_cmd/],
+    ['Airflow 2.6.1', { airflowVersion: '2.6.1' }, /does not support backend_kwargs_cmd/],
     ['Airflow 2.6.2', { airflowVersion: '2.6.2' }, undefined],
   ])('warns only of settings that this version ignores: %s', (_, more, expected) => {
     const found = secretsSettings({ ...options, ...more }).warnings.filter((text) => text.includes('kwargs_cmd'))

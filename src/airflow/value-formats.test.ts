@@ -42,9 +42,9 @@ describe('a connection', () => {
   })
 
   it.each([
-    ['Postgres', ['write postgres']],
-    ['PostgreSQL', ['write postgres']],
-    ['Azure-Cosmos', ['write azure_cosmos']],
+    ['Postgres', ['change it to postgres']],
+    ['PostgreSQL', ['change it to postgres']],
+    ['Azure-Cosmos', ['change it to azure_cosmos']],
     ['postgres', []],
     ['Generic', []],
     ['OurOwnType', []],
@@ -72,13 +72,13 @@ describe('any other value', () => {
   })
 
   it.each([
-    [CUT, /^error: .*cut off/],
-    [LINES.slice(1).join('\n'), /^error: .*cut off/],
-    [PEM + CUT, /^error: .*cut off/],
+    [CUT, /^error: .*truncated PEM/],
+    [LINES.slice(1).join('\n'), /^error: .*truncated PEM/],
+    [PEM + CUT, /^error: .*truncated PEM/],
     [LINES.toSpliced(2, 1).join('\n'), /^warning: .*incomplete/],
-    [ESCAPED, /^warning: .*in place of its line breaks/],
-    [JOINED, /^warning: .*lines of their own/],
-    [`"${PEM}"`, /^warning: .*lines of their own/],
+    [ESCAPED, /^warning: .*instead of line breaks/],
+    [JOINED, /^warning: .*not on separate lines/],
+    [`"${PEM}"`, /^warning: .*not on separate lines/],
     ['{', /^warning: .*not a JSON object/],
     [KEY_FILE.slice(0, 80), /^warning: .*not a JSON object/],
   ])('%# is reported', (text, expected) => {

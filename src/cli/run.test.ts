@@ -71,7 +71,7 @@ it('writes help and completion to the given streams', async () => {
     plenum('complete -- airflow config c'),
     plenum('completion zsh'),
   ])
-  expect(help.stdout).toContain('which fields change, never their values.')
+  expect(help.stdout).toContain('which fields change, but never their values.')
   expect(words).toEqual({ status: 0, stdout: 'cfg\t\ncompose\t\ncomposer\t\n:4\n', stderr: '' })
   expect(script.stdout).toMatch(/^#compdef plenum\n/)
   expect(console.log).toBe(log)

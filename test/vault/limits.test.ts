@@ -137,7 +137,9 @@ describe('delete_version_after', () => {
     }
     const expectBlocked = async () => {
       const { status, stdout, stderr } = await plenum(hub, 'apply --yes', { VAULT_TOKEN: await hub.tokenOf('ci') })
-      expect(stdout + stderr).toMatch(/expired on .* \(delete_version_after\), and would get a new password/)
+      expect(stdout + stderr).toMatch(
+        /expired on .* \(delete_version_after\); applying would set a new value for password/,
+      )
       expect(stdout + stderr).toContain(`vault kv undelete -mount=${hub.name} -versions=2 ${BROKER}`)
       expect([status, await hub.read('connections/broker')]).toEqual([1, 404])
     }
@@ -168,7 +170,7 @@ describe('delete_version_after', () => {
     await hub.edit('AAPL', 'MSFT').apply()
     for (const line of ['plan', 'verify'])
       expect((await plenum(hub, line)).stderr).toContain(
-        'copies that do not expire with their original: airflow/variables/analytics/symbols (never)',
+        'copies that expire at a different time than their original: airflow/variables/analytics/symbols (never)',
       )
   })
 
@@ -191,7 +193,7 @@ it('a rotation that fails halfway says that the value may have changed', async (
   const { status, stderr } = await plenum(hub, 'rotate key --yes')
   expect([status, stderr]).toEqual([
     1,
-    expect.stringContaining('stopped at the stage write, so its value may have changed'),
+    expect.stringContaining('stopped at stage write, so its value may already have changed'),
   ])
 })
 
@@ -210,7 +212,7 @@ it('a value above the limit for a string is blocked in the plan, and refused by 
   hub.put('large.txt', large).edit('AAPL', '{ file: large.txt }')
   const { changes, blocked } = await hub.plan()
   expect(changes).toEqual([])
-  expect(blocked[0]?.text).toMatch(/^too large, and not saved: \d+ bytes, .*max_json_string_value_length/)
+  expect(blocked[0]?.text).toMatch(/^too large to save: \d+ bytes, .*max_json_string_value_length/)
   expect(await hub.put('large.txt', 'x'.repeat(600_000)).pending()).toEqual(['update variable:symbols'])
   // The catalog escapes a value once more.
   hub.edit('{ file: large.txt }', `'${large.slice(300_000)}'`)
@@ -221,14 +223,18 @@ it('custom metadata that Vault would refuse is found before anything is written'
   const hub = await smallHub().up()
   const others = Object.fromEntries(Array.from({ length: 63 }, (_, at) => [`key-${at}`, 'v']))
   await post(hub, `${hub.name}/metadata/${BROKER}`, { custom_metadata: others })
-  expect((await hub.plan()).blocked[0]?.text).toBe('its custom metadata would have 67 keys, and Vault allows 64')
-  await expect(hub.set('broker', 'password', 'another-one')).rejects.toThrow('and Vault allows 64')
-  await expect(hub.rename('broker', 'dealer')).rejects.toThrow('and Vault allows 64')
+  expect((await hub.plan()).blocked[0]?.text).toBe(
+    'its custom metadata would have 67 keys, but Vault allows at most 64',
+  )
+  await expect(hub.set('broker', 'password', 'another-one')).rejects.toThrow('but Vault allows at most 64')
+  await expect(hub.rename('broker', 'dealer')).rejects.toThrow('but Vault allows at most 64')
   expect((await hub.show('broker')).version).toBe(1)
   hub.edit('trading:', `trading:\n  owner: ${'ü'.repeat(300)}`)
-  expect((await plenum(hub, 'plan')).stderr).toContain("this owner has 600 bytes, and Vault's custom metadata allows 1")
+  expect((await plenum(hub, 'plan')).stderr).toContain(
+    "the owner is 600 bytes long, but Vault's custom metadata allows only 1",
+  )
   hub.edit(/ü+/, '"a\\u00a0b"')
-  expect((await plenum(hub, 'plan')).stderr).toContain('this owner has the unprintable character U+00A0')
+  expect((await plenum(hub, 'plan')).stderr).toContain('the owner contains the unprintable character U+00A0')
 })
 
 describe('a namespace that the server ignores', () => {

@@ -21,7 +21,7 @@ it('starts and stops a node with the `vault` of this machine, and says how to in
 
   await expect(up()).rejects.toMatchObject({ code: 'cluster-no-vault' })
   symlinkSync(PROGRAMS.vault, join(base, 'vault'))
-  await expect(up({ PLENUM_VAULT: join(base, 'gone') })).rejects.toThrow(/PLENUM_VAULT names .*gone/)
+  await expect(up({ PLENUM_VAULT: join(base, 'gone') })).rejects.toThrow(/PLENUM_VAULT is set to .*gone/)
   expect((await up()).nodes).toMatchObject([{ name: 'vault-1', changed: true }])
   expect((await up({ PATH: '', PLENUM_VAULT: PROGRAMS.vault })).nodes).toMatchObject([{ changed: false }])
   expect(await stopRehearsal(where)).toMatchObject([{ changed: true }])

@@ -45,14 +45,14 @@ it('logs a member in through the browser, and repeats that by default', async ()
   issuer.signInAs('guest@example.com', ['sales'])
   expect(await plenum('login', browser())).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/Vault refused the login[^]*one of your groups/),
+    stderr: expect.stringMatching(/Vault rejected the login[^]*one of your groups/),
   })
   expect(await plenum('logout')).toMatchObject({ status: 0, stderr: expect.stringContaining('Logged out') })
 })
 
 it('names a missing role or method', async () => {
   expect((await plenum('login --oidc-role none')).stderr).toContain('no OIDC role none')
-  expect((await plenum('login --oidc --mount none')).stderr).toContain('no OIDC login at auth/none')
+  expect((await plenum('login --oidc --mount none')).stderr).toContain('no OIDC auth method at auth/none')
 })
 
 it("prints the address without a browser, ignores another login's redirect, and stops at Ctrl-C", async () => {

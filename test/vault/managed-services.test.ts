@@ -75,7 +75,7 @@ afterAll(async () => {
 it.each(Object.entries(FILES))('puts the secret ID for %s into a private file alone', async (service, file) => {
   const { stdout, stderr } = await plenum(`airflow config ${service}`)
   expect(stdout).toContain(`.plenum/credentials/prod/airflow/${file}`)
-  expect(stderr).toMatch(/sets celery\.broker_url itself[^]*were not run against the service/)
+  expect(stderr).toMatch(/sets celery\.broker_url itself[^]*have not been tested against the service/)
   expect(JSON.parse((await plenum(`airflow config ${service} --json`)).stdout)).toMatchObject({ service })
   expect(read(file)).toContain(read('secret_id'))
   expect(statSync(join(role, file)).mode & 0o777).toBe(0o600)
@@ -132,7 +132,7 @@ it('rewrites the files at a renewal, keeps the old secret ID, and warns until to
   for (const command of ['verify', 'credentials']) expect((await plenum(command)).text).toContain(changed)
   await plenum('airflow config mwaa')
   const { text } = await plenum('credentials renew')
-  expect(text).toMatch(/settings for Astro have changed[^]*cannot see whether Astro has the new one/)
+  expect(text).toMatch(/settings for Astro have changed[^]*cannot detect whether Astro has the new secret ID/)
   expect(text).not.toContain(changed)
   expect((await plenum('credentials retire airflow --yes')).text).toContain('a restart is not enough')
   const { sections } = JSON.parse((await plenum('status --json', 1)).stdout)
@@ -144,7 +144,7 @@ it('rewrites the files at a renewal, keeps the old secret ID, and warns until to
 it('finishes an adoption only on the word that the service has the settings', async () => {
   writeFileSync(join(hub, 'main.tf'), 'resource "aws_mwaa_environment" "shop" {}\n')
   expect((await plenum('adopt --yes --allow-dirty', 1)).text).toContain('plenum airflow config mwaa -e prod')
-  expect((await plenum('adopt --yes --allow-dirty --wired')).text).toContain('cannot see the settings of Amazon MWAA')
+  expect((await plenum('adopt --yes --allow-dirty --wired')).text).toContain('cannot check the settings in Amazon MWAA')
 })
 
 const LOGIN = { kubernetes: { service_accounts: ['airflow'], namespaces: ['airflow'] } }
@@ -152,11 +152,11 @@ it.each<[string, Record<string, object>, string?, Record<string, string>?]>([
   ['cannot reach the embedded server', { environment: { vault: 'embedded' } }],
   ['cannot reach https://127.0.0.1', { address: { airflow_address: undefined } }],
   ['cannot isolate teams', { top: { teams: 'apart' } }],
-  ['with AppRole only', { address: { airflow_auth: LOGIN } }],
+  ['supports only AppRole login', { address: { airflow_auth: LOGIN } }],
   ['the agent cannot run', { environment: { agent: { outage: '1h' } } }],
   ['client certificate', { address: { client_cert: 'server.pem', client_key: 'server.key' } }],
   ['the same settings', {}, ' --project shop'],
-  ['VAULT_ADDR names another address', {}, '', { VAULT_ADDR: 'http://127.0.0.1:1' }],
+  ['refusing to send the secret ID to VAULT_ADDR', {}, '', { VAULT_ADDR: 'http://127.0.0.1:1' }],
 ])('refuses and writes nothing: %s', async (why, changes, flags = '', env = {}) => {
   rmSync(join(role, 'composer'), { recursive: true, force: true })
   declare(changes)

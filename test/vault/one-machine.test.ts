@@ -101,7 +101,7 @@ it('ends with a tested backup, a timer, a service and no alert', { timeout: 240_
   })
   await expect(shell(review)).rejects.toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/gaps\]\n.*begins only.*\n.*add the/),
+    stderr: expect.stringMatching(/gaps\]\n.*does not start until.*\n.*add the/),
   })
   expect((await shell(monitor)).stderr).toMatch(/no alerts\n$/)
 

@@ -129,7 +129,7 @@ it('stores a backup as untested without a program, and neither downloads one nor
   const nightly = await plenum('backup --to untested --recipient a.pub', bare)
   expect(nightly).toMatchObject({ status: 0, stderr: expect.stringMatching(/stored but untested[^]*hashicorp\.com/) })
   const asked = await plenum('backup --to untested --recipient a.pub --prove', bare)
-  expect(asked).toMatchObject({ status: 1, stderr: expect.stringContaining('no `vault` on PATH') })
+  expect(asked).toMatchObject({ status: 1, stderr: expect.stringContaining('`vault` was not found on PATH') })
   expect(readdirSync(c.at('untested')).filter((name) => name.endsWith('.snap.age'))).toHaveLength(2)
   expect(Object.keys(await readBackupState(root, c.hub.hub))).toEqual(['last'])
   expect(existsSync(c.at('was-run'))).toBe(false)
@@ -217,11 +217,11 @@ it('names that engine before it asks to restore everything', async ({ skip }) =>
   })
   expect([outcome, ...said.slice(-2)]).toEqual([
     'declined',
-    expect.stringMatching(/the database engine at database\/ .*database\/creds\/tcp.*drops its user/),
+    expect.stringMatching(/the database engine at database\/ .*database\/creds\/tcp.*drops the lease's user/),
     'asked',
   ])
   expect(await warnOfActiveEngines(await snapshotNow(), undefined, how())).toEqual([
-    expect.stringMatching(/^tell the owners of .*unknown type.*database\/creds\/tcp.*rotate static roles/),
+    expect.stringMatching(/^notify the owners of .*unknown type.*database\/creds\/tcp.*rotate static roles/),
   ])
 })
 

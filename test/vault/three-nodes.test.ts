@@ -88,13 +88,13 @@ it('hardens across the death of the leader, and reports that node', async () => 
 it('serves the hub, warns of no standby, and reviews access across a failover', async () => {
   for (const name of NODES) await c.nodes.start(name)
   await plenum(`cluster unseal ${HOLDERS}`)
-  expect(await plenum('up --yes')).toContain('1 of 1 look-ups resolve')
+  expect(await plenum('up --yes')).toContain('1 of 1 Airflow lookups succeeded')
   const since = new Date().toISOString()
   const active = async () => (await clusterStatus(c.hub, c.how())).nodes.findIndex(({ state }) => state === 'active')
   const first = await active()
   await c.ask((client) => client.request('PUT', 'sys/step-down'))
   await expect.poll(active, PATIENT).toSatisfy((index: number) => index >= 0 && index !== first)
-  expect(await plenum('verify')).toContain('1 of 1 look-ups resolve')
+  expect(await plenum('verify')).toContain('1 of 1 Airflow lookups succeeded')
   expect((await plenum('cluster status --wait 100s')).match(/^warning.*/gm)).toEqual([
     expect.stringContaining('no backup'),
   ])
@@ -125,14 +125,14 @@ it('reports an unfinished restore without a token, and does not depend on a sess
 })
 
 it('tests a backup, and restores it after all nodes are lost', async () => {
-  expect(await plenum(`backup --to backups --recipient a.pub --prove ${HOLDERS}`)).toMatch(/[1-9]\d* versions equal/)
+  expect(await plenum(`backup --to backups --recipient a.pub --prove ${HOLDERS}`)).toMatch(/[1-9]\d* matching versions/)
   await plenum('apply --yes', '', 'canary-set-after-the-backup')
   for (const name of NODES) await c.nodes.kill(name)
   for (const name of NODES) rmSync(c.at(`cluster/prod/${name}/data`), { recursive: true })
   for (const name of NODES) await c.nodes.start(name)
   await plenum(`backup restore --from backups --yes ${HOLDERS}`)
   await plenum('cluster login --password-file -', PASSWORD)
-  expect((await plenum('cluster status --wait 100s')).match(/votes, healthy/g)).toHaveLength(3)
-  expect(await plenum('verify')).toContain('1 of 1 look-ups resolve')
+  expect((await plenum('cluster status --wait 100s')).match(/ voter, healthy/g)).toHaveLength(3)
+  expect(await plenum('verify')).toContain('1 of 1 Airflow lookups succeeded')
   expect(await plenum('show shop_key --reveal value')).toContain(SHOP_KEY)
 })

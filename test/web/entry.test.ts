@@ -207,7 +207,7 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   const person = await as('edit', 'connections/feed')
   await person.inspects('Rejected by the provider')
   expect(await section(person, 'Rotation')).toMatch(
-    /password, every 90 d, by hand\s+Last\s+Never\s+Next\s+\d{4}-.*in 89 d.*plenum rotate feed --check --tested -e dev/s,
+    /password, every 90 d, manually\s+Last\s+Never\s+Next\s+\d{4}-.*in 89 d.*plenum rotate feed --check --tested -e dev/s,
   )
   await person.enter('token', CANARY)
   await person.save(2)
@@ -222,7 +222,7 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   await person.sees('The entry has changed since')
 
   await person.press('Restore version 1')
-  await person.inspects('The login will fail if the provider has another password')
+  await person.inspects('The login will fail if the provider expects a different password')
   await person.sees('Not checked for revoked values')
   const feed = {
     kind: 'connection',

@@ -246,7 +246,7 @@ it('takes as many requests for 120 entries as for 4, and returns from an entry t
 it('checks at most 100 of the entries that the index lacks, and says that the rest are unchecked', async () => {
   await store(indexPath(hub.name, 'trading'), { ...(await storedIndex('trading')), entries: [] })
   const person = await as('review', { isPlain: true })
-  await person.sees('Not checked in dev: 20 entries')
+  await person.sees('20 entries in dev changed since the last apply')
   await person.sees('Issues 0+')
   await person.page.evaluate('scrollTo(0, 1e6)')
   await person.sees('unchecked')

@@ -23,9 +23,9 @@ it('signs a member of a group in, only in the tab that asked, and goes on to the
   )
 
   const person = await visit(`${address}/ui/dev/oidc/callback?state=a&code=b`, { issuer: issuer.address })
-  await person.sees('did not begin in this tab')
+  await person.sees('was not started in this tab')
   await person.press('SSO', 'Sign in')
-  await person.sees('did not admit you')
+  await person.sees('did not approve the sign-in')
   issuer.signInAs('member@example.com', ['desk'])
   await person.page.goto(`${address}/ui/dev/connections/broker`)
   await person.press('SSO', 'Sign in')

@@ -155,7 +155,7 @@ it('checks live on Refresh, and keeps what it found after a reload', async () =>
 
   await person.page.route('**/v1/**', (route) => route.fulfill({ status: 502, json: {} }))
   await person.press('Refresh')
-  await person.inspects('No entry was checked.')
+  await person.inspects('No entries were checked.')
   await expect.poll(() => person.page.getByRole('alert').count()).toBe(2)
   expect(await person.page.content()).not.toContain('None found')
 })

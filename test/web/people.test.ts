@@ -78,9 +78,9 @@ describe('on a shared Vault', () => {
     await admin.choose('trading')
     await chooseRole(admin, 'edit')
     await admin.press('Review')
-    await admin.inspects('"<b>desk</b>" cannot be the name of a person')
+    await admin.inspects('Invalid user name "<b>desk</b>"')
     await admin.enter('Name', 'Desk')
-    await admin.sees('Give desk: edit in trading')
+    await admin.sees('Grant desk: edit in trading')
     expect((await listPeople(hub.open(), AGREEING)).holders).toEqual([])
     await admin.press('Create invite', 'Copy link')
     await admin.inspects('This link points at 127.0.0.1')
@@ -89,7 +89,7 @@ describe('on a shared Vault', () => {
     const [page, secret = ''] = link.split('#wrap=')
     expect([page, link]).toEqual([`${ui.address}/ui/dev/welcome`, await shownLink(admin)])
     await admin.page.clock.fastForward(121_000)
-    await admin.sees('The link is no longer shown')
+    await admin.sees('The link is now hidden')
     const traces = await admin.page.evaluate<string>('location.href + JSON.stringify([sessionStorage, history.state])')
     expect([traces, await admin.page.content(), ...admin.requests].join()).not.toContain(secret)
     await admin.press('Close', 'Sign out')
@@ -103,7 +103,7 @@ describe('on a shared Vault', () => {
     await person.page.getByRole('link', { name: 'broker', exact: true }).waitFor()
     expect(await person.page.innerText('main')).not.toContain('warehouse')
     await person.press('People')
-    await person.inspects('You cannot list the people of dev')
+    await person.inspects('You cannot list the users in dev')
     expect(await person.page.getByRole('button', { name: 'Invite' }).count()).toBe(0)
 
     const other = await as('operator')
@@ -113,7 +113,7 @@ describe('on a shared Vault', () => {
     await other.choose('trading')
     await other.choose('analytics')
     await other.press('Review')
-    await other.inspects('Take from desk: edit in trading')
+    await other.inspects('Revoke from desk: edit in trading')
     await other.press('Change roles')
     await other.sees('Their sessions have ended')
     await other.press('Close')
@@ -188,7 +188,7 @@ describe('on a shared Vault', () => {
     await admin.sees('-person-halfwayNot confirmed')
     await admin.sees('The removal is not in the revocation log')
     await admin.page.unroute(failing)
-    await admin.press('Review what is left', 'Remove')
+    await admin.press('Review remaining steps', 'Remove')
     await admin.sees('halfway was removed')
     expect((await request('GET', `sys/policies/acl/${mount}-person-halfway`)).status).toBe(404)
     const log = await readVaultLog({ client: hub.target.client, hub: hub.open().hub })
@@ -211,7 +211,7 @@ describe('on a shared Vault', () => {
     await chief.type('Name', 'CHIEF')
     await chief.choose('trading')
     await chief.press('Review')
-    await chief.sees('You are signed in as chief, and would be locked out')
+    await chief.sees('You are logged in as chief, so this change would lock you out')
     await expect(hub.withToken(token, () => command('chief', { kind: 'remove' }))).rejects.toMatchObject({
       code: 'revocation-of-self',
     })
@@ -227,7 +227,7 @@ describe('on a shared Vault', () => {
     await person.type('Name', 'newcomer')
     await person.choose('trading')
     await person.press('Review')
-    await person.inspects(`attaches to their existing login: ${mount}-review-trading`)
+    await person.inspects(`attach these policies to the existing login: ${mount}-review-trading`)
     await person.sees('plenum people add newcomer --role review --project trading --valid 24h -e dev')
     expect(person.requests.filter((one) => one.startsWith('POST /v1/auth/'))).toEqual([])
   })
@@ -262,7 +262,7 @@ describe('on a shared Vault', () => {
 
     const admin = await visit(`${ui.address}/ui/dev/people`, { token: hub.target.token })
     await add(admin)
-    await admin.press('Give access', 'Close')
+    await admin.press('Grant access', 'Close')
     await admin.inspects("<i>desk's</i> SSO groupreview trading")
     await admin.press("Remove <i>desk's</i>", 'Review', 'Remove', 'Close')
     expect((await listPeople(hub.open(), AGREEING)).holders.filter(({ kind }) => kind === 'group')).toEqual([])
@@ -309,11 +309,11 @@ embeddedOnly(() => {
     await admin.sees('chief you')
     await invite(admin, 'guest')
     await admin.press('Close')
-    expect(await run('revoke person:chief --yes')).toContain('end the one-time link that chief made for guest')
+    expect(await run('revoke person:chief --yes')).toContain('revoke the invite link that chief created for guest')
 
     await run('down')
     expect(await run(`backup restore --from ${how.place} --identity ${identity} --replace --yes`)).toContain(
-      'shut out again: person:leaver was removed',
+      'blocked again: person:leaver was removed',
     )
     expect((await listPeople(open(), AGREEING)).holders.map(({ name }) => name)).toEqual(['chief'])
   })

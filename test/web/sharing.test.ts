@@ -71,7 +71,7 @@ it('reports a copy that missed a change, and none after a normal write', async (
 
   // The same value again: an apply has no copy to write, and must still clear the issue.
   await hub.write('variables/trading/limit', { value: 'first' })
-  const stale = 'Its copy for analytics in dev missed a change'
+  const stale = 'The copy for analytics in dev missed a change'
   await person.press('Refresh', 'Issues 1')
   await person.inspects(stale)
   await person.press('Overview')
@@ -97,8 +97,8 @@ it('reports a copy that missed a change, and none after a normal write', async (
   await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/analytics/prices`)
   const owner = await as('review-trading')
   await owner.press('Refresh', 'Issues 2')
-  await owner.sees('Its copy for all teams in dev was changed outside Plenum')
-  await owner.sees('Its copy for analytics in dev is missing')
+  await owner.sees('The copy for all teams in dev was changed outside Plenum')
+  await owner.sees('The copy for analytics in dev is missing')
   await plenum('apply', '--yes', '--overwrite')
   expect(await hub.problems()).toEqual([])
 })
@@ -109,13 +109,13 @@ it('refuses the id of a shared entry, and gives advice that ends an existing con
   expect(await person.page.locator('.steps .failed').or(person.page.getByText('Add this')).count()).toBe(0)
   await person.press('Entries', 'New entry')
   await person.enter('Name', 'logs')
-  await person.sees('trading shares a connection with this id')
+  await person.sees('trading already shares a connection with this id')
   await person.press('Cancel')
 
   await hub.write('connections/analytics/logs', { conn_type: 'ftp' })
-  expect(await plenum('declare', 'connection:logs', '--yes')).toContain('is declared in project trading')
-  expect(await hub.problems()).toEqual([expect.stringContaining('its team has an entry of its own')])
-  const conflict = 'it hides the connection that trading shares with analytics'
+  expect(await plenum('declare', 'connection:logs', '--yes')).toContain('is already declared in project trading')
+  expect(await hub.problems()).toEqual([expect.stringContaining("the role's team has its own entry")])
+  const conflict = 'this entry hides the connection that trading shares with analytics'
   await (await as('review', 'overview')).sees(conflict)
   await person.press('Refresh', 'Issues 1')
   await person.sees(conflict)

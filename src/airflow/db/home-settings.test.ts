@@ -61,8 +61,8 @@ describe('the database', () => {
   it('says where it was found and never what it is', async () => {
     const found = await settings({ env: { [ENV]: 'postgresql://u:planted@h/airflow', AIRFLOW__CORE__FERNET_KEY: KEY } })
     expect(found.facts).toEqual([
-      'no /hub/airflow.cfg',
-      `database from ${ENV}`,
+      '/hub/airflow.cfg not found',
+      `database URL from ${ENV}`,
       'Fernet keys from AIRFLOW__CORE__FERNET_KEY',
     ])
     expect(inspect(found, { depth: 9 })).not.toMatch(/planted|cw_0x/)
@@ -123,7 +123,7 @@ describe('airflow.cfg', () => {
     const error: unknown = await settings({ cfg: `[database]\nsql_alchemy_conn = ${value}\n` }).catch((e: unknown) => e)
     expect(error).toMatchObject({
       code: 'import-airflow-cfg',
-      message: '/hub/airflow.cfg: the value of [database] sql_alchemy_conn has a "%" that Airflow cannot read',
+      message: '/hub/airflow.cfg: the value of [database] sql_alchemy_conn contains a "%" that Airflow cannot parse',
     })
   })
 })

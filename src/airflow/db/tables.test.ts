@@ -38,7 +38,7 @@ describe('shapeOf', () => {
     ['2.7 to 3.0', catalogue(), 'Airflow 2.7 to 3.0', ['2.7', '2.8', '2.9', '2.10', '2.11', '3.0']],
     ['3.1', catalogue(['team_id']), 'Airflow 3.1', ['3.1']],
     ['3.2', catalogue(['team_name']), 'Airflow 3.2 or newer', ['3.2', '3.3']],
-    ['a mix', catalogue(['team_name'], { variable: VARIABLE }), 'Airflow of an unknown version', []],
+    ['a mix', catalogue(['team_name'], { variable: VARIABLE }), 'unknown Airflow version', []],
     [
       '1.10',
       catalogue([], { connection: CONNECTION.filter((name) => name !== 'description') }),
@@ -55,10 +55,10 @@ describe('shapeOf', () => {
 
   it('says how the version is known, and shows no control character of a revision', () => {
     expect(shapeOf(catalogue([], { revision: '22ed7efa9da2' }), ATTEMPT).facts).toEqual([
-      'Airflow 2.10 by its revision 22ed7efa9da2',
+      'Airflow 2.10 (detected from revision 22ed7efa9da2)',
     ])
     expect(shapeOf(catalogue([], { revision: 'x\u001B[31m' }), ATTEMPT).facts).toEqual([
-      'Airflow 2.7 to 3.0 by its columns; its revision "x\\u001b[31m" is not known to Plenum',
+      'Airflow 2.7 to 3.0 (detected from table columns; revision "x\\u001b[31m" is unknown to Plenum)',
     ])
   })
 
@@ -72,7 +72,7 @@ describe('shapeOf', () => {
     expect(shapeOf(catalogue(['team_id'], { hasTeams: true }), ATTEMPT).joinsTeams).toBe(true)
     expect(shapeOf(catalogue(['team_id']), ATTEMPT)).toMatchObject({
       joinsTeams: false,
-      facts: ['Airflow 3.1 by its columns', 'table "team" cannot be read: teams of rows are not known by name'],
+      facts: ['Airflow 3.1 (detected from table columns)', 'cannot read table "team", so team names are unknown'],
     })
   })
 
@@ -163,7 +163,7 @@ describe('failureOf', () => {
     ['PostgreSQL at x', 'read', 'GRANT SELECT ON "af".connection, "af".variable TO'],
     ['PostgreSQL at x', 'write', 'GRANT SELECT, INSERT, UPDATE, DELETE ON "af".connection'],
     ['MySQL at x', 'read', 'GRANT SELECT ON `af`.`connection` TO'],
-    ['SQLite file x', 'read', 'as the user of Airflow'],
+    ['SQLite file x', 'read', "as Airflow's user"],
   ] as const)('says what to grant: %s, %s', (label, access, hint) => {
     expect(failed('permission', { label, access, schema: 'af' }).hint).toContain(hint)
   })

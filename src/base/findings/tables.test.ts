@@ -7,9 +7,7 @@ const EMPTY = ['# Errors\n', 'Introduction.\n', ...GROUPS.map(({ title }) => `##
 describe('the tables of docs/errors.md', () => {
   it('are below the heading of their group', () => {
     const page = withTables(EMPTY)
-    expect(page).toContain(
-      '\n## Staying in step\n\n| code | what happened | what to do |\n|---|---|---|\n| `sync-rows-gone` | ',
-    )
+    expect(page).toContain('\n## Sync\n\n| code | what happened | what to do |\n|---|---|---|\n| `sync-rows-gone` | ')
     expect(page).toContain(
       '| code | status | what happened | what to do |\n|---|---|---|---|\n| `invalid-request` | 400 | ',
     )
@@ -27,6 +25,6 @@ describe('the tables of docs/errors.md', () => {
   })
 
   it('need a heading for each group', () => {
-    expect(() => withTables(EMPTY.replace('## Vault\n', ''))).toThrow('the page lacks these headings: Vault')
+    expect(() => withTables(EMPTY.replace('## Vault\n', ''))).toThrow('the page is missing these headings: Vault')
   })
 })

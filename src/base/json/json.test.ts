@@ -254,10 +254,10 @@ describe('S10: refusals name the place and not the content', () => {
   const planted = 'planted-secret'
 
   it.each([
-    [`{"a":"${planted}`, 'a character of a string, or its closing quote'],
+    [`{"a":"${planted}`, 'a string character or a closing quote'],
     [`{"a":${planted}}`, 'a value'],
     [`{"a":"${planted}" "b"}`, '"," or "}"'],
-    [`{"a":"${planted}"}${planted}`, 'the end of the text'],
+    [`{"a":"${planted}"}${planted}`, 'the end of the input'],
     [`{${planted}:1}`, 'a key in double quotes'],
     [`["${planted}" 1]`, '"," or "]"'],
   ])('%s', (text, expected) => {

@@ -43,7 +43,10 @@ it('returns the output on success, and only the status otherwise', () => {
 it('takes no git from the repository or from a relative folder of PATH', () => {
   const { cwd, env, script, mark, write } = repository()
   write('git', script)
-  expect(git('ls-files', [], { cwd, env: { PATH: `.:${cwd}` } })).toEqual({ status: null, error: 'it is not on PATH' })
+  expect(git('ls-files', [], { cwd, env: { PATH: `.:${cwd}` } })).toEqual({
+    status: null,
+    error: 'git was not found on PATH',
+  })
   expect(git('ls-files', [], { cwd, env: { ...env, PATH: `.:${cwd}:${env.PATH}` } }).status).toBe(0)
   expect(existsSync(mark)).toBe(false)
 })
@@ -85,7 +88,7 @@ it.each(['a=b', '\xFF'])('refuses a repository whose filter %j cannot be disable
   const { cwd, program, write, expectGuarded } = repository()
   write('.gitattributes', Buffer.from(`file filter=${name}\n`, 'latin1'))
   appendFileSync(join(cwd, '.git/config'), `[filter "${name}"]\nclean = ${program}\n`, 'latin1')
-  expect(expectGuarded('status')).toEqual({ status: null, error: "the repository's filters cannot be disabled" })
+  expect(expectGuarded('status')).toEqual({ status: null, error: "cannot disable the repository's filters" })
 })
 
 it('runs no filter of a submodule', () => {

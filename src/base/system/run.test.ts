@@ -22,12 +22,12 @@ it('passes arguments without a shell', async () => {
 
 it('keeps error output only on request, and never quotes it in the failure', async () => {
   const script = 'echo canary >&2; exit 3'
-  expect(await sh(script)).toMatchObject({ failure: 'ended with status 3', status: 3, stderr: '' })
-  expect(await sh(script, { stderr: 'pipe' })).toMatchObject({ failure: 'ended with status 3', stderr: 'canary\n' })
+  expect(await sh(script)).toMatchObject({ failure: 'exited with status 3', status: 3, stderr: '' })
+  expect(await sh(script, { stderr: 'pipe' })).toMatchObject({ failure: 'exited with status 3', stderr: 'canary\n' })
 })
 
 it('reports the signal that ended a program', async () => {
-  expect(await sh('kill -TERM $$')).toMatchObject({ failure: 'ended with SIGTERM', status: null, signal: 'SIGTERM' })
+  expect(await sh('kill -TERM $$')).toMatchObject({ failure: 'exited with SIGTERM', status: null, signal: 'SIGTERM' })
 })
 
 it.each([undefined, 'input'])('reports a missing program (input: %s)', async (input) => {
@@ -43,7 +43,7 @@ it('lets a program exit without reading its input', async () => {
 })
 
 it('stops a program at the timeout', async () => {
-  expect(await sh('exec sleep 60', { timeoutMs: 100 })).toMatchObject({ failure: 'took too long', signal: 'SIGTERM' })
+  expect(await sh('exec sleep 60', { timeoutMs: 100 })).toMatchObject({ failure: 'timed out', signal: 'SIGTERM' })
 })
 
 it('lets a stopped program clean up, and kills one that ignores SIGTERM', async () => {
@@ -58,14 +58,14 @@ it('lets a stopped program clean up, and kills one that ignores SIGTERM', async 
 it('returns at the timeout when a child of the program keeps the output open', async () => {
   // The child ends with its first write after the pipe has closed.
   const result = await sh('(while echo; do sleep 0.05; done) &', { timeoutMs: 100 })
-  expect(result.failure).toBe('took too long')
+  expect(result.failure).toBe('timed out')
 })
 
 it('allows output up to the limit, and kills a program that prints more', async () => {
   expect(await sh('printf 1234', { maxBytes: 4 })).toMatchObject({ failure: undefined, stdout: '1234' })
-  expect((await sh('printf 12345', { maxBytes: 4 })).failure).toBe('printed too much')
-  expect((await sh('exec yes', { maxBytes: 4 })).failure).toBe('printed too much')
-  expect((await sh('exec yes >&2', { maxBytes: 4, stderr: 'pipe' })).failure).toBe('printed too much')
+  expect((await sh('printf 12345', { maxBytes: 4 })).failure).toBe('produced too much output')
+  expect((await sh('exec yes', { maxBytes: 4 })).failure).toBe('produced too much output')
+  expect((await sh('exec yes >&2', { maxBytes: 4, stderr: 'pipe' })).failure).toBe('produced too much output')
 })
 
 it('kills the program on abort, and rejects with the reason', async () => {

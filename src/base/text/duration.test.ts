@@ -17,7 +17,7 @@ it.each([
 
 it.each(['1w', '-1h', '1h30', '1h 30m', '1H', 'h', '1e3s'])('%s is refused everywhere', (text) => {
   expect([durationMs(text), parseDurationSeconds(text)]).toEqual([undefined, undefined])
-  expect(() => clientTimeout(text)).toThrow('VAULT_CLIENT_TIMEOUT cannot be parsed')
+  expect(() => clientTimeout(text)).toThrow('invalid VAULT_CLIENT_TIMEOUT')
 })
 
 it('takes a bare number as seconds only where Vault does', () => {

@@ -105,7 +105,7 @@ describe('applyPlan', () => {
     ])
     const plan = await planFor(at.client, next)
     for (const id of ['b', 'c', 'new']) at.vault.put(`airflow/variables/${id}`, { value: 'theirs' })
-    const reason = 'drifted: somebody wrote it after the plan was made: plan again'
+    const reason = 'drifted: changed in Vault after the plan was made: run the plan again'
     expect(statuses(await execute(at.client, plan, next))).toEqual({
       'variable:a': 'applied',
       'variable:b': reason,
@@ -257,7 +257,8 @@ describe('when something goes wrong', () => {
     const report = await execute(at.client, await planFor(at.client, SOME), SOME)
     expect(statuses(report)).toMatchObject({
       'policy:plenum-h-airflow': 'failed',
-      'role:plenum-h-airflow': 'skipped: policy:plenum-h-airflow is not in Vault as declared',
+      'role:plenum-h-airflow':
+        'skipped: depends on policy:plenum-h-airflow, which does not match its declaration in Vault',
       'role:plenum-h-project-p': 'applied',
       'variable:v': 'applied',
     })
@@ -279,7 +280,9 @@ describe('when something goes wrong', () => {
   it('nothing is written below a mount that could not be made', async () => {
     at.vault.fault = ({ path }) => (path === 'sys/mounts/secret' ? refused(403, 'permission denied') : undefined)
     const report = await execute(at.client, await planFor(at.client, SOME), SOME)
-    expect(statuses(report)['variable:v']).toBe('skipped: mount:secret is not in Vault as declared')
+    expect(statuses(report)['variable:v']).toBe(
+      'skipped: depends on mount:secret, which does not match its declaration in Vault',
+    )
     expect(at.vault.writes.filter((one) => one.includes('/data/'))).toEqual([])
   })
 
@@ -330,7 +333,7 @@ describe('when something goes wrong', () => {
       writes && path.includes('/metadata/') ? refused(403, 'permission denied') : undefined
     const report = await execute(at.client, await planFor(at.client, one), one)
     expect(report.results[0]).toMatchObject({ status: 'failed', version: 1 })
-    expect(report.results[0]?.reason).toContain('the next apply adds it')
+    expect(report.results[0]?.reason).toContain('the next apply will add')
     at.vault.fault = undefined
     const plan = await planFor(at.client, one)
     expect(plan.changes).toMatchObject([{ action: 'mark', cas: 1 }])
@@ -369,7 +372,7 @@ describe('when something goes wrong', () => {
     const report = await execute(at.client, plan, many)
     const outcomes = Object.values(statuses(report))
     expect(outcomes.filter((one) => one === 'failed').length).toBeLessThan(30)
-    expect(outcomes.at(-1)).toBe('skipped: Vault does not answer any more')
+    expect(outcomes.at(-1)).toBe('skipped: Vault has stopped responding')
   })
 
   it('shows no value in any result', async () => {

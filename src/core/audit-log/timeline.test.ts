@@ -19,7 +19,9 @@ it('accepts logs that follow one another, and a node that was never active', () 
 
 it('reports a node without a log if there was a failover in the period, however short the silence', () => {
   const logs = { a: [[0, 199]], b: [[200, 300]] }
-  expect(gaps(logs, { missing: 1 })).toEqual([expect.stringMatching(/^no log of 1 of the 3 nodes.* before 03:20/)])
+  expect(gaps(logs, { missing: 1 })).toEqual([
+    expect.stringMatching(/^missing the logs of 1 of the 3 nodes.* before 03:20/),
+  ])
   expect(gaps(logs, { missing: 1 }, 201)).toEqual([])
   expect(gaps(logs, { missing: 1, activeSince: undefined }, 201)).toHaveLength(1)
 })
@@ -28,7 +30,7 @@ it('reports the stale copy of a node that was active', () => {
   const logs = { a: [[0, 180]], b: [[200, 300]] }
   expect(gaps(logs)).toEqual([expect.stringContaining('from 03:00 to 03:20')])
   expect(gaps(logs, {}, 0, 30 * MINUTE)).toEqual([])
-  expect(gaps({ a: [[0, 199]] })).toEqual(['no log has a request since the active node took over at 03:20'])
+  expect(gaps({ a: [[0, 199]] })).toEqual(['the logs contain no requests since the active node took over at 03:20'])
 })
 
 it("reports a silence inside one node's log, unless every log spans it or no failover followed", () => {

@@ -60,7 +60,9 @@ it('warns if Airflow looks for an option in its secrets backend that plenum.yaml
     'PATH',
   ]
   expect(lostOptionWarnings(names, new Map())).toEqual([
-    expect.stringMatching(/^AIRFLOW__CORE__FERNET_KEY_SECRET is set.* core\.fernet_key below airflow\.options/),
+    expect.stringMatching(
+      /^AIRFLOW__CORE__FERNET_KEY_SECRET is set.* core\.fernet_key and its secret under airflow\.options/,
+    ),
   ])
   expect(lostOptionWarnings(names, new Map([['core.fernet_key', 'platform/fernet_key']]))).toEqual([])
 })
@@ -77,8 +79,8 @@ it('gives Airflow its `airflow_address`, and warns if it gets the address of a s
       address,
       ...endpoint,
     }).warnings
-  expect(warnings(cluster).join()).toMatch(/https:\/\/v1, the address of one node.*airflow_address/)
-  expect(warnings({ nodes }).join()).toContain('the address of one node')
+  expect(warnings(cluster).join()).toMatch(/a single node, https:\/\/v1,.*airflow_address/)
+  expect(warnings({ nodes }).join()).toContain('connects to a single node')
   expect(kwargsFor({ ...cluster, airflowAddress: 'https://vault' })).toMatchObject({ url: 'https://vault' })
   const quiet = [
     { ...cluster, airflowAddress: 'https://vault' },

@@ -106,9 +106,9 @@ it("fails if no worker of a team listens to the policy's queue", () => {
   }
   expect(judged(['cranes'])).toEqual([])
   expect(judged(['cranes'], 'renamed')).toMatchObject([
-    { severity: 'error', text: expect.stringContaining('lacks this team') },
+    { severity: 'error', text: expect.stringContaining('does not include this team') },
   ])
-  expect(judged([])).toMatchObject([{ severity: 'error', text: expect.stringContaining('the queue cranes') }])
+  expect(judged([])).toMatchObject([{ severity: 'error', text: expect.stringContaining('go to queue cranes') }])
 })
 
 it.each(['', ', ports: { airflow: 8111 }'])(
@@ -129,9 +129,9 @@ it.each(['', ', ports: { airflow: 8111 }'])(
     ]
     expect(await findings(withInit(init), setup)).toBe('')
     expect(await findings([SCHEDULER], setup)).toBe('')
-    expect(await findings(withInit(main), setup)).toMatch(/^error one: its init container db: reads from 127.0.0.1/)
+    expect(await findings(withInit(main), setup)).toMatch(/^error one: init container db: Airflow reads from 127.0.0.1/)
     expect(await findings(withInit(init), await hubWith(agent, 'https://new.invalid'))).toMatch(
-      /^error one: its agent: has outdated settings: addresses/,
+      /^error one: agent sidecar: outdated settings: addresses/,
     )
   },
 )
@@ -139,7 +139,7 @@ it.each(['', ', ports: { airflow: 8111 }'])(
 it('checks every container of a pod', async () => {
   expect(await findings([deployment('one', [patched('webserver'), patched('scheduler')])])).toBe('')
   expect(await findings([deployment('one', [patched('scheduler'), bare('webserver')])])).toMatch(
-    /^error one\/webserver: has none of Plenum's settings.*`plenum airflow config patch --container webserver`/,
+    /^error one\/webserver: the container has none of Plenum's settings.*`plenum airflow config patch --container webserver`/,
   )
 })
 
@@ -196,7 +196,9 @@ it("skips the chart's helpers, and reads no Secret of another application", asyn
 it('needs a recognised worker with CeleryExecutor', async () => {
   const celery = schedulerWith({ env: [{ name: 'AIRFLOW__CORE__EXECUTOR', value: 'CeleryExecutor' }] })
   const containers = [{ name: 'proxy', image: 'proxy' }, patched('own', SCRIPT)]
-  expect(await findings([...celery, deployment('two', containers)])).toMatch(/^unchecked airflow: uses CeleryExecutor/)
+  expect(await findings([...celery, deployment('two', containers)])).toMatch(
+    /^unchecked airflow: the release uses CeleryExecutor/,
+  )
   const labels = { tier: 'airflow', component: 'worker' }
   expect(await findings([...celery, deployment('two', containers, { labels })])).toBe('')
 })
@@ -220,9 +222,9 @@ it('fails without a ready pod, unless none is wanted or no controller has run', 
   const of = (status, replicas = 1) => findings(schedulerWith({}, { status, replicas }))
   const started = { observedGeneration: 1, replicas: 1, updatedReplicas: 1 }
   expect(await of({ ...started, conditions: [{ reason: 'ProgressDeadlineExceeded' }] })).toMatch(
-    /^error one: has no ready pod/,
+    /^error one: no pods are ready/,
   )
-  expect(await of(started)).toMatch(/^unchecked one: has no ready pod/)
+  expect(await of(started)).toMatch(/^unchecked one: no pods are ready/)
   expect(await of({ ...started, readyReplicas: 1 })).toBe('')
   expect(await of({ observedGeneration: 1 }, 0)).toBe('')
   expect(await of({ replicas: 0 })).toBe('')
@@ -234,18 +236,18 @@ it('gives the advice that fits the chart, or plain manifests', async () => {
   expect(await findings([deployment('one', [bare('scheduler')], OF_CHART)])).toContain('`plenum adopt`')
   const initContainers = [bare('db')]
   expect(await findings(schedulerWith({}, { initContainers }))).toBe(
-    "error one: its init container db cannot log in to read Airflow's options (patch the workload with the output of `plenum airflow config patch --container scheduler --init-container db`)",
+    "error one: init container db cannot log in to Vault to read Airflow's options (patch the workload with the output of `plenum airflow config patch --container scheduler --init-container db`)",
   )
   expect(await findings(schedulerWith({}, { initContainers, ...OF_CHART }))).toContain('waitForMigrations.env')
   expect(await findings(schedulerWith({}, { initContainers: [bare('own', SCRIPT)] }))).toMatch(
-    /^warning .* may run Airflow/,
+    /^warning .* might be running Airflow/,
   )
 })
 
 it("compares a value that hides an option with Vault's, and shows neither", async () => {
   const key = (value, pod = {}) => schedulerWith({ env: [{ name: 'AIRFLOW__CORE__FERNET_KEY', value }] }, pod)
-  expect(await findings(key('planted'))).toMatch(/^error .* the values are equal \(remove that setting\)$/)
-  expect(await findings(key('planted-old'))).toMatch(/^error .* the values differ \(store the cluster's value/)
+  expect(await findings(key('planted'))).toMatch(/^error .* \(the values are equal\) \(remove that setting\)$/)
+  expect(await findings(key('planted-old'))).toMatch(/^error .* \(the values differ\) \(store the cluster's value/)
   expect(await findings(key('planted'), DIRECT, async () => undefined)).toContain('could not be compared')
   expect(await findings(key('planted', OF_CHART))).toContain(
     '(set enableBuiltInSecretEnvVars.AIRFLOW__CORE__FERNET_KEY',

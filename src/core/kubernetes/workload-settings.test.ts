@@ -78,16 +78,18 @@ it("accepts Plenum's settings, also with additions that do not change what is re
 
 it('names outdated keyword arguments', async () => {
   expect(await problems(inline({ url: 'https://old', connections_path: 'all', namespace: 'other' }))).toBe(
-    'error: has outdated settings: url, connections_path, namespace',
+    'error: outdated settings: url, connections_path, namespace',
   )
 })
 
 it('lets a variable win over airflow.cfg, also one from envFrom', async () => {
   const old = { old: { BACKEND_KWARGS: JSON.stringify({ ...KWARGS, kubernetes_role: 'other' }) } }
   const pod = podWith({ envFrom: [{ prefix: 'AIRFLOW__SECRETS__', secretRef: { name: 'old' } }] })
-  expect(await problems(old, pod)).toBe('error: has the settings of role other instead of central')
+  expect(await problems(old, pod)).toBe('error: the settings are for role other, expected central')
   const env = [{ name: 'AIRFLOW__WORKERS__SECRETS_BACKEND', value: 'other.Backend' }]
-  expect(await problems({}, podWith({ env }))).toContain('error: gives its tasks another backend')
+  expect(await problems({}, podWith({ env }))).toContain(
+    'error: [workers] secrets_backend sets a backend other than Vault for tasks',
+  )
 })
 
 it('checks the token and the CA that the pod mounts', async () => {
@@ -96,15 +98,17 @@ it('checks the token and the CA that the pod mounts', async () => {
   )
   const ordinary = inline({ kubernetes_jwt_path: '/var/run/secrets/kubernetes.io/serviceaccount/token' })
   expect(await problems(ordinary)).toContain('is not a token for the audience vault')
-  expect(await problems({ files: {} })).toBe('error: has no file /var/run/plenum/ca.pem')
-  expect(await problems({ files: { 'ca.pem': pem('old') } })).toBe("error: /var/run/plenum/ca.pem lacks Vault's CA")
+  expect(await problems({ files: {} })).toBe('error: file /var/run/plenum/ca.pem not found in the container')
+  expect(await problems({ files: { 'ca.pem': pem('old') } })).toBe(
+    "error: /var/run/plenum/ca.pem does not contain Vault's CA certificate",
+  )
 })
 
 it("passes no AppRole credentials but this machine's, which are the ones that were tried", async () => {
   const of = (objects: Objects): Promise<string> => problems(objects, podWith(), WITH_APPROLE)
-  expect(await of(inSecret({ secret_id: 'planted-old' }))).toMatch(/^unchecked: has another secret ID/)
-  expect(await of(inSecret({ role_id: 'other' }))).toMatch(/^error: has another role ID/)
-  expect(await of({ ...inSecret({}), files: {} })).toBe('error: has no file /var/run/plenum/kwargs')
+  expect(await of(inSecret({ secret_id: 'planted-old' }))).toMatch(/^unchecked: the pod's secret ID differs/)
+  expect(await of(inSecret({ role_id: 'other' }))).toMatch(/^error: the role ID does not belong to role/)
+  expect(await of({ ...inSecret({}), files: {} })).toBe('error: file /var/run/plenum/kwargs not found in the container')
   expect(await of(cfg('backend_kwargs_cmd = fetch planted'))).toMatch(/^unchecked: cannot read the keyword arguments/)
 })
 
@@ -143,12 +147,17 @@ it('accepts an agent with the settings of the role', async () => {
 })
 
 it.each([
-  ['is missing', { spec: { ...withAgent().spec, initContainers: [] } }, {}, 'but no agent of its pod listens there'],
-  ['has another port', withAgent({ port: 8101 }), {}, 'but no agent of its pod listens there'],
-  ['is no sidecar', withAgent({}, { restartPolicy: undefined }), {}, 'lacks restartPolicy: Always'],
+  [
+    'is missing',
+    { spec: { ...withAgent().spec, initContainers: [] } },
+    {},
+    'but no agent in the pod listens on that port',
+  ],
+  ['has another port', withAgent({ port: 8101 }), {}, 'but no agent in the pod listens on that port'],
+  ['is no sidecar', withAgent({}, { restartPolicy: undefined }), {}, 'does not have `restartPolicy: Always`'],
   ['has a damaged file', withAgent({ format: 2 }), {}, 'has an invalid --config'],
   ['has another address', withAgent({ addresses: ['https://old'] }), {}, 'outdated settings: addresses'],
-  ['has another role', withAgent({ role: 'other' }), {}, 'role other instead of central'],
+  ['has another role', withAgent({ role: 'other' }), {}, 'role other, expected central'],
   [
     'logs in elsewhere',
     withAgent({ namespace: 'a', mount: 'a', platform: undefined, authority: undefined }),
@@ -156,15 +165,15 @@ it.each([
     'outdated settings: namespace, mount, platform, authority',
   ],
   ['has another audience', withAgent({}, {}, 'other'), {}, 'is not a token for the audience vault'],
-  ['mounts nothing', withAgent({}, { volumeMounts: [] }), {}, 'has no file /var/run/plenum/token'],
-  ['has no CA', withAgent(), { files: {} }, 'has no file /var/run/plenum/ca.pem'],
-  ['has an old CA', withAgent(), { files: { 'ca.pem': pem('old') } }, "lacks Vault's CA"],
+  ['mounts nothing', withAgent({}, { volumeMounts: [] }), {}, 'file /var/run/plenum/token not found'],
+  ['has no CA', withAgent(), { files: {} }, 'file /var/run/plenum/ca.pem not found'],
+  ['has an old CA', withAgent(), { files: { 'ca.pem': pem('old') } }, "does not contain Vault's CA"],
 ])('fails if the agent %s', async (_, pod, objects, text) => {
   expect(await problems(objects, pod)).toMatch(new RegExp(`^error: .*${text}`))
 })
 
 it("checks a container's own paths behind an agent, and passes no agent whose settings are unknown", async () => {
   const moved = { ...WITH_TOKEN, kwargs: { ...KWARGS, connections_path: 'new' } }
-  expect(await problems({}, withAgent(), moved)).toBe('error: has outdated settings: connections_path')
+  expect(await problems({}, withAgent(), moved)).toBe('error: outdated settings: connections_path')
   expect(await problems({}, withAgent({}, { args: ['agent'] }))).toMatch(/^unchecked: /)
 })
