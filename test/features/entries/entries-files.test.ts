@@ -162,7 +162,7 @@ it('names a policy that keeps Airflow out', async () => {
     body: { policy: 'path "x" { capabilities = ["read"] }' },
   })
   for (const policy of ['operator', 'review'])
-    expect((await hub.as(policy, () => hub.why('db'))).reason).toContain('may not read')
+    expect((await hub.as(policy, () => hub.why('db'))).reason).toContain('is not allowed to read')
 })
 
 // This is the last test, because the server stays sealed.

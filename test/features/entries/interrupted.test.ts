@@ -155,7 +155,7 @@ it('an outdated checkout does not share an entry again by changing or renaming i
   hub.edit(HANDED_OVER, PRICES)
   const { notes, unfinished } = await hub.set('prices', 'password', `${CANARY}-2`)
   expect([notes.join(), unfinished]).toEqual([
-    expect.stringContaining('no copy at airflow/connections/analytics/prices'),
+    expect.stringContaining('shared copy at airflow/connections/analytics/prices does not exist'),
     [],
   ])
   await hub.rename('prices', 'quotes')
@@ -168,7 +168,7 @@ it('an entry that is not at its declared path is revoked where it is, and gets n
   hub.edit(`    ${PRICES}\n`, '').edit('    warehouse:', `    ${HANDED_OVER}\n    warehouse:`)
   await hub.target.request('DELETE', `${hub.name}/metadata/airflow/connections/analytics/prices`)
   await expect(hub.set('prices', 'password', `${CANARY}-2`)).rejects.toThrow(
-    'Vault has it at airflow/connections/trading/prices',
+    'stored in Vault at airflow/connections/trading/prices',
   )
   await hub.run((open) => revoke(open, 'connection:prices', agreeing()))
   expect(await hub.read('connections/trading/prices', 'team-trading')).toBe(403)

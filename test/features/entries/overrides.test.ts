@@ -90,10 +90,10 @@ describe.each([
     const hub = await applied()
     const mock = { kind: 'variable', id: 'mock', project: 'shop' } as const
     await expect(addEntry(hub.open('prod'), { ...mock, value: sensitive('x') }, HOW)).rejects.toThrow(
-      'leave variable mock out',
+      'variable mock is excluded',
     )
     const importing = openImportHub({ hub: hub.folder, environment: 'prod' } as ImportOptions, HOW.observer, [])
-    expect(() => importing.declaring([mock])).toThrow('leave variable mock out')
+    expect(() => importing.declaring([mock])).toThrow('variable mock is excluded')
     expect(importing.declaring([{ ...mock, id: 'pager' }]).changed).toEqual([])
   })
 })

@@ -81,11 +81,11 @@ it('`add` reads a file too', async () => {
 })
 
 it.each([
-  ['set gcp extra.keyfile_dict', '{', /keyfile_dict is not a JSON object/],
-  ['set box extra.private_key', PEM.replaceAll('\n', ' '), /not on lines of their own/],
+  ['set gcp extra.keyfile_dict', '{', /keyfile_dict is not a valid JSON object/],
+  ['set box extra.private_key', PEM.replaceAll('\n', ' '), /not on separate lines/],
   ['set platform/fernet value', BODY, /not a valid Fernet key/],
-  ['add variable other_key', CUT, /cut off/],
-  ['add connection db --type Postgres', '', /finds no hook[^]*write postgres/],
+  ['add variable other_key', CUT, /truncated PEM data/],
+  ['add connection db --type Postgres', '', /cannot find a hook[^]*change it to postgres/],
   ['set signing_key --from-file none.pem', '', /none\.pem does not exist/],
   ['set signing_key --from-file /dev/null', '', /is empty/],
 ])('refuses `%s`', async (line, input, message) => {
@@ -96,7 +96,7 @@ it.each([
 it('does not rotate to a key that is cut off', async () => {
   const before = await stored('platform/tls', 'key')
   const { status, stdout, stderr } = await plenum('rotate platform/tls --yes', CUT)
-  expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('cut off')])
+  expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('truncated PEM data')])
   expect(await stored('platform/tls', 'key')).toBe(before)
 })
 
@@ -138,7 +138,7 @@ it('`up` and `import` warn of malformed values and write them; `verify` and `why
   const up = await plenum('up --yes')
   expect([up.status, up.stderr]).toEqual([
     0,
-    expect.stringMatching(/db: conn_type has capital[^]*app\/tls: key is PEM/),
+    expect.stringMatching(/db: conn_type contains upper-case[^]*app\/tls: key contains truncated PEM data/),
   ])
   put('export.json', JSON.stringify({ cloud: { conn_type: 'google_cloud_platform', extra: '{"keyfile_dict": "{"}' } }))
   const imported = await plenum('import airflow-export export.json --project app --yes')
@@ -153,7 +153,7 @@ it('`up` and `import` warn of malformed values and write them; `verify` and `why
     { id: 'app/tls', field: 'key', severity: 'error' },
     { id: 'platform/fernet', field: 'value', severity: 'error' },
   ])
-  expect((await plenum('monitor --once')).stdout).toContain('connection db: conn_type has capital letters')
+  expect((await plenum('monitor --once')).stdout).toContain('connection db: conn_type contains upper-case letters')
   const why = await plenum('why cloud')
   expect([why.status, why.stdout]).toEqual([1, expect.stringContaining('but cannot use it')])
   expect((await plenum('set cloud password --yes', 'another field')).status).toBe(0)

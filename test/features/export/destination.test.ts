@@ -64,7 +64,7 @@ it('writes a file that git tracks or would track only with --allow-tracked', asy
   symlinkSync(at('config'), join(place.home, 'link'))
   expectRefusal(await exportTo(join(place.home, 'link/new.json')), { message: /git would track .*config\/new.json/ })
   const withoutGit = await plenum(place, ['export', 'variables', '--out', 'new.json'], { env: { PATH: place.home } })
-  expectRefusal(withoutGit, { message: /git cannot tell/ })
+  expectRefusal(withoutGit, { message: /git status could not be determined/ })
   expect((await exportTo('new.json', '--allow-tracked')).status).toBe(0)
 })
 

@@ -24,7 +24,7 @@ async function run(hub: TeamsHub, args: string, policy?: string) {
     ...ran,
     json: () => JSON.parse(ran.stdout) as Record<string, unknown>,
     ids: () => Object.keys(JSON.parse(ran.stdout)),
-    leftOut: [...ran.stderr.matchAll(/^plenum: (.*) was left out: (.*?) +\[/gm)].map(
+    leftOut: [...ran.stderr.matchAll(/^plenum: (.*) was not exported: (.*?) +\[/gm)].map(
       ([, what, why]) => `${what}: ${why}`,
     ),
   }
@@ -52,7 +52,7 @@ describe('a hub whose teams are together', () => {
       theirs: { port: 80, extra: '{"big": 12345678901234567890}' },
     })
     expect(connections.stderr).toContain(
-      'Exported 6 connections.\nNot included: 2 service secrets. Use `plenum env` for those.\n',
+      'Exported 6 connections.\nNot included: 2 service secrets. Use `plenum env` to export service secrets.\n',
     )
     expect((await run(hub, 'variables')).json()).toEqual({
       day: 'monday',
@@ -76,7 +76,7 @@ describe('a hub whose teams are together', () => {
     ['connections day', 2, 'day is a variable'],
     ['dotenv trading/exchange', 2, 'is a service secret'],
     ['connections broker --project analytics', 1, 'is not in project analytics'],
-    ['connections --quoting shell', 2, 'only for dotenv'],
+    ['connections --quoting shell', 2, 'applies only to the dotenv format'],
     ['yaml', 2, 'connections, variables, dotenv'],
   ])('refuses %s', async (args, status, message) => {
     expect(await run(hub, args)).toMatchObject({ status, stdout: '', stderr: expect.stringContaining(message) })
@@ -85,15 +85,15 @@ describe('a hub whose teams are together', () => {
   it("gives a project's people their entries, and says what it could not see", async () => {
     const own = await run(hub, 'variables --project trading', 'read-trading')
     expect([own.status, own.ids()]).toEqual([0, ['region', 'symbols']])
-    expect(own.stderr).toContain('warning: this login may not see all of airflow/variables')
+    expect(own.stderr).toContain('warning: your login cannot see everything in airflow/variables')
     const report = await run(hub, 'variables --project trading --out own.json --json -q', 'read-trading')
     expect(report.json()).toMatchObject({ complete: false, unseenFolders: ['airflow/variables'] })
     const named = await run(hub, 'variables project_trading_limits', 'edit-trading')
     expect([named.status, named.ids()]).toEqual([0, ['project_trading_limits']])
     const all = await run(hub, 'variables', 'edit-trading')
     expect([all.status, all.ids()]).toEqual([1, ['region', 'symbols']])
-    expect(all.leftOut).toEqual(['variable day of analytics: this login may not read it'])
-    expect(all.stderr).toContain('plenum: this login may not see all of airflow/variables')
+    expect(all.leftOut).toEqual(['variable day of analytics: your login is not allowed to read it'])
+    expect(all.stderr).toContain('plenum: your login cannot see everything in airflow/variables')
   })
 
   it('exports nothing for a login that may not read values', async () => {
@@ -112,9 +112,9 @@ it('names each entry that it cannot export, writes the others and exits with sta
   expect(ran.status).toBe(1)
   expect(ran.leftOut).toEqual([
     'connection absent of analytics: it has no value in Vault',
-    'connection lost: Airflow cannot read it: it has the key "owner", which no connection has',
+    'connection lost: Airflow cannot read it: it contains keys that are not connection fields: "owner"',
     'connection number: its login is not a string',
-    expect.stringMatching(/^connection a\/b: a connection id may not hold "\/"/),
+    expect.stringMatching(/^connection a\/b: a connection ID must not contain "\/"/),
   ])
   const written = JSON.parse(readFileSync(join(hub.folder, 'all.json'), 'utf8'))
   expect(Object.keys(written)).toEqual(['broker', 'logs', 'prices', 'warehouse'])
@@ -135,12 +135,12 @@ it('with teams apart, exports each entry once, and no id that two teams have', a
   await hub.write('connections/stray', { conn_type: 'http' })
   const all = await run(hub, 'connections')
   expect([all.status, all.ids()]).toEqual([0, ['broker', 'logs', 'prices', 'warehouse']])
-  expect(all.stderr).toContain("airflow/connections/stray is not exported: it is in no team's folder")
+  expect(all.stderr).toContain("skipped airflow/connections/stray: it is not in a team's folder")
 
   await hub.write('connections/analytics/broker', { conn_type: 'http', host: 'their-own' })
   expect((await run(hub, 'connections')).leftOut.toSorted()).toEqual([
-    'connection broker of analytics: another team has the same id',
-    'connection broker of trading: another team has the same id',
+    'connection broker of analytics: another team has an entry with the same id',
+    'connection broker of trading: another team has an entry with the same id',
   ])
   const team = await run(hub, 'connections --project analytics', 'edit-analytics')
   expect([team.status, team.ids()]).toEqual([0, ['broker', 'logs', 'prices', 'warehouse']])

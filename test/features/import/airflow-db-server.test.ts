@@ -122,7 +122,7 @@ describe('a server', () => {
       const reading = await read(readerDsn)
       expect(plain(reading)).toEqual(EXPECTED)
       // Without a right on alembic_version, the columns tell the version.
-      expect(reading.facts[0]).toBe('Airflow 3.2 or newer by its columns')
+      expect(reading.facts[0]).toBe('Airflow 3.2 or newer (detected from table columns)')
 
       const writer = await open(readerDsn, 'write')
       const [row] = await rowsOf(writer)
@@ -194,7 +194,7 @@ describe('PostgreSQL alone', () => {
     const reading = await read(`postgresql://${user}:${password}@${host}:${port}/${name}`)
     expect(plain(reading)).toEqual(EXPECTED.filter(({ id }) => id !== 'conn_4'))
     expect(reading.findings).toMatchObject([
-      { code: 'import-row-bytes', id: 'conn_4', text: 'its host holds bytes that are no text' },
+      { code: 'import-row-bytes', id: 'conn_4', text: 'the row contains binary data in the host column' },
     ])
   })
 

@@ -182,7 +182,7 @@ os.kill(os.getpid(), signal.SIGKILL)
     )
     const { found, findings } = await read(dsn)
     expect(findings).toMatchObject([
-      { code: 'import-row-bytes', id: 'conn_1', text: 'its host, login hold bytes that are no text' },
+      { code: 'import-row-bytes', id: 'conn_1', text: 'the row contains binary data in the host, login columns' },
     ])
     expect(found.map(({ id, data }) => [id, data.reveal()])).toEqual([
       ['conn_2', { conn_type: 'postgres', port: 5432 }],

@@ -71,13 +71,13 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
       const lines = version === '2.11' ? ['2.10', '2.11'] : [version]
       expect(reading.versions).toEqual([{ of: 'airflow', versions: lines, where: 'the database' }])
       expect(reading.facts).toEqual([
-        `Airflow ${lines.join(' or ')} by its revision ${AIRFLOW_VERSIONS[version]}`,
+        `Airflow ${lines.join(' or ')} (detected from revision ${AIRFLOW_VERSIONS[version]})`,
         '2 Fernet keys',
       ])
       expect(reading.found[0]?.notes).toEqual([
         {
           kind: 'normalised',
-          text: 'its type is stored unchanged; providers from 4.7.2 on read it from Vault as postgres',
+          text: 'the type is stored unchanged, but provider 4.7.2 and later read it from Vault as postgres',
         },
       ])
       expect(reading.label).not.toContain(postgres.password)
@@ -145,7 +145,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     expect(plain(reading)).toEqual(EXPECTED)
     expect(reading.versions).toMatchObject([{ versions: ['3.2', '3.3'] }])
     expect(reading.facts).toEqual([
-      'Airflow 3.2 or newer by its columns; its revision "ffffffffffff" is not known to Plenum',
+      'Airflow 3.2 or newer (detected from table columns; revision "ffffffffffff" is unknown to Plenum)',
       'table "connection" has columns that Plenum does not read: "novelty"',
       '2 Fernet keys',
     ])
@@ -185,7 +185,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
       const now = await rowsOf(database)
       await expect(database.changeRows(blank)).rejects.toMatchObject({
         code: 'finish-row-changed',
-        message: 'connection "conn_4" (row 4) is no longer as it was read; nothing was changed',
+        message: 'connection "conn_4" (row 4) was modified after it was read; nothing was changed',
       })
       expect(await rowsOf(database)).toEqual(now)
 

@@ -89,7 +89,7 @@ describe('a clean-up', () => {
     expect(interrupted).toMatchObject({ state: 'prepared' })
 
     const shown = await plenum(['--finish', '--dry-run', '--trust'])
-    expect(shown.stderr).toMatch(/^an earlier clean-up ended in the middle: .*\.env.*, \d+ rows of SQLite file .*$/m)
+    expect(shown.stderr).toMatch(/^an earlier clean-up was interrupted: .*\.env.*, \d+ rows of SQLite file .*$/m)
     expect(env()).toBe(before)
     const again = await plenum(['--finish', '--yes'])
     expect(again.status, again.stderr).toBe(0)
@@ -103,7 +103,7 @@ describe('a clean-up', () => {
   it('is undone by one command, which leaves no record', async () => {
     const listed = await plenum(['--undo', '--list'])
     expect(listed.stdout).toMatch(
-      /^\d{8}t\d{6}z-[0-9a-f]{8}  \d{4}-\d\d-\d\d \d\d:\d\dZ  folder \.  .*\.env.*, \d+ rows of SQLite file \S+  can be put back\n$/,
+      /^\d{8}t\d{6}z-[0-9a-f]{8}  \d{4}-\d\d-\d\d \d\d:\d\dZ  folder \.  .*\.env.*, \d+ rows of SQLite file \S+  can be undone\n$/,
     )
     expect(`${listed.stdout}${listed.stderr}`).not.toContain(SECRET)
     const undone = await plenum(['--undo', '--yes'])
@@ -129,7 +129,7 @@ describe('a clean-up', () => {
     expect(forgotten.status, forgotten.stderr).toBe(0)
     expect(await records()).toEqual([])
     const unknown = await plenum(['--undo', '--forget', id, '--yes'])
-    expect([unknown.status, unknown.stderr]).toEqual([1, expect.stringContaining(`there is no record ${id}`)])
+    expect([unknown.status, unknown.stderr]).toEqual([1, expect.stringContaining(`undo record ${id} not found`)])
   })
 
   it('refuses options that do not belong together', async () => {

@@ -117,7 +117,7 @@ it('keeps values that the backend would not find, or that other pods need', asyn
   }
   const bare = `config: { secrets: { backend: ${BACKEND} } }\n`
   for (const elsewhere of [bare, backend('legacy'), backend('stays', { url: 'https://other.example' })]) {
-    expect(await finish(elsewhere)).toContain('backend_kwargs do not lead to this entry')
+    expect(await finish(elsewhere)).toContain('backend_kwargs do not point to this entry')
     expect(read('values.yaml')).toBe(VALUES + elsewhere)
   }
   mkdirSync(join(cwd, 'dags'))
@@ -162,9 +162,11 @@ it('decrypts only a named file, with a key, and never rewrites it', async ({ ski
   }
   const env = { SOPS_AGE_KEY: key }
   const failure = (text: string) => ({ status: 1, output: expect.stringContaining(text) })
-  expect(await plenum('import helm values.yaml --yes')).toMatchObject(failure('sops has none of its keys'))
+  expect(await plenum('import helm values.yaml --yes')).toMatchObject(
+    failure("sops cannot access any of the file's keys"),
+  )
   expect(await plenum('import helm values.yaml --yes', { env: { ...env, PATH: cwd } })).toMatchObject(
-    failure('PATH has no sops'),
+    failure('sops was not found on PATH'),
   )
   const spy = join(work, 'sops-spy')
   mkdirSync(spy)
@@ -195,5 +197,5 @@ it('decrypts only a named file, with a key, and never rewrites it', async ({ ski
   expect(read('plenum.yaml')).toMatch(/cargo[^]* j:[^]* e:|cargo[^]* e:[^]* j:/)
   expect(read('plenum.yaml')).toContain('whole:')
   write('.env', read('.env').replace('AIRFLOW_VAR_E', 'AIRFLOW_VAR_F_unencrypted=1\nAIRFLOW_VAR_E'))
-  expect(await plenum('import env-file .env --yes', { env })).toMatchObject(failure('changed after it was encrypted'))
+  expect(await plenum('import env-file .env --yes', { env })).toMatchObject(failure('modified after it was encrypted'))
 })

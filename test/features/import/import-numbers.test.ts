@@ -46,7 +46,7 @@ describe.each([1, 2] as const)('from KV version %i', (version) => {
 
   it('the numbers of an extra arrive as the source has them', async () => {
     const { ran, before, after } = await moved(CONNECTION, `{"conn_type":"http","port":443,"extra":${NUMBERS}}`)
-    expect(ran.output).toContain('1 of 1 object arrives')
+    expect(ran.output).toContain('1 of 1 entry read back from Vault')
     expect(ran.status, ran.output).toBe(0)
     // Version 2 of OpenBao rounds numbers itself: then the rounded ones must arrive.
     const isRounded = version === 2 && !target.embedded

@@ -51,9 +51,9 @@ it.each([
   expect(ids(first)).toEqual(['pilot_db', 'TIDE_TABLE', 'tide_table'])
   expect(first.outcome.proof).toHaveLength(3)
   expect(first.entries.map(({ notes }) => notes[0]?.text)).toEqual([
-    'AIRFLOW_CONN_PILOT_DB is imported as pilot_db: no source shows its upper and lower case; --spelling upper imports it as PILOT_DB',
-    `AIRFLOW_VAR_TIDE_TABLE is imported as TIDE_TABLE: ${folder}/a.py spells it so`,
-    `AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: ${folder}/b.sql spells it so`,
+    'AIRFLOW_CONN_PILOT_DB is imported as pilot_db: no source shows the case of this id; pass --spelling upper to import it as PILOT_DB',
+    `AIRFLOW_VAR_TIDE_TABLE is imported as TIDE_TABLE: ${folder}/a.py uses this spelling`,
+    `AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: ${folder}/b.sql uses this spelling`,
   ])
   const declared = readFileSync(join(work, 'plenum.yaml'), 'utf8')
   const again = await imported('env-file', '.env', '--spelling', 'upper')
@@ -91,7 +91,7 @@ it('goes on without DAGs that nobody named and that it may not read', () => {
       ...(isRoot ? { uid: UNPRIVILEGED, gid: UNPRIVILEGED } : {}),
     })
   const found = run()
-  expect(found.stderr).toMatch(/^warning: dags cannot be read: EACCES.*; what its DAGs ask for is not known$/m)
+  expect(found.stderr).toMatch(/^warning: dags cannot be read: EACCES.*; cannot determine which ids its DAGs use$/m)
   expect(found.status).toBe(0)
   const named = run('--dags', 'dags')
   expect(named.stderr).toMatch(/^plenum: dags cannot be read: EACCES/m)

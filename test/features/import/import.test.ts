@@ -65,7 +65,7 @@ describe('a hub before Plenum', () => {
   it('comes in by one call, and every object is proved', async () => {
     const ran = await plenum(...folder, '--yes')
     expect(ran.status, `${ran.stderr}${ran.stdout}`).toBe(0)
-    expect(ran.stderr).toMatch(/(\d+) of \1 objects arrive/)
+    expect(ran.stderr).toMatch(/(\d+) of \1 entries read back from Vault/)
     expect(ran.stderr).toContain('wrote plenum.yaml')
     const declared = file('plenum.yaml')
     for (const id of [
@@ -106,14 +106,16 @@ describe('a hub before Plenum', () => {
   it('is not cleaned up while Airflow has no secrets backend', async () => {
     const before = [file('.env'), file('docker-compose.yml')]
     const ran = await plenum(...folder, '--finish', '--yes')
-    expect(ran.stderr).toMatch(/warning: no service sets AIRFLOW__SECRETS__BACKEND: .* \(scheduler, api-server\)/)
-    expect(ran.stdout).toContain('scheduler gets the connection broker_api from the database today')
+    expect(ran.stderr).toMatch(
+      /warning: no service sets AIRFLOW__SECRETS__BACKEND, so Airflow \(scheduler, api-server\)/,
+    )
+    expect(ran.stdout).toContain('scheduler currently reads the connection broker_api from the database')
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
   })
 
   it('is cleaned up, and put back to the byte', async () => {
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND=${BACKEND}\n`)
-    expect((await plenum(...folder, '--finish', '--yes')).stdout).toContain('backend_kwargs do not lead to this entry')
+    expect((await plenum(...folder, '--finish', '--yes')).stdout).toContain('backend_kwargs do not point to this entry')
     const kwargs = '{"connections_path":"airflow/connections","variables_path":"airflow/variables"}'
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND_KWARGS=${kwargs}\n`)
     const before = [file('.env'), file('docker-compose.yml')]
@@ -127,7 +129,7 @@ describe('a hub before Plenum', () => {
     const ofGateway = ['exk-example-9f3a77d21c', 'correct horse # example', 'gws-example-0c44a1be93']
     for (const secret of SECRETS)
       expect((file('.env') + file('docker-compose.yml')).includes(secret), secret).toBe(ofGateway.includes(secret))
-    expect(ran.stdout).toMatch(/= GATEWAY_SIGNING_SECRET +docker-compose\.yml:\d+:\d+: read by order-gateway/)
+    expect(ran.stdout).toMatch(/= GATEWAY_SIGNING_SECRET +docker-compose\.yml:\d+:\d+: still used by order-gateway/)
 
     const moved = await plenum(...folder, '--finish', '--moved', 'EXCHANGE_*', '--moved', 'GATEWAY_*', '--yes')
     expect(moved.stderr).toMatch(/cleaned up: /)
@@ -135,7 +137,7 @@ describe('a hub before Plenum', () => {
     expect(file('docker-compose.yml')).toContain('- GATEWAY_PORT=7070')
     expect((await plenum(...folder, '--undo', '--yes')).status).toBe(0)
     // Files that are not edited are named.
-    expect(ran.stderr).toMatch(/by hand: connections\.json/)
+    expect(ran.stderr).toMatch(/manual step: connections\.json/)
     expect(file('.env')).toContain('LOG_LEVEL=INFO')
     const left = await plenum('import', 'airflow-db', '--airflow-home', 'airflow', '--port', '0', '--dry-run', '--json')
     expect(JSON.parse(left.stdout)).toMatchObject({ counts: { taken: 0 } })

@@ -79,7 +79,7 @@ describe('plenum init', () => {
 
   it('says that it is inside another hub', async () => {
     const outer = newPlace()
-    expectRefusal(await init(outer, '--hub', 'inner'), { message: /inside the hub of plenum.yaml/, status: 2 })
+    expectRefusal(await init(outer, '--hub', 'inner'), { message: /inside the hub defined by plenum.yaml/, status: 2 })
     expect(existsSync(join(outer.hub, 'inner'))).toBe(false)
     expect((await init(outer, '--hub', 'inner', '--yes')).stderr).toContain('cd inner')
   })
@@ -124,7 +124,10 @@ describe('declaring an environment', () => {
     declare(place, 'environments: { prod: { vault: embedded } }')
     expect((await plenum(place, ['import', 'env-file', '.env', '-e', 'prod', '--yes', '--port', '0'])).status).toBe(0)
     expect(existsSync(place.vault)).toBe(true)
-    expectRefusal(await plenum(place, UP), { message: /no environment "dev"[^]*dev: \{ vault: embedded/, status: 2 })
+    expectRefusal(await plenum(place, UP), {
+      message: /environment "dev" not found[^]*dev: \{ vault: embedded/,
+      status: 2,
+    })
   })
 })
 

@@ -80,7 +80,7 @@ describe('a named store', () => {
         expectRefusal(await plenum(stranger, args), refused)
       edit(stranger, 'store: mine\n', '')
       fs.symlinkSync(storeOf(place), stranger.run)
-      expectRefusal(await show(stranger), { message: /is a link/ })
+      expectRefusal(await show(stranger), { message: /is a symlink/ })
       edit(place, 'store: mine\n', 'store: [\n')
     } finally {
       expect((await plenum(place, ['down'])).stderr).toContain('stopped')
@@ -107,7 +107,7 @@ describe('a named store', () => {
     expect(await verify()).toMatchObject(failed(/does not point to the embedded server/))
     const teammate = await plenum({ ...moved, home: newPlace().home }, ['plan'])
     expect([teammate.stdout, teammate.stderr]).toEqual([
-      expect.stringContaining('not in Vault'),
+      expect.stringContaining('not found in Vault'),
       expect.not.stringContaining('store-'),
     ])
     await plenum(moved, ['trust', 'remove'])
@@ -127,7 +127,7 @@ describe('a named store', () => {
   it.each(['../x', '/tmp/x', '.hidden', '~/x'])('cannot be the path %s', async (name) => {
     const place = newPlace()
     addKey(place, name)
-    expectRefusal(await apply(place), { message: /name of a store/ })
+    expectRefusal(await apply(place), { message: /the store name/ })
     expect(fs.readdirSync(place.home)).toEqual([])
   })
 
@@ -151,7 +151,7 @@ it('adding the key moves all stores with init, and removing it starts no empty o
   addKey(place)
   const whileRunning = await plenum(place, ['init'])
   await plenum(place, ['down'])
-  expectRefusal(whileRunning, { message: /server of dev is running/ })
+  expectRefusal(whileRunning, { message: /server for dev is running/ })
   expect(await show(place)).toMatchObject({ status: 0, stderr: expect.stringContaining('[store-unmoved]') })
 
   expect((await plenum(place, ['init'])).stderr).toContain('moved the store')
@@ -184,7 +184,7 @@ describe('a store that is gone', () => {
     expect(taken.status, taken.stderr).toBe(0)
     fs.rmSync(storeOf(place), { recursive: true })
     const refused = await apply(place)
-    expectRefusal(refused, { message: /store-vanished[^]*only it had: region/ })
+    expectRefusal(refused, { message: /store-vanished[^]*existed only in the missing store: region/ })
     const [, advised = ''] = /`plenum (backup restore[^`]+)`/.exec(refused.stderr) ?? []
     const words = advised.split(' ').map((word) => ({ DESTINATION: backups, KEY_FILE: identity })[word] ?? word)
     const restored = await plenum(place, [...words, '--yes'])

@@ -60,7 +60,7 @@ function ask(path: string, { ca, token, body }: Asked): Promise<Record<string, u
 }
 
 it('a container gets its secrets with the settings that are made for it', async () => {
-  expect(said).toContain(`for containers at https://host.docker.internal:${port}`)
+  expect(said).toContain(`containers can reach it at https://host.docker.internal:${port}`)
   const { stdout } = await plenum(place, ['airflow', 'config', 'compose', '-q'])
   const service = parse(stdout) as { readonly environment: Record<string, string>; readonly extra_hosts: unknown }
   const kwargsFile = credentials('airflow/container_kwargs.json')

@@ -104,7 +104,7 @@ describe('two embedded environments', () => {
     expect(await run(place, 'staging', 'plan')).toContain('no changes')
     expect(await run(place, 'staging', 'down')).toBe('not running\n')
     expect(await run(place, 'dev', 'down')).toContain('stopped')
-    expect((await plenum(place, ['down', '-e', 'prod'])).stderr).toContain('no environment "prod"')
+    expect((await plenum(place, ['down', '-e', 'prod'])).stderr).toContain('environment "prod" not found')
   })
 
   it('keep their stores when `dev` is declared before the one that there was', async () => {
@@ -131,7 +131,7 @@ it('`up` listens at the address that Airflow was given, and says so when it cann
   await new Promise<void>((resolve) => other.listen(Number(new URL(address).port), '127.0.0.1', resolve))
   const refused = await plenum(place, ['up', '--detach', '-q'], { env: { TRADING_KEY: 'x' } })
   await new Promise((resolve) => other.close(resolve))
-  expect([refused.status, refused.stderr]).toEqual([1, expect.stringMatching(/taken by another process.*--port/)])
+  expect([refused.status, refused.stderr]).toEqual([1, expect.stringMatching(/in use by another process.*--port/)])
   expect(textOf(airflowOf(place, 'dev'), 'backend_kwargs.json')).toContain(`"${address}"`)
 })
 

@@ -113,7 +113,7 @@ describe('plenum run on the embedded server', () => {
     const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
     expect(await plenum(place, ['up', '--detach'])).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining(`for one command (process ${pid})`),
+      stderr: expect.stringContaining(`temporarily by another command (process ${pid})`),
     })
     const [owner, other] = runs[0].child.pid === pid ? runs : runs.toReversed()
     expect((await owner.end()).status).toBe(0)

@@ -215,8 +215,8 @@ describe("one team's broken reference", () => {
       expect(await Promise.all(paths.map((path) => quay.value(path)))).toEqual([`n${index}`, 'monday', 'x', given, 404])
     }
     const { status, stdout, stderr } = await quay.run('plan')
-    expect([status, stdout]).toEqual([1, expect.stringContaining('project barges is left out: barges.yaml:2')])
-    expect(stderr).toContain('left out because of a broken reference: project barges')
+    expect([status, stdout]).toEqual([1, expect.stringContaining('project barges is skipped: barges.yaml:2')])
+    expect(stderr).toContain('skipped because of a broken reference: project barges')
     await quay.variables('barges', 'day: friday').applied()
     expect(await quay.value('cranes/given')).toBe(given)
   })
@@ -261,7 +261,7 @@ describe("one team's broken reference", () => {
   it('lets the first `up` set up the others, and a later one the rest', async () => {
     const quay = new Quay('late: { env: LATE }')
     const { status, stderr } = await quay.run('up --yes')
-    expect([status, stderr]).toEqual([1, expect.stringContaining('project barges is left out')])
+    expect([status, stderr]).toEqual([1, expect.stringContaining('project barges is skipped')])
     expect(await quay.read('variables/cranes/hoist', 'team-cranes')).toEqual({ value: 'of-cranes' })
     expect((await quay.run('up --yes', { LATE: 'now' })).status).toBe(0)
   })
@@ -342,9 +342,12 @@ describe("a pull request's plan", () => {
   it('fails for a reference that the merge would refuse, but not once the target branch has it', async () => {
     const quay = new Quay().commit().variables('barges', 'a: { env: HOIST_KEY }, b: { env: PLENUM_SECRET_ID }')
     const { status, stdout } = await quay.run(PLAN)
-    expect([status, stdout]).toEqual([1, expect.stringContaining('2 references would be refused')])
+    expect([status, stdout]).toEqual([1, expect.stringContaining('2 references would be rejected')])
     const later = await quay.commit().run(PLAN)
-    expect([later.status, later.stderr]).toEqual([0, expect.stringContaining('reserved for credentials')])
+    expect([later.status, later.stderr]).toEqual([
+      0,
+      expect.stringContaining('reserved for Plenum, Vault or CI runner credentials'),
+    ])
   })
 
   it('sees a link that the branch has changed', async () => {

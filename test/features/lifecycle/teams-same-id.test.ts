@@ -42,7 +42,7 @@ describe('an entry that its team has not declared', () => {
     const hub = declare(await withPayroll(), 'payroll: new')
     expect(await plenum(hub, 'apply', '--yes')).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('another team has that id'),
+      stderr: expect.stringContaining('another team has an entry with the same ID'),
     })
     await hub.up()
     expect(await hub.read('variables/analytics/payroll?version=1')).toEqual({ value: 'new' })
@@ -63,7 +63,7 @@ describe('an entry that its team has not declared', () => {
     const before = await hub.read('variables/trading/payroll')
     declare(hub, 'payroll: { value: new, share_with: [trading] }')
     for (const { plan } of [await asCi(hub), await asCi(hub), await hub.apply({ overwrite: true })])
-      expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('not shared at') }])
+      expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot share at') }])
     writeFileSync(join(hub.folder, 'value'), 'newer')
     const env = { VAULT_TOKEN: await hub.tokenOf('ci-analytics') }
     await runPlenum(['set', 'payroll', '--from-file', 'value', '--yes'], { cwd: hub.folder, env })
@@ -87,7 +87,7 @@ describe('an entry that its team has not declared', () => {
 
   it('stays reachable for its team, which an entry that is shared with all then does not reach', async () => {
     const hub = declare(await withPayroll(), 'payroll: { value: theirs, shared: true }')
-    expect((await asCi(hub)).plan.blocked).toMatchObject([{ text: expect.stringContaining('not shared at') }])
+    expect((await asCi(hub)).plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot share at') }])
     const env = { VAULT_TOKEN: await hub.tokenOf('ci-trading') }
     await runPlenum(['set', 'payroll', '--yes'], { cwd: hub.folder, env, input: 'newer' })
     expect(await hub.read('variables/trading/payroll')).toEqual({ value: 'newer' })
@@ -130,7 +130,7 @@ describe("somebody else's entry in the common folder", () => {
     // The second run finds the declaration in the catalogs that the first has published.
     for (const overwrite of [false, true]) {
       const { plan } = await hub.apply({ overwrite, atOnce: true })
-      expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('somebody else may be using it') }])
+      expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('may be in use elsewhere') }])
     }
     await expectLeftAlone(hub)
     expect(await hub.read('variables/sales/ml')).toBe(404)

@@ -31,7 +31,7 @@ describe('the walls', () => {
       Promise.all([1, 2].map((one) => hub.read(`variables/analytics/symbols?version=${one}`, 'team-analytics')))
     expect(await versions()).toEqual([{ value: 'MSFT' }, { value: 'NVDA' }])
     hub.edit('{ value: NVDA, share_with: [analytics] }', 'NVDA')
-    expect(await hub.problems()).toEqual([expect.stringContaining('variables/analytics/symbols is there')])
+    expect(await hub.problems()).toEqual([expect.stringContaining('variables/analytics/symbols exists')])
     await hub.up()
     expect(await versions()).toEqual([404, 404])
   })
@@ -45,14 +45,16 @@ describe('the walls', () => {
     const name = `plenum-${hub.name}-${role}`
     const rule = `path "${hub.name}/data/airflow/${path}" { capabilities = ["read"] }`
     await writePolicy(hub.target.client, name, `${await readPolicy(hub.target.client, name)}\n${rule}`)
-    expect(await hub.problems()).toContainEqual(expect.stringContaining(`is allowed as role ${name}`))
+    expect(await hub.problems()).toContainEqual(expect.stringContaining(`role ${name} is unexpectedly allowed`))
     await hub.up()
   })
 
   it('report a copy that somebody has changed, and overwrite it only on request', async () => {
     const hub = await apart()
     await hub.write('variables/shared/region', { value: 'south' })
-    expect(await hub.problems()).toContainEqual(expect.stringContaining('gets another value than the original'))
+    expect(await hub.problems()).toContainEqual(
+      expect.stringContaining('reads a value for value that differs from the original'),
+    )
     const { plan } = await hub.apply()
     expect(plan).toMatchObject({
       changes: [],
@@ -113,7 +115,7 @@ describe("a team's pipeline", () => {
     await hub.up()
     write('analytics', 'day: [')
     expect((await planHub(open(), { ...doing, project })).changes).toEqual([])
-    await expect(planHub(open(), doing)).rejects.toThrow('opened for project trading alone')
+    await expect(planHub(open(), doing)).rejects.toThrow('opened only for project trading')
     write('analytics', '"b": x')
     expect(open).toThrow('two projects declare this id')
     write('trading', 'a: x')

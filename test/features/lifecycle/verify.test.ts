@@ -88,7 +88,7 @@ describe('verification', () => {
   it('finds nothing wrong in a hub that is well', async () => {
     const report = await verify()
     expect(renderVerify(report, PAINT)).toBe(
-      '2 of 2 look-ups resolve as Airflow makes them (provider 4.8, role airflow)\n2 of 2 projects read their own secrets and nothing else',
+      '2 of 2 Airflow lookups succeeded (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
     )
     expect(report.ok).toBe(true)
     expect(JSON.stringify(report)).not.toContain('planted-value')
@@ -110,7 +110,7 @@ describe('verification', () => {
           sensitive({ conn_type: 'http', owner: 'planted-value' }),
           1,
         )),
-      'Airflow cannot read it: it has the key "owner"',
+      'Airflow cannot read it: it contains keys that are not connection fields: "owner"',
     ],
     [
       'a policy without a rule for it',
@@ -130,7 +130,7 @@ describe('verification', () => {
           'plenum-example-airflow',
           'path "secret/data/airflow/connections/ibkr" { capabilities = ["read"] } path "secret/data/airflow/variables/*" { capabilities = ["read"] }',
         ),
-      '403 and not 404 for what is not there',
+      '403 instead of 404 for a missing entry',
     ],
     [
       'Airflow that may list',
@@ -140,7 +140,7 @@ describe('verification', () => {
           'plenum-example-airflow',
           `${access.policies.get('plenum-example-airflow') ?? ''} path "secret/metadata/airflow/*" { capabilities = ["list"] }`,
         ),
-      'LIST secret/metadata/airflow/connections is allowed as role plenum-example-airflow',
+      'role plenum-example-airflow is unexpectedly allowed to LIST secret/metadata/airflow/connections',
     ],
     [
       "a project that reads its neighbour's secrets",
@@ -150,7 +150,7 @@ describe('verification', () => {
           'plenum-example-project-trading',
           'path "secret/data/projects/trading*" { capabilities = ["read"] }',
         ),
-      'GET secret/data/projects/trading2/plenum-verify-no-such-entry is allowed as role plenum-example-project-trading',
+      'role plenum-example-project-trading is unexpectedly allowed to GET secret/data/projects/trading2/plenum-verify-no-such-entry',
     ],
     [
       "a project that reads Airflow's connections",
@@ -160,7 +160,7 @@ describe('verification', () => {
           'plenum-example-project-trading',
           'path "secret/data/*" { capabilities = ["read"] }',
         ),
-      'GET secret/data/airflow/connections/plenum-verify-no-such-entry is allowed',
+      'is unexpectedly allowed to GET secret/data/airflow/connections/plenum-verify-no-such-entry',
     ],
     [
       'a project secret that is not there',
@@ -183,7 +183,7 @@ describe('verification', () => {
     expect(lines.filter((line) => line.startsWith('x'))).toHaveLength(1)
     expect(lines[0]).toContain('cannot log in')
     expect(lines.join('\n')).not.toContain('wrong-secret-id')
-    expect(lines).toContain('0 of 2 look-ups resolve as Airflow makes them (provider 4.8, role airflow)')
-    expect(lines).toContain('2 of 2 projects read their own secrets and nothing else')
+    expect(lines).toContain('0 of 2 Airflow lookups succeeded (provider 4.8, role airflow)')
+    expect(lines).toContain('2 of 2 projects can read their own secrets and nothing else')
   })
 })

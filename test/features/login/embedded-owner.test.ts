@@ -25,7 +25,7 @@ it("uses the person's login for commands and the web UI, but not for jobs, until
   const link = (await run('people add pat --role review --all-projects --yes')).stdout.trim()
   expect((await run('login --invite', `${link}\ncanary-password`)).status).toBe(0)
   const refused = await run('people add kim --role edit --all-projects --yes')
-  expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining('need the operator role') })
+  expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining('need the `operator` role') })
   expect(refused.stderr).not.toContain('plenum up')
 
   const config = join(place.home, 'config')

@@ -117,7 +117,7 @@ it('takes a teammate from the invite link to exec and run, within their role', a
   expect(JSON.stringify(refused)).not.toContain('plenum up')
 
   expect(await pat.run('run --project analytics -- echo started')).toMatchObject({
-    ...failure(/pat has no role that reads values in project analytics/),
+    ...failure(/pat has no role that can read values in project analytics/),
     stdout: '',
   })
 
@@ -136,31 +136,37 @@ it('does not use up an invite for bad input, and refuses a used or replaced one'
   const kim = new Teammate()
   const replaced = await invite('kim', 'edit')
   const link = await linkFor('kim', { kind: 'link' })
-  expect(await kim.run('login --invite', `${replaced}\n${PASSWORD}`)).toMatchObject(failure(/newer link replaced it/))
-  expect(await kim.run('login --invite', link.replace('#', ''))).toMatchObject(failure(/not an invite link/, 2))
-  expect(await kim.run('login --invite', link)).toMatchObject(failure(/no new password/, 2))
+  expect(await kim.run('login --invite', `${replaced}\n${PASSWORD}`)).toMatchObject(
+    failure(/link was replaced by a newer one/),
+  )
+  expect(await kim.run('login --invite', link.replace('#', ''))).toMatchObject(failure(/not a valid invite link/, 2))
+  expect(await kim.run('login --invite', link)).toMatchObject(failure(/a new password is required/, 2))
   expect(await kim.run('login --invite', `${link}\nshort`)).toMatchObject(failure(/12 characters/, 2))
   kim.edit('environments:', 'environments:\n  own: { vault: embedded }')
   kim.env.VAULT_ADDR = 'http://127.0.0.1:9'
-  expect(await kim.run('login --invite', `${link}\n${PASSWORD}`)).toMatchObject(failure(/not an address of/, 2))
+  expect(await kim.run('login --invite', `${link}\n${PASSWORD}`)).toMatchObject(
+    failure(/does not match an address of/, 2),
+  )
   delete kim.env.VAULT_ADDR
   expect(await kim.run('login --invite -e own', link)).toMatchObject(failure(/set VAULT_ADDR/))
 
   expect(await kim.run('login --invite', `${link}\n${PASSWORD}`)).toMatchObject(OK)
   expect(await kim.run('set trading/exchange key --yes', 'new-key')).toMatchObject(OK)
-  expect(await kim.run('login --invite', `${link}\n${PASSWORD}`)).toMatchObject(failure(/has expired, was used/))
+  expect(await kim.run('login --invite', `${link}\n${PASSWORD}`)).toMatchObject(
+    failure(/has expired, has already been used/),
+  )
 })
 
 it('repeats the last method, keeps the login after a wrong password, and revokes a replaced one', async () => {
   const lee = await Teammate.loggedIn('lee')
   const first = lee.session.token
   expect(await lee.run('login', 'canary-wrong')).toMatchObject(failure(/wrong username or password[^]*15 minutes/))
-  expect(await lee.run('login', '')).toMatchObject(failure(/no password was given/, 2))
+  expect(await lee.run('login', '')).toMatchObject(failure(/no password was provided/, 2))
   expect([lee.session.token, (await lookUp(first)).status]).toEqual([first, 200])
   const printed = (await lee.run('login --print-token', PASSWORD)).stdout.trim()
   expect(await lee.run('login', PASSWORD)).toMatchObject(OK)
   expect([(await lookUp(first)).status, (await lookUp(printed)).status]).toEqual([403, 200])
-  expect(await new Teammate().run('login')).toMatchObject(failure(/not a terminal[^]*--user/, 2))
+  expect(await new Teammate().run('login')).toMatchObject(failure(/not running in a terminal[^]*--user/, 2))
 })
 
 it('renews a login, and uses no other credential once it is over', async () => {
@@ -207,7 +213,7 @@ it('saves a given token, and does not revoke it', async () => {
   expect(ana.sessionFiles).toEqual([])
   expect(await ana.run('login --token', `${token}\n`)).toMatchObject(OK)
   expect((await ana.run('whoami')).stdout).toMatch(/token, from plenum login\nRoles +review in all projects/)
-  expect(await ana.run('logout')).toMatchObject({ status: 0, stderr: expect.stringContaining('stays valid') })
+  expect(await ana.run('logout')).toMatchObject({ status: 0, stderr: expect.stringContaining('is still valid') })
   expect([(await lookUp(token)).status, ana.sessionFiles]).toEqual([200, []])
   ana.env.VAULT_TOKEN = 'canary-token'
   expect(await ana.run('whoami')).toMatchObject(failure(/does not accept the login from VAULT_TOKEN/))
@@ -221,7 +227,9 @@ it('says so when a logout cannot revoke the token', async () => {
   const token = await tokenOf(hub, policy)
   expect(await joe.run('login --token', token)).toMatchObject(OK)
   joe.changeSession({ method: { kind: 'password', mount: 'userpass', name: 'joe' } })
-  expect(await joe.run('logout')).toMatchObject(failure(/not revoked: its policies do not allow that/))
+  expect(await joe.run('logout')).toMatchObject(
+    failure(/not revoked: the token's policies do not allow it to revoke itself/),
+  )
 
   expect(await joe.run('login --token', token)).toMatchObject(OK)
   writeFileSync(joe.sessionFiles[0], 'canary')
@@ -240,7 +248,7 @@ it("logs in to somebody else's embedded server through VAULT_ADDR, but not with 
   const environments = { dev: { vault: { address: hub.target.address } }, prod: { vault: { address: prod.address } } }
   eve.edit(/^projects:/m, `environments: ${JSON.stringify(environments)}\nprojects:`)
   eve.env.PLENUM_VAULT_CLUSTER_ID = 'that-of-prod'
-  expect(await eve.run('list -e prod')).toMatchObject(failure(/another Vault than that of environment prod/, 2))
+  expect(await eve.run('list -e prod')).toMatchObject(failure(/a Vault that does not belong to environment prod/, 2))
   delete eve.env.VAULT_ADDR
   const link = await invite('eva')
   expect(await eve.run('login --invite -e prod', link)).toMatchObject(failure(/is for environment dev, not prod/, 2))

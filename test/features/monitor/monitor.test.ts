@@ -101,9 +101,9 @@ it('alerts on a log that is missing, damaged or closed to it', async () => {
   const log = at('other.log')
   const monitor = following(log)
   const said = async () => JSON.stringify(await monitor.once())
-  expect(await said()).toContain('there is no audit log')
+  expect(await said()).toContain('no audit log found')
   fs.writeFileSync(log, 'no record\n')
-  expect(await said()).toContain('cannot be read')
+  expect(await said()).toContain('has unreadable lines')
   fs.chmodSync(place.folder, 0o755)
   fs.chmodSync(log, 0)
   // Root reads every file.
@@ -116,7 +116,9 @@ it('alerts on a log that is missing, damaged or closed to it', async () => {
 
 it('writes its files, and replaces them only when told', async () => {
   expect(await run('config')).toMatchObject({ status: 2 })
-  expect((await run('config --mail-to old@example.com')).errors).toContain('the alerts of analytics go to')
+  expect((await run('config --mail-to old@example.com')).errors).toContain(
+    'alerts for project analytics are sent only to',
+  )
   expect(await run('config --mail-to ops@example.com')).toMatchObject({ status: 2 })
   expect(await run('config --mail-to ops@example.com --force')).toMatchObject({ status: 0 })
   expect(read('monitoring/dev/alertmanager.yml.old')).toContain('old@example.com')

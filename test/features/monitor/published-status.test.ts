@@ -40,7 +40,7 @@ it('is written once, and again only when it has changed or aged', async () => {
   const first = await stored()
   expect(first.sections).toMatchObject([
     { name: 'credentials', state: 'ok' },
-    { name: 'rotations', state: 'ok', summary: 'the next is due in 30 days' },
+    { name: 'rotations', state: 'ok', summary: 'next due in 30 days' },
     { name: 'backup', state: 'note' },
   ])
   await hub.apply()

@@ -65,7 +65,7 @@ it('finds nothing wrong with a hub that is up', async () => {
     ok  Login        the operator role
     ok  Entries      2 of 2 in Vault
     ok  Drift        none: Vault matches plenum.yaml
-    ok  Credentials  the next expires in 29 days
+    ok  Credentials  next expiry in 29 days
     --  Rotations    none declared
     --  Backup       none recorded since Vault was created or restored
                      > \`plenum backup --to DIR --recipient KEY --prove\`
@@ -90,7 +90,7 @@ it('says that it did not compare values when .env is absent', async () => {
   renameSync(at('.env'), at('away'))
   const shown = await status(0)
   renameSync(at('away'), at('.env'))
-  expect(shown).toMatch(/no problems in what was checked[^]*\?\? +Drift +not checked: values/)
+  expect(shown).toMatch(/no problems found \(some checks were skipped\)[^]*\?\? +Drift +not checked: values/)
 })
 
 it('reports a revocation that is in force', async () => {
@@ -111,12 +111,12 @@ it('reads the store of a stopped server, and leaves it as it is', async () => {
   await run('down')
   const before = readFileSync(join(place.vault, 'data.mdb'))
   expect(await status(1)).toMatch(
-    /!! +Server +embedded, stopped[^]*`plenum up --detach`[^]*ok +Entries +3 of 3 in Vault[^]*ok +Credentials +the next expires in (29|30) days/,
+    /!! +Server +embedded, stopped[^]*`plenum up --detach`[^]*ok +Entries +3 of 3 in Vault[^]*ok +Credentials +next expiry in (29|30) days/,
   )
   expect(readFileSync(join(place.vault, 'data.mdb')).equals(before)).toBe(true)
 })
 
 it('reports a store that has vanished', async () => {
   rmSync(place.run, { recursive: true })
-  expect(await status(1)).toMatch(/!! +Server +the store of dev has disappeared/)
+  expect(await status(1)).toMatch(/!! +Server +the store for dev is missing/)
 })

@@ -169,7 +169,7 @@ it.each([
   ['--dsn', 'sqlite:////a.db', '--write-dsn', 'mysql://airflow:can/canary@127.0.0.1/airflow'],
 ])('puts no password into a unit: %s', async (...args) => {
   const { status, stdout, stderr } = await runPlenum(['sync', ...args, '--schedule', 'systemd'], { cwd: hub, env })
-  expect([status, stderr]).toEqual([2, expect.stringContaining('has a password')])
+  expect([status, stderr]).toEqual([2, expect.stringContaining('contains a password')])
   expect(stdout + stderr).not.toContain('canary')
 })
 

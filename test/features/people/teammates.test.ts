@@ -89,7 +89,9 @@ it('runs Airflow for the only project of the login', async () => {
   const hub = await declared('apart').up()
   const ran = await (await cloneFor(hub, 'read-sales'))('run -- true')
   expect(ran).toMatchObject({ status: 0, stderr: expect.stringContaining('using project sales') })
-  expect((await (await cloneFor(hub, 'review-sales'))('run -- true')).text).toContain('reads values in project sales')
+  expect((await (await cloneFor(hub, 'review-sales'))('run -- true')).text).toContain(
+    'can read values in project sales',
+  )
   const wide = await (await cloneFor(hub, 'read'))('run -- true')
   expect(wide).toMatchObject({ status: 2, stderr: expect.stringContaining('missing --project') })
 })
@@ -101,19 +103,21 @@ it('names the id in another case that a change leaves behind', async () => {
   for (const id of ['wh', 'WH']) await hub.write(`connections/sales/${id}`, { conn_type: 'http', password: 'old' })
   const [ed, writer] = [await cloneFor(hub, 'edit-sales'), await cloneFor(hub, 'replace-sales')]
   expect((await ed('set WH password --yes', 'new')).text).toMatch(/connection wh .*`plenum set wh password`/)
-  expect((await ed('set wh password --yes', 'new')).text).toMatch(/^(?![^]*only in case)[^]*saved/)
+  expect((await ed('set wh password --yes', 'new')).text).toMatch(/^(?![^]*in a different case)[^]*saved/)
   expect((await writer('set wh password --unset --yes')).text).toContain('`plenum set WH password --unset`')
   expect((await ed('set wh uri --yes', 'http://etl:newer@host')).text).toContain('`plenum edit WH`')
   expect((await ed('remove wh --yes')).text).toMatch(/connection WH .*`plenum remove WH`/)
-  expect((await ed('remove WH --yes')).text).toMatch(/^(?![^]*only in case)[^]*removed/)
+  expect((await ed('remove WH --yes')).text).toMatch(/^(?![^]*in a different case)[^]*removed/)
 })
 
 it('advises no role that the person has, and names own entries that are hidden', async () => {
   const hub = await declared('together').up()
   const ed = await cloneFor(hub.edit('"warehouse":', '"unapplied":{"external":true},"warehouse":'), 'edit-sales')
   const added = await ed('add connection orders --project sales --yes', 'http://orders')
-  expect(added.text).toMatch(/begin with project_sales_\n.*use such an id/)
-  expect((await ed('show unapplied')).text).toContain('your edit role in project sales does not cover its path')
+  expect(added.text).toMatch(/start with project_sales_\n.*use an id with that prefix/)
+  expect((await ed('show unapplied')).text).toContain(
+    "your edit role in project sales does not cover this entry's path",
+  )
   expect((await ed('list')).stderr).toMatch(/not listed.*: connection unapplied\b/)
   expect(await ed('status')).toMatchObject({
     status: 1,

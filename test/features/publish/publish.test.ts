@@ -128,7 +128,7 @@ describe('the index', () => {
     })
     expect(await hub.row('marked', 'analytics')).toBeDefined()
     expect((await hub.row('hook', '_hub'))?.newest?.connection?.host).toBe('https://chat.example/...')
-    expect((await hub.row('broken', '_hub'))?.newest?.loss).toBe('it has a key that no connection has')
+    expect((await hub.row('broken', '_hub'))?.newest?.loss).toBe('it has a key that is not a valid connection field')
     expect((await hub.row('foreign', '_hub'))?.newest).not.toHaveProperty('connection')
 
     const again = await hub.requests(() => hub.apply())

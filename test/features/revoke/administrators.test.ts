@@ -78,7 +78,7 @@ it('ends the password, sessions and tokens of an administrator and of the person
   const revoked = await revoking('Ada', bob)
   expect([...(await alive(...tokens)), await passwordWorks('ada'), await passwordWorks('ada', own)]).not.toContain(true)
   expect(await alive(bob, unattributed, await signIn('stranger'))).not.toContain(false)
-  expect(revoked?.gaps.join('\n')).toMatch(/orphan token \S+ \(default, planted;.* still works/)
+  expect(revoked?.gaps.join('\n')).toMatch(/orphan token \S+ \(default, planted;.* is still valid/)
   expect(revoked?.reach).toHaveLength(1)
   expect(await people()).toContain('administrator ada')
 
@@ -92,7 +92,7 @@ it('ends the password, sessions and tokens of an administrator and of the person
 it('lists the people who may have a link from an administrator, and asks for the audit log in time', async () => {
   await addPerson('carol')
   const gaps = (await revoking('ada', bob))?.gaps.join('\n')
-  expect(gaps).toMatch(/whether ada made a one-time link for carol\..*`plenum people link carol`/)
+  expect(gaps).toMatch(/whether ada created an invite link for carol\..*`plenum people link carol`/)
   expect(gaps).toMatch(/`plenum revoke ada --audit-log FILE` first/)
   expect(await passwordWorks('carol', own)).toBe(true)
   expect((await revoking('carol', bob))?.gaps).toEqual([])
@@ -105,7 +105,9 @@ it('refuses the caller and the last administrator, and leaves other users of the
       await expect(shutOut('ada', token)).rejects.toMatchObject({ code: 'revocation-of-self' })
   await expect(revoking('stranger', bob)).rejects.toMatchObject({ code: 'revocation-unknown' })
   await expect(removing('stranger', bob)).rejects.toMatchObject({ code: 'people-unknown' })
-  await expect(changePerson(hub.open(), 'ada', { kind: 'link' }, agreeing())).rejects.toThrow('is an administrator')
+  await expect(changePerson(hub.open(), 'ada', { kind: 'link' }, agreeing())).rejects.toThrow(
+    'is a cluster administrator',
+  )
 
   await removing('ada', bob)
   for (const shutOut of [revoking, removing])
@@ -122,7 +124,9 @@ it('says that it could not check, to a login that may not see administrators', a
   for (const shutOut of [revoking, removing]) await expect(shutOut('ada', operator)).rejects.toMatchObject(unchecked)
   await hub.withToken(operator, async () => {
     expect((await listPeople(hub.open(), agreeing())).hidden).toEqual(['userpass'])
-    await expect(showAccess(hub.open(), 'ada', agreeing())).rejects.toThrow('could not check')
+    await expect(showAccess(hub.open(), 'ada', agreeing())).rejects.toThrow(
+      'no entry, role, person or group with this name is visible to this token',
+    )
   })
   await addPerson('ada')
   expect((await revoking('ada', operator))?.gaps.join()).toContain('could not check whether person:ada')

@@ -50,7 +50,7 @@ it('runs every command of the page, and ends with a hub that works', async () =>
   expect(said['revoke broker']).toMatch(/connection:broker {2}role plenum-demo-airflow .* 1x/)
   expect(said['plan']).toContain('role:ci is revoked')
   expect(said['revoke']?.match(/^\S+(?= {2}since)/gm)?.sort()).toEqual(['project:trading', 'role:airflow', 'role:ci'])
-  expect(said['revoke trading --drill']).toContain('a drill: nothing was changed')
+  expect(said['revoke trading --drill']).toContain('drill: nothing was changed')
   await run(['verify'])
 })
 
@@ -89,7 +89,7 @@ it('leaves a pasted password dead after the next run of a pipeline that still ha
 
   const stale = await pipeline(LEAKED)
   expect(stale.stdout).toContain(
-    'password goes back to the revoked value of version 1, from BROKER_PASSWORD in the environment',
+    'password would revert to the revoked value of version 1, from BROKER_PASSWORD in the environment',
   )
   expect([stale.status, await airflowReads()]).toEqual([1, NEW])
   expect([(await pipeline(NEW)).status, await airflowReads()]).toEqual([0, NEW])

@@ -65,7 +65,7 @@ it('changes nothing in a drill, without a yes, or where it refuses', async () =>
     [],
   ])
   hub.edit('symbols:', 'trading:')
-  await expect(revoking('trading')).rejects.toMatchObject({ hint: 'write project:trading or variable:trading' })
+  await expect(revoking('trading')).rejects.toMatchObject({ hint: 'specify project:trading or variable:trading' })
   await hub.write('variables/trading/project:trading', { value: 'in the way' })
   expect(await revoking('project:trading', { isDrill: true })).toMatchObject({ of: 'project:trading' })
 })
@@ -89,7 +89,7 @@ it('shuts a project out, batch tokens too, until it is safe to lift', async () =
   })
   await hub.apply({ project: 'analytics' })
   expect((await renewCredentials(hub.open(), agreeing())).denied).toContain('team-trading')
-  expect((await hub.problems()).join()).toContain('cannot log in: it is revoked')
+  expect((await hub.problems()).join()).toContain('cannot log in: the role has been revoked')
   expect(warnings).toContain('revocation-in-force')
   expect([await readable(hub, batch), await secretIds('team-trading')]).toEqual([[], []])
   expect(await hub.read('connections/analytics/prices', 'team-analytics')).toBe(403)
@@ -172,7 +172,7 @@ it('denies without the right to end tokens, and lifts nothing while credentials 
   await editPolicy('operator', /auth\/token\/accessors/, 'nothing')
   expect(await revoking('ci')).toMatchObject({ notEnded: ['service tokens'] })
   expect([await isAlive(token), await readable(hub, token)]).toEqual([true, []])
-  await expect(lifting('ci')).rejects.toThrow('not all credentials')
+  await expect(lifting('ci')).rejects.toThrow('were not revoked and would work again')
   await hub.apply()
   const accessor = String(
     field(await hub.target.request('GET', 'auth/token/lookup-self', { token }), 'data', 'accessor'),
@@ -182,7 +182,7 @@ it('denies without the right to end tokens, and lifts nothing while credentials 
   expect(await policiesOfAccessor(hub.target.client, accessor)).toEqual([])
   await revokeAccessor(hub.target.client, accessor)
   await generateSecretId(hub.target.client, 'approle', `${own}-ci`)
-  await expect(lifting('ci')).rejects.toThrow('has issued a secret_id')
+  await expect(lifting('ci')).rejects.toThrow('a new secret ID was issued')
   expect((await lifting('ci', true)).steps[0]).toMatch(/^DANGER/)
 })
 
@@ -205,7 +205,7 @@ it('reports reads from a log that was rotated meanwhile, and says what the logs 
     writeFileSync(`${log}.3.xz`, 'packed')
   })
   expect(rotated?.readers).toMatchObject([{ entry: 'connection:broker', reads: 1 }])
-  expect(rotated?.logGaps.join()).toMatch(/lacks a rotated file.*3\.xz has lines that cannot be read.*end at 2020/)
+  expect(rotated?.logGaps.join()).toMatch(/a rotated file of .* is missing.*3\.xz has unreadable lines.*end at 2020/)
   // Unlike a file mode, a link to itself stops root too.
   expect(await after(() => symlinkSync(log, log))).toMatchObject({
     reach: [{ state: 'by-hand' }],

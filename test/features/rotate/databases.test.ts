@@ -112,9 +112,9 @@ describe('PostgreSQL', () => {
     expect(await expectRotation(hub, server)).toBe('')
     await sql("ALTER USER expiring VALID UNTIL '2001-01-01'")
     expect(await hub.run(rotateDue)).toMatchObject({
-      checks: [{ status: 'stale', fix: expect.stringMatching(/set a new password in the database.*VALID UNTIL/) }],
+      checks: [{ status: 'stale', fix: expect.stringMatching(/set a new one in the database.*VALID UNTIL/) }],
     })
-    await expect(hub.rotate('db')).rejects.toMatchObject(refused('does not let this user in'))
+    await expect(hub.rotate('db')).rejects.toMatchObject(refused('login failed'))
     expect(await hub.run(listRotations)).toMatchObject([{ login: 'stale' }])
   })
 
@@ -252,7 +252,7 @@ describe('PostgreSQL', () => {
     it("refuses a password that is only the pooler's own", async () => {
       await create('forced')
       const pooler = await pooled({ database: `user=forced password=${FIRST}`, users: { alias: FIRST } })
-      await expect((await alone(pooler, 'alias')).rotate('db')).rejects.toMatchObject(refused('as another user'))
+      await expect((await alone(pooler, 'alias')).rotate('db')).rejects.toMatchObject(refused('as a different user'))
     })
   })
 })
@@ -278,7 +278,7 @@ describe.each([
 
   it('changes a user with an account per host only through an admin', async () => {
     await create("loader@'127.0.0.1'", 'loader')
-    expect(await refusalOf(await alone(server, 'loader'), server)).toContain('bound to a host')
+    expect(await refusalOf(await alone(server, 'loader'), server)).toContain('host-specific account')
     const hub = await withAdmin(server, ['loader'])
     await expectRotation(hub, server)
     await sql("DROP USER loader@'127.0.0.1'")
@@ -287,7 +287,9 @@ describe.each([
 
   it('says that only one account changed, and when its password expires', async () => {
     await sql(`CREATE USER packer IDENTIFIED BY '${FIRST}' PASSWORD EXPIRE INTERVAL 30 DAY`)
-    expect(await expectRotation(await alone(server, 'packer'), server)).toMatch(/only CURRENT_USER\(\).*\n.*expires on/)
+    expect(await expectRotation(await alone(server, 'packer'), server)).toMatch(
+      /only the user's account for any host \('%', CURRENT_USER\(\)\).*\n.*expires on/,
+    )
   })
 
   it('switches to the idle user only when it has the same grants', async () => {
@@ -328,10 +330,12 @@ describe.each([
 
     await giveTwo(FIRST)
     const hub = await alone(server, 'twice')
-    expect(await refusalOf(hub, server)).toContain(isMariadb ? 'several ways' : 'has the secondary password')
+    expect(await refusalOf(hub, server)).toContain(
+      isMariadb ? 'several authentication methods' : "contains this account's secondary password",
+    )
     if (isMariadb) return
     await hub.set('db', 'password', second.password)
-    expect(await expectRotation(hub, server)).toContain('(RETAIN CURRENT PASSWORD), if there is one, stays valid')
+    expect(await expectRotation(hub, server)).toContain('(RETAIN CURRENT PASSWORD) remains valid')
     await sql('GRANT APPLICATION_PASSWORD_ADMIN ON *.* TO twice')
     expect(await expectRotation(hub, server)).not.toContain('secondary')
     expect(await accepts(server, { ...second, password: FIRST })).toBe(false)
@@ -358,7 +362,7 @@ describe.each([
     }
     expect(await hub.run(checkRotations)).toMatchObject([locked])
     await sql('ALTER USER locking PASSWORD EXPIRE; FLUSH PRIVILEGES')
-    expect(await hub.run(rotateDue)).toMatchObject({ checks: [{ reason: expect.stringContaining('does not repeat') }] })
+    expect(await hub.run(rotateDue)).toMatchObject({ checks: [{ reason: expect.stringContaining('does not retest') }] })
     expect(await hub.run(checkRotations)).toMatchObject([
       { status: 'stale', reason: expect.stringContaining('expired') },
     ])

@@ -100,9 +100,9 @@ describe.each(KINDS)('by %s', (kind) => {
   it('uses the admin for no other host and no other user', async () => {
     const old = await hub.login(kind)
     for (const [change, words] of [
-      [{ host: 'localhost' }, 'differ in host'],
-      [{ host: hub.folder }, 'address of a host'],
-      [{ login: 'solo' }, 'not one of the users'],
+      [{ host: 'localhost' }, 'must have the same host'],
+      [{ host: hub.folder }, 'must have a host name or address'],
+      [{ login: 'solo' }, 'not listed in `users`'],
     ] as const) {
       await hub.write(`connections/trading/${kind}`, { ...old, ...change })
       await expect(hub.rotate(kind)).rejects.toMatchObject(refused(words))
@@ -155,7 +155,7 @@ const COMMAND = { by: 'command', command: ['sh', 'provider.sh'] }
 it('gives a command only a value that Vault keeps from all but the operator', async () => {
   const hub = (await withKey(COMMAND)).put('broken', '')
   hub.put('provider.sh', 'tee "$1" >&2; echo "$* $PLENUM_ROTATE_ID $VAULT_TOKEN" >> calls; test ! -e broken')
-  await expect(hub.rotate('key', NOW)).rejects.toMatchObject(refused('set ended with status 1'))
+  await expect(hub.rotate('key', NOW)).rejects.toMatchObject(refused('set exited with status 1'))
   const next = hub.text('set')
   const read = (token: string) => hub.target.request('GET', kept(hub, 'values'), { token })
   expect(JSON.stringify(await hub.as('operator', read))).toContain(next)
@@ -184,9 +184,9 @@ embeddedOnly(() => {
     const auditLog = [join(hub.folder, 'audit.log')]
     const reasons = async () => (await hub.rotate('key', { auditLog })).notes.join()
     hub.put('audit.log', '{"type":"response","ti\n')
-    expect(await reasons()).toContain('audit.log has lines that cannot be read')
+    expect(await reasons()).toContain('audit.log has unreadable lines')
     hub.put('audit.log', '').put('audit.log.1', '').put('audit.log.3', '')
-    expect(await reasons()).toContain('audit.log lacks a rotated file')
+    expect(await reasons()).toMatch(/a rotated file of \S*audit\.log is missing/)
   })
 })
 

@@ -126,7 +126,7 @@ it('keeps a waiting rotation in sight when its entry is restored or its rule is 
 
   await hub.having({ connections: { api: { conn_type: 'http', password: { prompt: 'key' } } } })
   expect(await alerts(hub)).toEqual(unfinished)
-  expect(listText(await hub.run(listRotations))).toContain('no rule, stopped at the stage wait')
+  expect(listText(await hub.run(listRotations))).toContain('no rule, stopped at stage wait')
   expect(await hub.rotate('api', {}, abandonRotation)).toMatchObject({ status: 'abandoned' })
   expect(await alerts(hub)).toEqual([])
 })

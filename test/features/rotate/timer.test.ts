@@ -46,7 +46,7 @@ it('writes no timer that cannot log in', async () => {
   for (const words of [SCHEDULE, 'access review --schedule cron', 'credentials renew --schedule systemd'])
     expect(await plenum(words, await hub.tokenOf('ci')), words).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining('could not log in to dev, so it was not written'),
+      stderr: expect.stringContaining('was not written, because it would not be able to log in to dev'),
     })
   expect(existsSync(join(hub.folder, 'schedule'))).toBe(false)
 })
@@ -56,7 +56,7 @@ it('rotates with nothing but its own credentials', async () => {
   expect(written).toMatchObject({ status: 0, stderr: expect.not.stringContaining('warning') })
   expect(await plenum(TIMER)).toMatchObject({
     status: 0,
-    stdout: expect.stringContaining('db is rotated'),
+    stdout: expect.stringContaining('db was rotated'),
     stderr: expect.not.stringContaining('warning'),
   })
   const login = await hub.login('db', 'shared')
@@ -88,9 +88,12 @@ it("gets a new rule with the operator's apply, while a pipeline's only warns", a
     status: 0,
     stderr: expect.stringContaining("the rotation timer's policy"),
   })
-  expect(await plenum(TIMER)).toMatchObject({ status: 1, stderr: expect.stringContaining('access to new rules') })
+  expect(await plenum(TIMER)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('access to entries with new rules'),
+  })
   await hub.as('operator', () => hub.apply())
-  expect(await plenum(TIMER)).toMatchObject({ status: 0, stdout: expect.stringContaining('key is rotated') })
+  expect(await plenum(TIMER)).toMatchObject({ status: 0, stdout: expect.stringContaining('key was rotated') })
 })
 
 it('warns when apply adds a login of the rotated user that the timer may not read', async () => {

@@ -82,16 +82,16 @@ describe('where and how a device may write', () => {
     const { folder, start } = home('confined')
     const { call } = await start()
     const outside = 'outside the folders this server may write audit logs to'
-    const inStore = "inside the folder of the server's store"
+    const inStore = "inside the server's store folder"
     for (const [body, text] of [
       [fileAt('/etc/audit.log'), `file_path is ${outside}`],
       [fileAt('../audit.log'), `file_path is ${outside}`],
       [fileAt(join(folder, '..', 'audit.log')), `file_path is ${outside}`],
-      [fileAt('store/audit.log'), `file_path is ${inStore}`],
-      [fileAt(join(folder, 'logs/../store/data.mdb')), `file_path is ${inStore}`],
+      [fileAt('store/audit.log'), `file_path must not be ${inStore}`],
+      [fileAt(join(folder, 'logs/../store/data.mdb')), `file_path must not be ${inStore}`],
       [{ type: 'socket', options: { socket_type: 'unix', address: '/var/run/docker.sock' } }, `address is ${outside}`],
       [fileAt('a.log', { prefix: '#!/bin/sh ' }), 'prefix is not allowed on this server'],
-      [fileAt('stdout'), 'the standard output of this server is used for something else'],
+      [fileAt('stdout'), 'this server uses its standard output for something else'],
     ] as const) {
       const { status, text: answer } = await call('PUT', 'sys/audit/x', body)
       expect([status, JSON.parse(answer).errors[0]]).toEqual([400, expect.stringContaining(text)])
@@ -122,7 +122,7 @@ describe('where and how a device may write', () => {
     const { start } = home('raw')
     const { call, notices } = await start()
     const { status, text } = await call('PUT', 'sys/audit/raw', fileAt('raw.log', { log_raw: true }))
-    const warning = 'the audit device raw/ writes every secret, token and password in clear (log_raw)'
+    const warning = 'audit device raw/ writes all secrets, tokens and passwords in plaintext (log_raw)'
     expect([status, JSON.parse(text).warnings, notices]).toEqual([200, [warning], [warning]])
   })
 
@@ -130,7 +130,7 @@ describe('where and how a device may write', () => {
     const { start } = home('room')
     const { call, notices } = await start({ reserveBytes: Number.MAX_SAFE_INTEGER })
     expect((await call('PUT', 'sys/audit/file', fileAt('a.log'))).status).toBe(204)
-    expect(notices).toEqual([expect.stringMatching(/^only \d+\.\d MiB are free on the disk of the audit logs/)])
+    expect(notices).toEqual([expect.stringMatching(/^only \d+\.\d MiB free on the disk for the audit logs/)])
   })
 })
 

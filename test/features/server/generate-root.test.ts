@@ -87,8 +87,8 @@ describe('plenum server generate-root', () => {
   it('asks which store, where there is no hub and none is named', async () => {
     const { status, stdout, stderr } = await run([])
     expect([status, stdout]).toEqual([1, ''])
-    expect(stderr).toContain(`which store? There is no plenum.yaml in ${work}`)
-    expect(stderr).toContain("name the store's folder with --data")
+    expect(stderr).toContain(`no store specified, and no plenum.yaml found in ${work}`)
+    expect(stderr).toContain("pass the store's folder with --data")
   })
 
   it('S16: is recorded by the audit devices, before and after, without share and token', async () => {
@@ -130,7 +130,7 @@ describe('plenum server generate-root', () => {
     expect(await lookUp(token.trim())).toMatchObject({ data: { policies: ['root'] } })
     const again = await run(onStore('--shares', file('all.txt', shares), '--out', out))
     expect(again.status).toBe(1)
-    expect(again.stderr).toContain('name a file that is not there yet')
+    expect(again.stderr).toContain('choose a file that does not exist yet')
     expect(readFileSync(out, 'utf8')).toBe(token)
   })
 
@@ -157,10 +157,10 @@ describe('plenum server generate-root', () => {
     writeKeyFile(path, Buffer.alloc(32, 7), id)
     const old = await run(['--hub', hub])
     expect([old.status, old.stdout]).toEqual([1, ''])
-    expect(old.stderr).toMatch(/this store does not open with .*config\/plenum\/unseal.*\n.*--shares/)
+    expect(old.stderr).toMatch(/cannot unseal the store with .*config\/plenum\/unseal.*\n.*--shares/)
     const other = await run(onStore('--key-file', path))
     expect([other.status, other.stdout]).toEqual([1, ''])
-    expect(other.stderr).toContain('holds the key of another store')
+    expect(other.stderr).toContain('contains the key of a different store')
   })
 
   it('refuses while a server has the store open', async () => {
@@ -175,12 +175,16 @@ describe('plenum server generate-root', () => {
   })
 
   it.each([
-    ['too few', () => [shares[0] ?? ''], /2 different unseal shares are needed, and 1 were given/],
-    ['the same twice', () => [shares[0] ?? '', shares[0] ?? ''], /2 different unseal shares are needed/],
-    ['of another store', () => [shares[0] ?? '', foreignShareAt(1)], /does not open with these unseal shares/],
+    ['too few', () => [shares[0] ?? ''], /need 2 different shares, got 1/],
+    ['the same twice', () => [shares[0] ?? '', shares[0] ?? ''], /need 2 different shares/],
+    [
+      'of another store',
+      () => [shares[0] ?? '', foreignShareAt(1)],
+      /cannot unseal the store with these unseal shares/,
+    ],
     ['of another store, at a position that is taken', () => [shares[0] ?? '', foreignShareAt(0)], /do not belong/],
-    ['of other lengths', () => [shares[0] ?? '', Buffer.alloc(20, 7).toString('hex')], /do not belong together/],
-    ['none at all', () => ['hvs.thisIsNoShareAtAll'], /bad\.txt, line 1: this is no unseal share/],
+    ['of other lengths', () => [shares[0] ?? '', Buffer.alloc(20, 7).toString('hex')], /do not belong to the same key/],
+    ['none at all', () => ['hvs.thisIsNoShareAtAll'], /bad\.txt, line 1: not a valid unseal share/],
   ])('refuses shares that are %s, and repeats none', async (_, given, message) => {
     const lines = given()
     const { status, stdout, stderr } = await run(onStore('--shares', file('bad.txt', lines)))
@@ -192,14 +196,18 @@ describe('plenum server generate-root', () => {
   it('refuses a wrong call, and makes no store where there is none', async () => {
     const nobody = await run(onStore())
     expect([nobody.status, nobody.stdout]).toEqual([2, ''])
-    expect(nobody.stderr).toContain('no terminal to ask for its unseal shares')
-    expect((await run(onStore('--shares', 'x', '--key-file', 'y'))).stderr).toContain('the key is given twice')
-    expect((await run(['--dev'])).stderr).toContain('a server of --dev has no stored data')
-    expect((await run(onStore('--shares', join(work, 'absent')))).stderr).toContain('cannot be read')
+    expect(nobody.stderr).toContain('cannot prompt for unseal shares when not running in a terminal')
+    expect((await run(onStore('--shares', 'x', '--key-file', 'y'))).stderr).toContain(
+      '--shares and --key-file cannot be used together',
+    )
+    expect((await run(['--dev'])).stderr).toContain('a dev server has no stored data')
+    expect((await run(onStore('--shares', join(work, 'absent')))).stderr).toContain(
+      'cannot read the unseal shares file',
+    )
     expect((await run(onStore(shares[0] ?? ''))).status).toBe(2)
     const nowhere = await run(['--data', join(work, 'nothing'), '--shares', file('all.txt', shares)])
     expect([nowhere.status, nowhere.stdout]).toEqual([1, ''])
-    expect(nowhere.stderr).toContain('there is no store in')
+    expect(nowhere.stderr).toContain('no store found in')
     expect(readdirSync(work)).not.toContain('nothing')
   })
 })

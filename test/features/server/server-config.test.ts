@@ -111,9 +111,7 @@ describe('pid_file', () => {
     expect((await ask(server, 'sys/config/state/sanitized'))[1]).toMatchObject({ pid_file: path })
     file('pid.hcl', 'pid_file = "other.pid"')
     server.child.kill('SIGHUP')
-    await expect
-      .poll(server.log)
-      .toContain('the file of the process id changed in the configuration: restart the server')
+    await expect.poll(server.log).toContain('the PID file changed in the configuration: restart the server')
     expect(await stopServer(server.child)).toBe(0)
     expect(readdirSync(folder).filter((name) => name.includes('.pid'))).toEqual([])
   })
@@ -130,7 +128,7 @@ describe('pid_file', () => {
   it('needs a folder: the server ends, and says what to do', async () => {
     const config = file('lost.hcl', `pid_file = "no/lost.pid"\nstorage "file" { path = "lost" }\n${LISTENER}`)
     const lost = launchServer([config], { folder })
-    await expect(lost).rejects.toThrow(/ended with 1: [^]*there is no folder [^]*make the folder/)
+    await expect(lost).rejects.toThrow(/ended with 1: [^]*folder \S+ does not exist[^]*create the folder/)
     const found = file('lost.hcl', `pid_file = "lost.pid"\nstorage "file" { path = "lost" }\n${LISTENER}`)
     expect((await launchServer([found], { folder })).out).toContain('Storage: file')
   })

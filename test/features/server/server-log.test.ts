@@ -68,11 +68,11 @@ describe('the log', () => {
     expect(lines.map((line) => line['@message'])).toEqual([
       'initialized',
       'unsealed',
-      'mount made',
+      'mount created',
       'listening',
       'started',
       'audit device enabled',
-      'mount made',
+      'mount created',
       'mount removed',
       'audit device disabled',
       'stopping',
@@ -150,22 +150,22 @@ describe('SIGHUP', () => {
     expect(await nameServed(address)).toBe('first')
 
     use('second', 'first')
-    await told(/"@level":"error".*keeps its old certificate, the new one cannot be used: .*belong together/)
+    await told(/"@level":"error".*cannot use the new TLS certificate, keeping the old one: .*match each other/)
     expect(await nameServed(address)).toBe('first')
 
     rmSync(join(folder, 'used.pem'))
-    await told(/the new configuration cannot be read, the old one still applies: ENOENT.*used\.pem/)
+    await told(/cannot read the new configuration, keeping the old one: ENOENT.*used\.pem/)
     expect(await nameServed(address)).toBe('first')
 
     use('second', 'second')
     configure('info')
-    await told(/"@level":"info".*serves the certificate that is in its file now/)
+    await told(/"@level":"info".*reloaded the TLS certificate/)
     expect(await nameServed(address)).toBe('second')
 
     configure('info', 'nonsense = 1')
-    await told(/the new configuration cannot be read.*tls\.hcl:8:8: unknown key/)
+    await told(/cannot read the new configuration.*tls\.hcl:8:8: unknown key/)
     configure('info', 'max_lease_ttl = "1h"')
-    await told(/the lifetime of leases changed in the configuration: restart the server/)
+    await told(/the lease TTLs changed in the configuration: restart the server/)
     expect(await stopServer(child)).toBe(0)
     expect(log()).not.toMatch(/BEGIN|PRIVATE/)
   })
@@ -216,13 +216,18 @@ describe('the reserve for audit logs', () => {
         type: 'file',
         options: { file_path: '.plenum-audit-reserve' },
       })
-      expect([refused.status, refused.text]).toEqual([400, expect.stringContaining("reserve's own file")])
+      expect([refused.status, refused.text]).toEqual([
+        400,
+        expect.stringContaining('the file that reserves disk space'),
+      ])
 
       fill()
       // Far more than fits into the rest of the log's last page.
       for (let round = 0; round < 30; round += 1) expect((await call('GET', 'sys/mounts')).status).toBe(200)
       expect(await held()).toBe((3 / 4) * MIB)
-      expect(log()).toMatch(/"@level":"error".*the disk of the audit logs in .* is full: entries use the reserve/)
+      expect(log()).toMatch(
+        /"@level":"error".*the disk for the audit logs in .* is full, and new entries are using the reserved space/,
+      )
       expect(readFileSync(join(disk, 'a.log'), 'utf8').match(/"path":"sys\/mounts"/g)).toHaveLength(60)
 
       // Until the reserve is used up.
@@ -234,12 +239,12 @@ describe('the reserve for audit logs', () => {
         for (const { status } of await Promise.all(calls)) last = Math.max(last, status)
       }
       expect(last).toBe(500)
-      expect(log()).toMatch(/"@level":"error".*the audit device file\/ cannot write entries.*ENOSPC/)
+      expect(log()).toMatch(/"@level":"error".*audit device file\/ cannot write entries.*ENOSPC/)
 
       rmSync(join(disk, 'others'))
       await expect.poll(held, { interval: 300 }).toBe(MIB)
-      expect(log()).toMatch(/"@level":"warn".*the audit device file\/ writes entries again/)
-      expect(log()).toMatch(/"@level":"info".*is held again/)
+      expect(log()).toMatch(/"@level":"warn".*audit device file\/ has recovered/)
+      expect(log()).toMatch(/"@level":"info".*reserve for the audit logs in .* has been restored/)
       await call('DELETE', 'sys/audit/file')
       expect(spawnSync('ls', ['-A', disk], { encoding: 'utf8' }).stdout.trim()).toBe('a.log')
       expect(await stopServer(child)).toBe(0)

@@ -111,7 +111,7 @@ it("neither uses nor passes on an operator's login", async () => {
     openSecrets({ credentials: other, env: { ...operator.env, VAULT_ADDR: target.address } }),
   ).rejects.toMatchObject({ code: 'vault-denied' })
   writeFileSync(join(other, 'service.json'), '{"format":2}')
-  expect(() => readServiceFile(other)).toThrow('does not know')
+  expect(() => readServiceFile(other)).toThrow('does not support')
 })
 
 it('runs the commands and the JavaScript of the page', async () => {
@@ -139,12 +139,12 @@ it('runs the Python of the page', async (context) => {
 })
 
 it.each([
-  [[...EXEC, '--', 'no-such-program', '--version'], /no program "no-such-program"/, 127],
+  [[...EXEC, '--', 'no-such-program', '--version'], /program "no-such-program" not found/, 127],
   [[...EXEC, '--', './plenum.yaml'], /EACCES/, 126],
   [[...EXEC, 'echo', '-q'], /after --/, 2],
   [[...EXEC, '--secret', 'exchange', '--secret', 'none', '--', 'env'], /none is absent/, 1],
   [['exec', '--', 'env'], /--project: trading, analytics/, 2],
-  [['env', '--project', 'trading', '--format', 'compose', '--out', '.env'], /did not write it/, 1],
+  [['env', '--project', 'trading', '--format', 'compose', '--out', '.env'], /was not written by plenum env/, 1],
 ])('refuses %j', async (args, message, status) => {
   expect.hasAssertions()
   expectRefusal(await plenum(place, args), { message, status })
@@ -209,7 +209,10 @@ it('restarts even a program that ignores TERM, but not for values that it cannot
   await store('trading/node', { id: 3 })
   await until(() => expect(stdout()).toBe('one\n3\n'))
   await until(() =>
-    expect(stderr().match(/left as it is|are usable again/g)).toEqual(['left as it is', 'are usable again']),
+    expect(stderr().match(/keeps running with its current values|are available again/g)).toEqual([
+      'keeps running with its current values',
+      'are available again',
+    ]),
   )
   child.kill('SIGINT')
   expect(await end).toEqual([7, null])
@@ -285,10 +288,10 @@ embeddedOnly(() => {
 
     writeFileSync(file, `${text}  second: {}\n`)
     writeServiceFiles(hub, await endpointOf(hub))
-    await expect(findService(choice, silent)).rejects.toThrow('not named')
+    await expect(findService(choice, silent)).rejects.toThrow('no project specified')
     utimesSync(file, 2, 2)
     await findService({ ...choice, project: 'app' }, silent)
-    await expect(findService(choice, silent)).rejects.toThrow('not named')
+    await expect(findService(choice, silent)).rejects.toThrow('no project specified')
   })
 })
 
@@ -309,5 +312,5 @@ it('keeps the values while it is locked out, and goes on with a new secret-id', 
   )
   await until(() => expect(onChange.mock.calls).toEqual([[['exchange']]]))
   expect(secrets.get('exchange', 'key')).toBe('new')
-  expect(() => secrets.get('exchange', 'passphrase')).toThrow('no secret exchange with a field passphrase')
+  expect(() => secrets.get('exchange', 'passphrase')).toThrow('secret exchange with field passphrase not found')
 })
