@@ -80,6 +80,15 @@ describe('a request entry', () => {
     expect(response).toContain(`"data":{"note":{"deep":["${hash('shown')}"]},"data":{"note":"planted"},"n":1.10}`)
   })
 
+  it('escapes field names next to an unhashed field, so that a client cannot forge an entry', () => {
+    const forged = 'x":1}}}\n{"type":"response'
+    const data = fields(JSON.stringify({ note: 'shown', [forged]: 'planted' }))
+    const mount = auditedMount({ auditNonHmacRequestKeys: ['note'] })
+    const line = entries().request(auditedRequest({ data, mount }), undefined)
+    expect(line.trimEnd()).not.toContain('\n')
+    expect(JSON.parse(line).request.data).toEqual({ note: 'shown', [forged]: hash('planted') })
+  })
+
   it('holds a refused request with a bad token, and what was said of it', () => {
     const refused = auditedRequest({ caller: undefined, mount: undefined, data: undefined, grantedBy: undefined })
     const entry = JSON.parse(entries().request(refused, 'permission denied'))

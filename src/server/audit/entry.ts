@@ -193,19 +193,19 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     return hashed(shown, request.mount?.config.auditNonHmacResponseKeys)
   }
 
-  /** Serializes `data` with its strings hashed, except under the top-level keys listed in `clear`. */
-  function hashed(data: JsonObject, clear: readonly string[] = []): string {
-    if (!clear.some((key) => Object.hasOwn(data, key))) return hasher.json(data)
-    const entries = Object.entries(data).map(([key, value]) =>
-      member(key, clear.includes(key) ? stringifyJson(value) : hasher.json(value)),
+  /** Serializes `data` with its strings hashed, except under the top-level keys listed in `plaintextKeys`. */
+  function hashed(data: JsonObject, plaintextKeys: readonly string[] = []): string {
+    if (!plaintextKeys.some((key) => Object.hasOwn(data, key))) return hasher.json(data)
+    const entries = Object.entries(data).map(
+      ([key, value]) => `${text(key)}:${plaintextKeys.includes(key) ? stringifyJson(value) : hasher.json(value)}`,
     )
     return `{${members(...entries)}}`
   }
 
   function headersMember({ headers }: AuditedRequest): string {
     if (headers.length === 0) return ''
-    const entries = headers.map(({ name, value, hmac }) =>
-      member(name, JSON.stringify([hmac ? hasher.text(value) : value])),
+    const entries = headers.map(
+      ({ name, value, hmac }) => `${text(name)}:${JSON.stringify([hmac ? hasher.text(value) : value])}`,
     )
     return member('headers', `{${members(...entries)}}`)
   }
@@ -277,6 +277,7 @@ function errorMember(error: string | undefined): string {
 }
 
 /** Formats a JSON member as `"name":value`. Callers use an empty string for an omitted member. */
+/** `name` is not escaped, so it must be a constant. */
 function member(name: string, value: string): string {
   return `"${name}":${value}`
 }
