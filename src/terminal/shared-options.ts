@@ -2,6 +2,8 @@
 
 export const YES = { '-y, --yes': 'skip the confirmation prompt' } as const
 
+export const DRY_RUN = { '--dry-run': 'show what would change without changing anything' } as const
+
 /** The `--audit-log` option. Pass its values to `findAuditLogs`. */
 export const AUDIT_LOG = {
   '--audit-log <path>': {

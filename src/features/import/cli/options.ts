@@ -1,7 +1,7 @@
 /** The options of `plenum import` and its subcommands, in the groups that help shows them in. */
 import { parsePort, parseVersion } from '../../../terminal/arguments.ts'
 import { withAll } from '../../../terminal/parameters.ts'
-import { DATABASE, KUBECTL, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
+import { DATABASE, DRY_RUN, KUBECTL, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
 
 const { '--project <rule>': PROJECT, ...OTHER_PROJECT_RULES } = PROJECT_RULES
 
@@ -14,7 +14,7 @@ const FILTERS = {
   '--project <rule>': PROJECT,
 } as const
 
-const PREVIEW = { '--dry-run': 'show what would change without changing anything', ...YES } as const
+const PREVIEW = { ...DRY_RUN, ...YES } as const
 
 const SELECTION = withAll(
   { group: 'Selection options' },
