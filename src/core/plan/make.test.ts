@@ -217,7 +217,7 @@ describe('mounts, policies and roles', () => {
     const plan = makePlan([mount, policy, declared], [there], OVERWRITE)
     expect(plan.changes.map(({ address }) => address)).toEqual(['policy:p'])
     expect(plan.blocked).toMatchObject([{ address: 'mount:kv' }])
-    expect(plan.blocked[0]?.text).toContain('kv version 1 and should be kv version 2')
+    expect(plan.blocked[0]?.text).toContain('kv version 1 instead of kv version 2')
   })
 
   it('an auth method of another type blocks the roles', () => {

@@ -69,8 +69,8 @@ describe('renderPlan', () => {
   })
 
   it('says that there is nothing to do', () => {
-    expect(renderPlan(NOTHING, OPTIONS)).toBe('no changes: Vault is what plenum.yaml says (26 objects)')
-    expect(renderPlan({ ...NOTHING, unchanged: 1 }, OPTIONS)).toContain('(1 object)')
+    expect(renderPlan(NOTHING, OPTIONS)).toBe('no changes: Vault matches plenum.yaml (26 resources)')
+    expect(renderPlan({ ...NOTHING, unchanged: 1 }, OPTIONS)).toContain('(1 resource)')
   })
 
   it('shows what Plenum leaves alone also when there is nothing to do', () => {
@@ -82,9 +82,9 @@ describe('renderPlan', () => {
     expect(renderPlan(plan, OPTIONS)).toBe(
       [
         '  ! variable    a        AIRFLOW_VAR_A is also set in .env: Airflow uses that value when Vault fails',
-        '  ? variable    by_hand  plenum.yaml does not declare it: left alone',
+        '  ? variable    by_hand  not declared in plenum.yaml, left unchanged',
         '',
-        'no changes: Vault is what plenum.yaml says (26 objects)',
+        'no changes: Vault matches plenum.yaml (26 resources)',
       ].join('\n'),
     )
   })
@@ -95,8 +95,8 @@ describe('renderPlan', () => {
     expect(text.split('\n')).toEqual([
       '  x mount       secret  is wrong',
       '                        name another',
-      '  x connection  gone    declared as external, and not in Vault',
-      '  x variable    gone    declared as external, and not in Vault',
+      '  x connection  gone    declared as external, but not found in Vault',
+      '  x variable    gone    declared as external, but not found in Vault',
       ...EXTERNAL_HINT.split('\n').map((line) => `${' '.repeat(24)}${line}`),
       '',
       '1 blocked, 2 missing, 26 unchanged',
@@ -118,7 +118,7 @@ describe('renderPlan', () => {
       mark('variable:b', ['plenum-version']),
     ]
     const lines = renderPlan({ ...NOTHING, changes }, OPTIONS).split('\n')
-    expect(lines[0]).toBe("  = variable    a  already as declared: marked as Plenum's   (version 2)")
+    expect(lines[0]).toBe('  = variable    a  already matches plenum.yaml: marked as managed by Plenum   (version 2)')
     expect(lines[1]).toBe('  = variable    b  completes an interrupted apply   (version 2)')
     expect(lines[3]).toBe('2 to mark, 26 unchanged')
   })

@@ -83,7 +83,7 @@ describe('a private file that cannot be written', () => {
       expect.objectContaining({
         code: 'file-unwritable',
         message: expect.stringContaining(path),
-        hint: 'there is a folder where a file is needed',
+        hint: 'expected a file, but found a folder',
       }),
     )
     expect(readdirSync(folder)).toEqual(['taken'])

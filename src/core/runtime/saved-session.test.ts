@@ -28,7 +28,7 @@ it('opens a session of version 1, at its own addresses alone', () => {
 
 it.each(['canary', '{"version":2,"token":"canary","expiresAt":1}'])('refuses %s without quoting it', (text) => {
   writeFileSync(FILE, text)
-  expect(() => readSession(user, PLACE)).toThrow(/^\S+ is not a session of version 1$/)
+  expect(() => readSession(user, PLACE)).toThrow(/^\S+ is not a valid session file \(expected version 1\)$/)
 })
 
 it('keeps a session private, and ignores one of an older release once it has expired', () => {

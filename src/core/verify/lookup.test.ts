@@ -37,7 +37,7 @@ describe('what Airflow makes of a stored entry', () => {
     const data = stored({ conn_type: 'http', port: 'no number' })
     expect(outcomeOfStored(connection, data, 'json', key).kind).toBe('lost')
     const outcome = outcomeOfStored(connection, data, 'constructor', key)
-    expect(outcome).toMatchObject({ kind: 'resolved', warning: expect.stringContaining('from 4.7.2 on') })
+    expect(outcome).toMatchObject({ kind: 'resolved', warning: expect.stringContaining('4.7.2 and later') })
   })
 
   it('of a variable is its value, which must be text', () => {

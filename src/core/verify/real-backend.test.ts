@@ -84,20 +84,20 @@ describe('the comparison', () => {
 
   it('names fields that differ, and those that only one has', () => {
     expect(differences(resolved({ host: '1', login: 'x' }), { kind: 'found', digests: { host: '2', port: '3' } })).toBe(
-      'it gets a different host, login, port',
+      'returned a different value for host, login, port',
     )
   })
 
   it('fails when the real backend gets nothing, raises or is silent', () => {
-    expect(differences(resolved({}), { kind: 'missing' })).toBe('it finds nothing')
-    expect(differences(resolved({}), { kind: 'raised', error: 'ValueError' })).toBe('it raises ValueError')
-    expect(differences(resolved({}), undefined)).toBe('it gave no answer')
+    expect(differences(resolved({}), { kind: 'missing' })).toBe('found nothing')
+    expect(differences(resolved({}), { kind: 'raised', error: 'ValueError' })).toBe('raised ValueError')
+    expect(differences(resolved({}), undefined)).toBe('returned no result')
   })
 
   it('finds no difference when neither gets a value, and one when only the real backend does', () => {
     expect(differences({ kind: 'denied' }, { kind: 'raised', error: 'Forbidden' })).toBeUndefined()
     expect(differences({ kind: 'lost', reason: 'x' }, { kind: 'found', digests: {} })).toBe(
-      'it finds a value, but Plenum does not',
+      'found a value, but Plenum did not',
     )
   })
 })
@@ -127,17 +127,20 @@ describe('the causes', () => {
   it.each<[Partial<AirflowBackendInfo>, string]>([
     [
       { isVault: false, backend: 'a.Other', differing: ['url'] },
-      'AIRFLOW__SECRETS__BACKEND names a.Other, which is not VaultBackend',
+      'AIRFLOW__SECRETS__BACKEND selects the secrets backend a.Other instead of VaultBackend',
     ],
     [
       { differing: ['role_id', 'url'] },
-      'AIRFLOW__SECRETS__BACKEND_KWARGS_CMD has other keyword arguments than Plenum wrote: role_id, url',
+      'AIRFLOW__SECRETS__BACKEND_KWARGS_CMD has keyword arguments that differ from those written by Plenum: role_id, url',
     ],
-    [{ proxy: 'https_proxy' }, 'https_proxy sends its requests for vault.example.com to a proxy'],
-    [{ variables: ['VAULT_CACERT'] }, 'VAULT_CACERT decides what its keyword arguments leave open'],
+    [{ proxy: 'https_proxy' }, "https_proxy routes Airflow's requests for vault.example.com through a proxy"],
+    [
+      { variables: ['VAULT_CACERT'] },
+      'the backend takes settings that are not in its keyword arguments from the environment variable VAULT_CACERT',
+    ],
     [
       { variables: ['VAULT_ADDR', 'VAULT_CACERT'] },
-      'VAULT_ADDR, VAULT_CACERT decide what its keyword arguments leave open',
+      'the backend takes settings that are not in its keyword arguments from the environment variables VAULT_ADDR, VAULT_CACERT',
     ],
   ])('%j: %s', (asked, expected) => {
     expect(texts(asked)).toEqual([expected])
@@ -146,7 +149,7 @@ describe('the causes', () => {
   it('are also options that it does not find', () => {
     const asked = { ...ASKED, lostOptions: ['AIRFLOW__CORE__FERNET_KEY_SECRET'] }
     expect(lostOptionCauses(asked).map(({ text }) => text)).toEqual([
-      'AIRFLOW__CORE__FERNET_KEY_SECRET names a secret that Airflow does not find in Vault: it uses a default instead',
+      'AIRFLOW__CORE__FERNET_KEY_SECRET refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value',
     ])
   })
 

@@ -13,18 +13,28 @@ const facts = (settings: RoleFacts['settings'], rest: Partial<RoleFacts> = {}): 
 
 it.each([
   ['expired', WRONG, facts({ secret_id_ttl: 7_776_000, secret_id_num_uses: 0 }), /has expired .*90 days/],
-  ['spent', WRONG, facts({ secret_id_ttl: 0, secret_id_num_uses: 3 }), /^its secret_id has no uses left .*gives it 3/],
-  ['destroyed', WRONG, facts({ secret_id_ttl: 0, secret_id_num_uses: 0 }), /^its secret_id was destroyed$/],
-  ['another role_id', WRONG, facts({}, { isItsRoleId: false }), /another role_id/],
-  ['no role', WRONG, facts(undefined), /no such role/],
+  [
+    'spent',
+    WRONG,
+    facts({ secret_id_ttl: 0, secret_id_num_uses: 3 }),
+    /^the secret ID has no uses left .*the limit is 3/,
+  ],
+  ['destroyed', WRONG, facts({ secret_id_ttl: 0, secret_id_num_uses: 0 }), /^the secret ID was destroyed$/],
+  ['another role_id', WRONG, facts({}, { isItsRoleId: false }), /has a new role ID/],
+  ['no role', WRONG, facts(undefined), /the role does not exist/],
   ['nothing may be read', WRONG, undefined, /expired, has no uses left or was destroyed/],
   [
     'locked',
     DENIED,
     facts({ token_bound_cidrs: [] }, { secretId: known }),
-    /^it is locked after too many failed logins, and/,
+    /^the role is locked out after too many failed logins, so all/,
   ],
-  ['locked or elsewhere', DENIED, facts({ token_bound_cidrs: ['10.0.0.0/8'] }), /or may not log in from this address/],
+  [
+    'locked or elsewhere',
+    DENIED,
+    facts({ token_bound_cidrs: ['10.0.0.0/8'] }),
+    /or is not allowed to log in from this address/,
+  ],
 ])('%s', (_, error, found, text) => {
   expect(explainRefusedLogin(error, { role: found, unlock: 'unlock it' })?.text).toMatch(text)
 })

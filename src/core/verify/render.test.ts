@@ -32,15 +32,15 @@ const report = (lookups: readonly LookupFinding[], isolation: readonly Isolation
 describe('a report', () => {
   it('is two lines when all is well', () => {
     expect(renderVerify(report([lookup(resolved)], [held('a'), held('b')]), paint)).toBe(
-      '1 of 1 look-ups resolve as Airflow makes them (provider 4.8, role airflow)\n2 of 2 projects read their own secrets and nothing else',
+      '1 of 1 Airflow lookups succeeded (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
     )
   })
 
   it('says what was asked, what came and what to do', () => {
     expect(renderVerify(report([lookup({ kind: 'denied' }), lookup(resolved, 'b')]), paint).split('\n')).toEqual([
       `x connection  project_trading_ibkr  403 on ${request} as role plenum-h-airflow`,
-      `${' '.repeat(36)}policy or role plenum-h-airflow is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed; a revocation stays until it is lifted`,
-      '1 of 2 look-ups resolve as Airflow makes them (provider 4.8, role airflow)',
+      `${' '.repeat(36)}policy or role plenum-h-airflow does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`,
+      '1 of 2 Airflow lookups succeeded (provider 4.8, role airflow)',
     ])
   })
 
@@ -71,7 +71,7 @@ describe('a report', () => {
     const missing = { kind: 'missing', deleted: false } as const
     const text = renderVerify(report([lookup(missing, 'a'), lookup(missing, 'b'), lookup({ kind: 'denied' })]), paint)
     expect(text.match(/plenum apply/g)).toHaveLength(2)
-    expect(text.split('\n')[2]).toContain('declared and not in Vault')
+    expect(text.split('\n')[2]).toContain('declared but missing from Vault')
   })
 
   it('reports a refused login once, not for each look-up', () => {
@@ -85,13 +85,13 @@ describe('a report', () => {
     const text = renderVerify(report([lookup({ kind: 'untried' }), lookup({ kind: 'untried' }, 'b')], [login]), paint)
     expect(text.split('\n')).toEqual([
       'x role        plenum-h-airflow  cannot log in: 400',
-      '0 of 2 look-ups resolve as Airflow makes them (provider 4.8, role airflow)',
+      '0 of 2 Airflow lookups succeeded (provider 4.8, role airflow)',
     ])
   })
 
   it('counts a project with one hole as not isolated', () => {
     const hole = { ...held('a'), problem: { text: 'GET y is allowed as role plenum-h-project-a', hint: 'look' } }
-    expect(renderVerify(report([], [held('a'), hole, held('b')]), paint)).toContain('1 of 2 projects read')
+    expect(renderVerify(report([], [held('a'), hole, held('b')]), paint)).toContain('1 of 2 projects can read')
   })
 
   it('as a document holds no digest', () => {
@@ -103,10 +103,10 @@ it('look-ups that only another machine can try are named, with the way to try th
   const elsewhere = 'run `plenum verify -e prod` in a pod'
   const untried = report([lookup({ kind: 'untried', elsewhere }), lookup({ kind: 'untried', elsewhere }, 'b')])
   const text = renderVerify(untried, paint)
-  expect(text).toMatch(/! connection {2}project_trading_ibkr +not tried from this machine\n/)
-  expect(text).toMatch(/! connection {2}b +not tried from this machine\n +run `plenum verify -e prod` in a pod\n/)
-  expect(text).toContain('2 of 2 look-ups were not tried')
-  expect(text).not.toContain('resolve')
+  expect(text).toMatch(/! connection {2}project_trading_ibkr +not tested from this machine\n/)
+  expect(text).toMatch(/! connection {2}b +not tested from this machine\n +run `plenum verify -e prod` in a pod\n/)
+  expect(text).toContain('2 of 2 lookups were not tested')
+  expect(text).not.toContain('succeeded')
   expect(verifyDocument(untried)).toMatchObject({
     ok: false,
     lookups: [{ outcome: { kind: 'untried', elsewhere } }, {}],

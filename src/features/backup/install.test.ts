@@ -51,7 +51,7 @@ it("refuses nodes that go on following the snapshot's leader", async () => {
   const { serving } = await restoredNode(Infinity, { hasAllNodes: true, waitMs: 0 })
   await expect(serving).rejects.toMatchObject({
     code: 'backup-not-opened',
-    message: 'the nodes that took last-night have elected no leader of their own',
+    message: 'the nodes have not elected a leader since last-night was restored',
   })
 })
 

@@ -36,7 +36,7 @@ describe("a cluster's folder", () => {
   })
 
   it('replaces the CA and the seal key on request, and loses no seal key', async () => {
-    await expect(configure({ node, newSealKey: true })).rejects.toThrow('needs a cluster')
+    await expect(configure({ node, newSealKey: true })).rejects.toThrow('needs an existing cluster')
     await configure({ node })
     const names = ['seal.key', 'ca.pem', 'bao-2/node.key']
     const [old, ...tls] = names.map(read)
@@ -47,7 +47,7 @@ describe("a cluster's folder", () => {
     expect(read('seal-2.key')).not.toBe(old)
     const previous = { keyId: '1', keyFile: 'seal.key' }
     expect(readDescription(dir)?.seal).toEqual({ kind: 'static', keyId: '2', keyFile: 'seal-2.key', previous })
-    await expect(configure({ newSealKey: true })).rejects.toThrow('still has its previous key')
+    await expect(configure({ newSealKey: true })).rejects.toThrow('the previous key (1) is still configured')
     expect(await configure()).toEqual([])
 
     // A cluster that replaces a lost one needs the key under its old ID.
@@ -82,7 +82,7 @@ describe("a cluster's folder", () => {
     const saved = read('seal.key')
     rmSync(join(dir, 'seal.key'))
     const { hint } = await configure({ newSealKey: true }).catch((error) => error)
-    expect(hint).toMatch(/under that name$/)
+    expect(hint).toMatch(/to that path$/)
     writeFileSync(join(dir, 'seal.key'), saved)
     await configure({ newSealKey: true })
     for (const name of ['seal.key', 'ca.key']) rmSync(join(dir, name))
@@ -141,12 +141,12 @@ describe("a cluster's folder", () => {
         writeFileSync(join(base, name), text)
       return configure({ node: ['a.test'], tlsFrom: base })
     }
-    await expect(give(other)).rejects.toThrow('does not name a.test')
-    await expect(give(await issue('a.test', Date.UTC(2020)))).rejects.toThrow('ended on')
-    await expect(give({ ...good, key: other.key })).rejects.toThrow('does not belong to its key')
+    await expect(give(other)).rejects.toThrow('is not valid for a.test')
+    await expect(give(await issue('a.test', Date.UTC(2020)))).rejects.toThrow('expired on')
+    await expect(give({ ...good, key: other.key })).rejects.toThrow('does not match its private key')
     await expect(give({ ...good, authority: other.authority })).rejects.toThrow('is not signed')
-    await expect(give({ ...good, key: 'none' })).rejects.toThrow('no PEM')
-    await expect(give({ ...good, certificate: good.certificate + good.key })).rejects.toThrow('holds a private key')
+    await expect(give({ ...good, key: 'none' })).rejects.toThrow('not valid, unencrypted PEM')
+    await expect(give({ ...good, certificate: good.certificate + good.key })).rejects.toThrow('contains a private key')
     expect(await give(good)).not.toContain('ca.key')
     expect(await configure()).toEqual([])
   })

@@ -16,15 +16,15 @@ it('has no doubt where the whole log shows this machine alone, and the new one l
 })
 
 it.each([
-  [{ since: 11 }, 'whole life'],
-  [{ isWhole: false }, 'whole life'],
+  [{ since: 11 }, 'whole time since it was issued'],
+  [{ isWhole: false }, 'whole time since it was issued'],
   [{ from: '192.0.2.7' }, 'used from 192.0.2.7'],
-  [{ isNewUsed: false }, 'nobody has used'],
-  [{ oldUsed: 31 }, 'used later'],
+  [{ isNewUsed: false }, 'has not been used yet'],
+  [{ oldUsed: 31 }, 'used more recently'],
 ])('keeps the old one for %j', (facts, why) => {
   expect(doubt(facts)).toContain(why)
 })
 
 it('takes no restart for proof where Airflow reads a copy of the folder', () => {
-  expect(processGap([{ pid: 7, startedAt: 2, reads: () => false }], 'folder', 1)).toContain('no process')
+  expect(processGap([{ pid: 7, startedAt: 2, reads: () => false }], 'folder', 1)).toContain('no Airflow process')
 })

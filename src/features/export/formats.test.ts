@@ -15,26 +15,28 @@ describe('dotenv', () => {
   it('writes one line for ids that differ only in case, and none unless all their values are equal', () => {
     expect(dotenv({ a: '1', A: '1' })).toEqual(["AIRFLOW_VAR_A='1'"])
     expect(dotenv({ ab: '1', AB: '1', Ab: '2' })).toEqual([
-      'ab: Ab has another value, and would also be AIRFLOW_VAR_AB',
-      'AB: Ab has another value, and would also be AIRFLOW_VAR_AB',
-      'Ab: ab has another value, and would also be AIRFLOW_VAR_AB',
+      'ab: Ab also maps to AIRFLOW_VAR_AB but has a different value',
+      'AB: Ab also maps to AIRFLOW_VAR_AB but has a different value',
+      'Ab: ab also maps to AIRFLOW_VAR_AB but has a different value',
     ])
   })
 
   it('has names with dots and dashes only for Compose', () => {
-    expect(dotenv({ 'a.b-c': '1' })).toEqual([expect.stringMatching(/^a.b-c: its id cannot be/)])
+    expect(dotenv({ 'a.b-c': '1' })).toEqual([expect.stringMatching(/^a.b-c: its id is not valid/)])
     expect(dotenv({ 'a.b-c': '1', 'a=b': '2' }, 'compose')).toEqual([
       'AIRFLOW_VAR_A.B-C="1"',
-      expect.stringMatching(/^a=b: its id cannot be/),
+      expect.stringMatching(/^a=b: its id is not valid/),
     ])
   })
 
   it('needs a reader for a value that readers would disagree on', () => {
-    expect(dotenv({ a: "it's $5" })).toEqual([expect.stringMatching(/^a: python-dotenv, Docker Compose and shells/)])
+    expect(dotenv({ a: "it's $5" })).toEqual([
+      expect.stringMatching(/^a: its value cannot be quoted .* python-dotenv, Docker Compose and shells/),
+    ])
     expect(dotenv({ a: "it's $5" }, 'shell')).toEqual([String.raw`export AIRFLOW_VAR_A='it'\''s $5'`])
   })
 
   it.each(['a\0b', 'x'.repeat(70_000)])('leaves out a value that no environment variable can hold (%#)', (value) => {
-    expect(dotenv({ a: value }, 'shell')).toEqual([expect.stringMatching(/^a: it is over 64 KiB, or/)])
+    expect(dotenv({ a: value }, 'shell')).toEqual([expect.stringMatching(/^a: its value is larger than 64 KiB or/)])
   })
 })

@@ -16,7 +16,7 @@ function made(lines: readonly string[], more: Partial<ImportOptions> = {}) {
   const options = { hub: folder, environment: 'dev', ...more } as unknown as ImportOptions
   const opened = openImportHub(options, screen, [{ of: 'airflow', versions: lines, where: 'the database' }])
   const { hub, text } = opened.declaring([{ kind: 'variable', id: 'one', project: 'trading' }])
-  warnings.push(...opened.doubts.map((doubt) => doubt.text))
+  warnings.push(...opened.warnings.map((doubt) => doubt.text))
   const { version, provider } = hub.hub.airflow
   return { version, provider, warnings, isMarked: text.includes('# This is a guess') }
 }
@@ -27,9 +27,17 @@ describe('a new plenum.yaml', () => {
   })
 
   it.each([
-    [['2.10', '2.11'], '2.11', 'the database may be of Airflow 2.10, 2.11; the new plenum.yaml guesses 2.11'],
-    [['2.7', '3.0'], '3.0', 'the database may be of Airflow 2.7, 3.0; the new plenum.yaml guesses 3.0'],
-    [[], '3.3', 'the database does not show its version of Airflow; the new plenum.yaml guesses 3.3'],
+    [
+      ['2.10', '2.11'],
+      '2.11',
+      'the database matches several Airflow versions (2.10, 2.11), so the new plenum.yaml assumes 2.11',
+    ],
+    [
+      ['2.7', '3.0'],
+      '3.0',
+      'the database matches several Airflow versions (2.7, 3.0), so the new plenum.yaml assumes 3.0',
+    ],
+    [[], '3.3', 'cannot detect the Airflow version from the database, so the new plenum.yaml assumes 3.3'],
   ])('guesses the version if the database may be of %j, and warns', (lines, version, warning) => {
     expect(made(lines)).toMatchObject({ version, warnings: [warning], isMarked: true })
   })

@@ -22,12 +22,12 @@ describe('reading', () => {
     expect(missing).toMatchObject({
       code: 'import-unreadable',
       message: expect.stringMatching(/^some\/path cannot be read: ENOENT/) as string,
-      hint: 'is the path right?',
+      hint: 'check that the path is correct',
     })
     const denied = thrownBy(() => {
       throw Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES', syscall: 'open' })
     })
-    expect(denied).toMatchObject({ hint: expect.stringContaining('owns') as string })
+    expect(denied).toMatchObject({ hint: expect.stringContaining('owner and permissions') as string })
   })
 
   it('leaves other errors as they are', () => {

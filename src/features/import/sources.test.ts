@@ -54,7 +54,7 @@ describe('a folder with a source that cannot be read', () => {
       'connections.json',
       "Airflow's database",
     ])
-    for (const { hint } of readings.flatMap(({ findings }) => findings)) expect(hint).toContain('run this again')
+    for (const { hint } of readings.flatMap(({ findings }) => findings)) expect(hint).toContain('run the import again')
     expect([files, database]).toEqual([[join(folder, '.env')], undefined])
     expect(JSON.stringify(readings)).not.toContain('planted')
   })

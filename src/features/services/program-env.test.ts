@@ -23,8 +23,12 @@ const one = (secret: string, field: string, value = 'canary', isBinary = false) 
 
 it('makes names that a shell takes, and tells a collision', () => {
   expect(variablesOf([one('2fa', 'a=b;ß'), one('path', '')]).map(({ name }) => name)).toEqual(['_2FA_A_B__', 'PATH_'])
-  expect(() => variablesOf([one('a-b', 'c'), one('a', 'b_c')])).toThrow('a-b.c and a.b_c would both be A_B_C')
-  expect(() => prepareProgramEnv([one('a', 'b', '\0'), one('a', 'b_file')], {}, {})).toThrow('both be A_B_FILE')
+  expect(() => variablesOf([one('a-b', 'c'), one('a', 'b_c')])).toThrow(
+    'a-b.c and a.b_c both map to the variable A_B_C',
+  )
+  expect(() => prepareProgramEnv([one('a', 'b', '\0'), one('a', 'b_file')], {}, {})).toThrow(
+    'both map to the variable A_B_FILE',
+  )
 })
 
 it.each([
@@ -34,14 +38,14 @@ it.each([
   ['https', 'proxy'],
   ['vault', 'token'],
 ])('takes %s.%s only with a prefix', (secret, field) => {
-  expect(() => variablesOf([one(secret, field)])).toThrow('changes how programs run')
+  expect(() => variablesOf([one(secret, field)])).toThrow('affects how programs run')
   expect(variablesOf([one(secret, field)], 'APP_')).toHaveLength(1)
 })
 
 it('leaves the choice about a variable that is set already to the user', () => {
   const given = (existing?: 'keep' | 'replace') =>
     prepareProgramEnv([one('a', 'b')], { A_B: 'mine' }, { existing }).env['A_B']
-  expect(given).toThrow(/another value for A_B$/)
+  expect(given).toThrow(/a different value in the environment: A_B$/)
   expect([given('keep'), given('replace')]).toEqual(['mine', 'canary'])
 })
 
@@ -54,7 +58,7 @@ it.each([
   expect([A_B, readFileSync(A_B_FILE, 'utf8'), statSync(A_B_FILE).mode & 0o777]).toEqual([undefined, value, 0o400])
   given.removeFiles()
   expect(readdirSync(filesIn)).toEqual([])
-  expect(() => envText(variablesOf([one('a', 'b', value)]), 'shell')).toThrow('a.b is over')
+  expect(() => envText(variablesOf([one('a', 'b', value)]), 'shell')).toThrow('a.b is larger than')
 })
 
 it('leaves no file after a full disk or false base64', () => {
@@ -63,6 +67,6 @@ it('leaves no file after a full disk or false base64', () => {
   vi.mocked(writeFileSync).mockImplementationOnce(() => {
     throw Object.assign(new Error('ENOSPC'), { syscall: 'write' })
   })
-  expect(() => prepareProgramEnv(fields, {}, { filesIn })).toThrow('cannot be written: ENOSPC')
+  expect(() => prepareProgramEnv(fields, {}, { filesIn })).toThrow("cannot write the program's secret files: ENOSPC")
   expect(readdirSync(filesIn)).toEqual([])
 })

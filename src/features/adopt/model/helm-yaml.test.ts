@@ -47,7 +47,7 @@ it('reads as Helm does', () => {
 
 it.each(['a: {{ .Values.tag }}\n', '{{ if x }}\na: 1\n', 'a: 1\n---\nb: 2\n', '- a\n', 'a: *gone\n'])(
   'refuses %j without quoting it',
-  (text) => expect(() => readValues('f', text)).toThrow(/^f is not one YAML mapping\. [^{]*$/),
+  (text) => expect(() => readValues('f', text)).toThrow(/^f is not a single YAML mapping\. [^{]*$/),
 )
 
 it('makes any values mean any others', () => {

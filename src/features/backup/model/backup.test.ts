@@ -56,8 +56,8 @@ it.each([
   [[], 5, { replacedAt: 5 }],
   [['complete only up to'], 1, {}],
   [['may be incomplete'], null, { stored: { state: 'ok', events: [], syncedAt: 9e12 } }],
-  [["only Vault's copy"], 5, { stored: { state: 'damaged', events: [] }, replacedAt: 5 }],
-  [['kept no revocation log'], 5, { backup: { markedAt: 1 }, replacedAt: 5 }],
+  [['only the copies in Vault'], 5, { stored: { state: 'damaged', events: [] }, replacedAt: 5 }],
+  [['had no revocation log'], 5, { backup: { markedAt: 1 }, replacedAt: 5 }],
   [['Vault has no record'], 5, { backup: { sequence: 1 }, replacedAt: 5 }],
 ] as const)('says how far revocations are known: %j', (gaps, knownUntil, change) => {
   const stored = { state: 'ok', events: [], syncedAt: 1 } as const
@@ -84,9 +84,9 @@ it('doubts the running store if it may have replaced a lost one', () => {
     origin,
     declared: missing === undefined ? undefined : { total: 4, missing },
   })
-  expect(ambiguityReason('new', [of('raft', 'new', 4), of('raft', 'old', 0)])).toContain('lacks declared entries')
+  expect(ambiguityReason('new', [of('raft', 'new', 4), of('raft', 'old', 0)])).toContain('is missing declared entries')
   expect(ambiguityReason('new', [of('raft', 'new', 0), of('raft', 'old', 0)])).toBeUndefined()
   expect(ambiguityReason('new', [of('raft', 'new'), of('raft', 'old')])).toBeUndefined()
-  expect(ambiguityReason('new', [of('plenum', 'new'), of('plenum', 'old')])).toContain('not the first')
+  expect(ambiguityReason('new', [of('plenum', 'new'), of('plenum', 'old')])).toContain('not the oldest')
   expect(ambiguityReason('old', [of('plenum', 'new', 4), of('plenum', 'old', 0)])).toBeUndefined()
 })

@@ -9,15 +9,15 @@ const explain = (bound: Record<string, string[]>, refusal = ''): string[] =>
 
 it('shows each bound claim that differs, and no other', () => {
   expect(explain({ repository: ['acme/hub'], ref: ['a', 'b'], id: ['7'], '/more/team': ['x'], env: ['p'] })).toEqual([
-    'the token\'s repository is "Acme/Hub", expected "acme/hub" (only the letter case differs)',
-    'the token\'s ref is "main", expected "a" or "b"',
-    'the token\'s env is missing, expected "p"',
+    'the token\'s repository claim is "Acme/Hub", expected "acme/hub" (only the letter case differs)',
+    'the token\'s ref claim is "main", expected "a" or "b"',
+    'the token\'s env claim is missing, expected "p"',
   ])
 })
 
 it('shows the claim that an outdated role refuses', () => {
   expect(explain({ ref: ['main'] }, 'claim "ref" does not match')).toEqual([
-    'the token\'s ref is "main", which plenum.yaml allows, but the role in Vault does not',
+    'the token\'s ref claim is "main", which plenum.yaml allows, but the role in Vault does not',
   ])
 })
 

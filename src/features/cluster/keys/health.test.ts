@@ -10,28 +10,32 @@ const taken = (daysAgo: number) => ({ name: 'n', place: 'p', takenAt: -daysAgo *
 it.each<[RegExp, SeenNode[], ClusterDetails]>([
   [/^$/, [A], { members: [member], audit: ['x', 'y'], backup: { last: taken(1), proven: taken(7) } }],
   [/^$/, [{ ...B, address: 'https://balancer' }], { members: [member] }],
-  [/^error https:..b is not on the leader's list/, [A, B], { members: [member] }],
-  [/^error no node leads/, [{ ...B, leader: undefined }], {}],
+  [/^error https:..b is not in the leader's member list/, [A, B], { members: [member] }],
+  [/^error the cluster has no leader/, [{ ...B, leader: undefined }], {}],
   [/^error https:..a still has .* old CA$/, [{ ...A, hasOldCa: true }, B], {}],
   [
-    /old CA,error https:..b knows no leader$/,
+    /old CA,error https:..b has not found a leader$/,
     [
       { ...A, hasOldCa: true },
       { ...B, leader: undefined },
     ],
     {},
   ],
-  [/^error .* each lead/, [A, { ...B, state: 'active', leader: B.address }], {}],
-  [/^error a does not keep up.*900 entries/, [A], { members: [{ ...member, isHealthy: false, lag: 900 }] }],
-  [/^error a does not vote/, [A], { members: [{ ...member, isVoter: false }] }],
-  [/^error the proof of n failed/, [A], { backup: { last: taken(0), proven: taken(3), failed: taken(0) } }],
-  [/^warning .* ends in 12 days/, [{ ...A, certificateEnds: 12 * DAY }], {}],
+  [/^error .* each claim to be the leader/, [A, { ...B, state: 'active', leader: B.address }], {}],
+  [/^error a is not keeping up.*900 log entries/, [A], { members: [{ ...member, isHealthy: false, lag: 900 }] }],
+  [/^error a is not a voter/, [A], { members: [{ ...member, isVoter: false }] }],
+  [/^error the restore test of n failed/, [A], { backup: { last: taken(0), proven: taken(3), failed: taken(0) } }],
+  [/^warning .* expires in 12 days/, [{ ...A, certificateEnds: 12 * DAY }], {}],
   [/^warning .* one audit device/, [A], { audit: ['x'] }],
   [/^warning a root token/, [A], { rootTokens: 1 }],
   [/^warning n is dated in the future/, [A], { backup: { last: taken(-400), proven: taken(-400) } }],
-  [/^warning n is missing.*unproven$/, [A], { backup: { last: taken(0), provenLost: 'n is missing' } }],
-  [/^warning the backups are unproven$/, [A], { backup: { last: taken(0) } }],
-  [/^warning .* 3 days old.*proven backup is 9 days/, [A], { backup: { last: taken(3), proven: taken(9) } }],
+  [
+    /^warning n is missing.*no backup has passed a restore test$/,
+    [A],
+    { backup: { last: taken(0), provenLost: 'n is missing' } },
+  ],
+  [/^warning no backup has passed a restore test$/, [A], { backup: { last: taken(0) } }],
+  [/^warning .* 3 days old.*passed a restore test is 9 days/, [A], { backup: { last: taken(3), proven: taken(9) } }],
 ])('finds %s', (expected, nodes, inside) => {
   const { errors, warnings } = checkClusterHealth(nodes, inside, 0)
   expect(

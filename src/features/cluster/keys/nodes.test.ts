@@ -82,7 +82,7 @@ it.each(Object.entries({ initCluster, unsealCluster, signIn, firstRootToken, new
 it('refuses the folder of another cluster', async () => {
   const dir = join(home, 'other')
   writeClusterFiles(await planClusterFiles({ environment: 'prod', dir, node: ['other.test'] }))
-  await expect(initCluster(hub, { ...how, dir })).rejects.toThrow('describes other nodes')
+  await expect(initCluster(hub, { ...how, dir })).rejects.toThrow('does not describe the cluster at')
   expect(requests).toBe(0)
 })
 
@@ -101,7 +101,7 @@ it('names a node that answers with an error', async () => {
 it('points to the disks when the leader can audit nothing', async () => {
   complaint = 'internal error'
   expect(await signIn(hub, how).catch(describeFailure)).toMatchObject({
-    problems: [{ code: 'vault-server', hint: expect.stringContaining('disk is full') }],
+    problems: [{ code: 'vault-server', hint: expect.stringContaining('check for a full disk') }],
   })
 })
 

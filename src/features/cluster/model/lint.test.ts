@@ -94,7 +94,7 @@ describe('the lint of a cluster', () => {
   })
 
   it.each([
-    ['vault', 'enable_unauthenticated_access = ["generate-root"]', /^enable_\w+ opens endpoints/],
+    ['vault', 'enable_unauthenticated_access = ["generate-root"]', /^enable_\w+ allows access to endpoints/],
     ['openbao', 'enable_unauthenticated_access = ["generate-root"]', /OpenBao ignores.*disable_unauthed_generate_root/],
     ['vault', 'disable_unauthed_generate_root_endpoints = false', /Vault ignores.*enable_unauthenticated_access/],
     ['vault', 'disable_unauthed_rekey_endpoints = true', /Vault ignores.*enable_unauthenticated_access/],

@@ -44,9 +44,9 @@ if __name__ == "__main__":
 it('calls a connection undefined only once the database was read', async () => {
   const facts = await gather({ 'plenum.yaml': 'projects: {}', 'dags/a.py': 'PostgresHook("kiln")' })
   const missing = (isDatabaseRead: boolean) => checkRules({ ...facts, isDatabaseRead }).find(({ id }) => id === 'kiln')
-  expect(missing(false)?.text).toContain("no file defines; Airflow's database was not read")
+  expect(missing(false)?.text).toContain("not defined in any file (Airflow's database was not checked)")
   expect(missing(false)?.hint).toContain('--dsn')
-  expect(missing(true)?.text).toContain('defined nowhere')
+  expect(missing(true)?.text).toContain('not defined anywhere')
 })
 
 it('reports each cause once', async () => {
@@ -60,10 +60,10 @@ it('reports each cause once', async () => {
     'dags/c.py': 'Variable.get(name)',
   })
   expect(groupFindings(checkRules(facts)).map(({ text }) => text)).toEqual([
-    'the env_file a.env does not exist, and is needed by a',
-    'each load of the file reads a, b (2 places)',
-    'Variable.get reads a variable each time that the file is loaded',
-    'code reads AIRFLOW_CONN_A, AIRFLOW_CONN_B, and finds nothing once they are in Vault (2 places)',
+    'the env_file a.env does not exist, but is required by a',
+    'reads a, b every time the file is parsed (2 locations)',
+    'Variable.get reads a variable every time the file is parsed',
+    'code reads AIRFLOW_CONN_A, AIRFLOW_CONN_B from the environment, which stops working once they move to Vault (2 locations)',
     'os.getenv reads the secret S3_SECRET_KEY from the environment',
   ])
 })

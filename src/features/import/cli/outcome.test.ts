@@ -14,7 +14,7 @@ const proof = (count: number, translates: boolean): ArrivalFinding[] =>
 
 it('connection types that Airflow changes when it reads them from Vault are a warning, not an error', () => {
   expect(translationWarning(proof(3, false))).toBeUndefined()
-  expect(translationWarning(proof(1, true))).toContain(' for c0: ')
-  expect(translationWarning(proof(7, true))).toContain(' for c0, c1, c2, c3, c4, 2 more: ')
+  expect(translationWarning(proof(1, true))).toContain(' of c0 when ')
+  expect(translationWarning(proof(7, true))).toContain(' of c0, c1, c2, c3, c4, 2 more when ')
   expect(isReadBackEqual(proof(7, true))).toBe(true)
 })

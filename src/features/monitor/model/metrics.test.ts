@@ -22,9 +22,9 @@ it('tells times in days', () => {
   ]
   expect(firingOf(samples).flatMap(({ notes }) => notes)).toEqual([
     '1.5 days left',
-    '3.0 days over',
+    '3.0 days overdue',
     '3.0 days old',
-    'there never was one',
+    'none has ever been recorded',
   ])
 })
 

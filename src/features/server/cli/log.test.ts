@@ -25,7 +25,7 @@ describe('the log', () => {
     const { log, lines } = plant('json')
     log.tell({ kind: 'mount-made', path: 'kv/', type: 'kv' })
     expect(lines).toEqual([
-      '{"@level":"info","@timestamp":"1970-01-01T00:00:00.000Z","@module":"core","path":"kv/","type":"kv","@message":"mount made"}\n',
+      '{"@level":"info","@timestamp":"1970-01-01T00:00:00.000Z","@module":"core","path":"kv/","type":"kv","@message":"mount created"}\n',
     ])
   })
 
@@ -34,7 +34,7 @@ describe('the log', () => {
     const error = Object.assign(new Error("EACCES: permission denied, unlink '/run/p.pid'"), { code: 'EACCES' })
     log.tell({ kind: 'pid-file-left', path: '/run/p.pid', error })
     expect(lines).toEqual([
-      "1970-01-01T00:00:00.000Z [WARN]  server: the file of the process id cannot be removed: EACCES: permission denied, unlink '/run/p.pid': path=/run/p.pid\n",
+      "1970-01-01T00:00:00.000Z [WARN]  server: cannot remove the PID file: EACCES: permission denied, unlink '/run/p.pid': path=/run/p.pid\n",
     ])
   })
 
@@ -44,8 +44,8 @@ describe('the log', () => {
     log.tell({ kind: 'configuration-kept', reason: 'one\n  two' })
     log.tell({ kind: 'unsealed' })
     expect(lines).toEqual([
-      '1970-01-01T00:00:00.000Z [INFO]  core: mount made: path="a b/" type=kv\n',
-      '1970-01-01T00:00:00.000Z [ERROR] server: the new configuration cannot be read, the old one still applies: one two\n',
+      '1970-01-01T00:00:00.000Z [INFO]  core: mount created: path="a b/" type=kv\n',
+      '1970-01-01T00:00:00.000Z [ERROR] server: cannot read the new configuration, keeping the old one: one two\n',
       '1970-01-01T00:00:00.000Z [INFO]  core: unsealed\n',
     ])
   })
@@ -55,7 +55,7 @@ describe('the log', () => {
     log.tell({ kind: 'mount-made', path: 'a\u001B[2Jb/', type: 'kv' })
     log.tell({ kind: 'audit-notice', severity: 'warn', text: 'little room in /a\r\u001B]0;b' })
     expect(lines.map((line) => line.slice(25).trimEnd())).toEqual([
-      String.raw`[INFO]  core: mount made: path=a\u{1b}[2Jb/ type=kv`,
+      String.raw`[INFO]  core: mount created: path=a\u{1b}[2Jb/ type=kv`,
       String.raw`[WARN]  audit: little room in /a\u{d}\u{1b}]0;b`,
     ])
   })
@@ -68,7 +68,7 @@ describe('the log', () => {
     log.tell({ kind: 'tokens-expired', count: 3 })
     expect(lines.map((line) => line.slice(25).trimEnd())).toEqual([
       '[WARN]  audit: little room',
-      '[DEBUG] expiration: expired tokens were removed: count=3',
+      '[DEBUG] expiration: removed expired tokens: count=3',
     ])
   })
 
@@ -93,7 +93,7 @@ describe('the log', () => {
     log.tell({ kind: 'unsealed' })
     expect(new Set(Object.values(log.loggers.levels()))).toEqual(new Set(['error']))
     expect(lines.map((line) => line.slice(25).trimEnd())).toEqual([
-      '[DEBUG] expiration: expired tokens were removed: count=3',
+      '[DEBUG] expiration: removed expired tokens: count=3',
       '[WARN]  audit: less room',
     ])
   })

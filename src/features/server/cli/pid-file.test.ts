@@ -83,9 +83,9 @@ describe('the PID file', () => {
     const lost = failure(() => writePidFile(join(folder, 'no/server.pid'), 12))
     expect([lost.code, lost.message]).toEqual([
       'server-pid-file',
-      `pid_file ${join(folder, 'no/server.pid')}: there is no folder ${join(folder, 'no')}`,
+      `cannot write pid_file ${join(folder, 'no/server.pid')}: folder ${join(folder, 'no')} does not exist`,
     ])
-    expect(lost.hint).toContain('make the folder')
+    expect(lost.hint).toContain('create the folder')
     mkdirSync(path)
     const taken = failure(() => writePidFile(path, 12))
     expect([taken.code, taken.message]).toEqual(['file-unwritable', expect.stringContaining(path)])

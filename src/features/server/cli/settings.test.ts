@@ -22,11 +22,7 @@ it.each([
 })
 
 it.each([
-  [
-    'another code page, which would name another folder',
-    Buffer.from(CONFIG, 'latin1'),
-    `${file}:3: this line is not UTF-8`,
-  ],
+  ['another code page, which would name another folder', Buffer.from(CONFIG, 'latin1'), `${file}:3: invalid UTF-8`],
   ['a file that is too large', Buffer.alloc(1024 * 1024 + 1, '#'), `${file} is larger than 1 MB`],
 ])('a configuration is refused: %s', (_, bytes, message) => {
   writeFileSync(file, bytes)

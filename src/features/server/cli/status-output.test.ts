@@ -59,28 +59,32 @@ describe('the status of a server', () => {
     expect(statusText(report(KNOWN), PLAIN)).toBe(`plenum server status: https://127.0.0.1:8200 (VAULT_ADDR)
 
   state        unsealed
-  unseal key   3 shares, any 2 of them
+  unseal key   3 shares, threshold 2
   store        lmdb
-  version      Plenum 9.9.9, API of Vault 1.14.8
-  up           1 d 2 h, since 1970-01-01T00:00:00Z
-  listens      https://127.0.0.1:8200
+  version      Plenum 9.9.9, Vault API 1.14.8
+  uptime       1 d 2 h, since 1970-01-01T00:00:00Z
+  listeners    https://127.0.0.1:8200
                unix:///run/p.sock
   key          term 2 since 1970-01-01T00:00:01Z, 65,536 encryptions
-  tokens       1,234, of which 1,000 expire
+  tokens       1,234 (1,000 with an expiry)
   audit file/  file /var/log/a.log
-               fails since 1970-01-01T00:01:00Z; 20 entries stored, 3 refused
+               failing since 1970-01-01T00:01:00Z; 20 entries stored, 3 refused
                last failure 1970-01-01T00:01:01Z: ENOSPC\\u{1b}[31m
-               1.5 MiB free on its disk, reserve 256.0 KiB of 64.0 MiB
+               1.5 MiB free on disk, 256.0 KiB of 64.0 MiB reserved
   audit out/   socket tcp localhost:9000
                1 entries stored, 0 refused`)
   })
 
   it.for<[Details['kind'], Partial<typeof SEAL>, RegExp]>([
-    ['sealed', { sealed: true, progress: 1 }, /sealed, 1 of 2 shares given\n[^]*nothing more is known/],
+    [
+      'sealed',
+      { sealed: true, progress: 1 },
+      /sealed, 1 of 2 shares provided\n[^]*not available while the server is sealed/,
+    ],
     ['sealed', { sealed: true, initialized: false }, /not initialised\n[^]*none yet/],
     ['no-token', {}, /set VAULT_TOKEN/],
-    ['denied', {}, /this one may not/],
-    ['not-plenum', {}, /no server of Plenum's/],
+    ['denied', {}, /the token is invalid or is not allowed/],
+    ['not-plenum', {}, /not a Plenum server/],
   ])('%s: says why the details are missing', ([kind, seal, text]) => {
     const short = report({ kind } as Details, seal)
     expect(statusText(short, PLAIN)).toMatch(text)

@@ -22,10 +22,10 @@ describe('a line', () => {
       { kind: 'created', version: 1, project: 'trading' },
       '  + variable    symbols  created, version 1, project trading',
     ],
-    [{ kind: 'updated', version: 4, conflict: undefined }, '  ~ variable    symbols  version 4'],
+    [{ kind: 'updated', version: 4, conflict: undefined }, '  ~ variable    symbols  updated to version 4'],
     [
       { kind: 'updated', version: 4, conflict: 'both-changed' },
-      '  ~ variable    symbols  version 4; Airflow wins (changed in Airflow and in Vault since they were last in step)',
+      '  ~ variable    symbols  updated to version 4; Airflow wins (changed in both Airflow and Vault since they were last in sync)',
     ],
     [
       { kind: 'deleted', version: 4, conflict: undefined },
@@ -33,11 +33,11 @@ describe('a line', () => {
     ],
     [
       { kind: 'recorded', conflict: 'never-in-step' },
-      '  = variable    symbols  in step; Vault wins (Airflow and Vault have had two values since before sync)',
+      '  = variable    symbols  in sync; Vault wins (Airflow and Vault already had different values before the first sync)',
     ],
     [
       { kind: 'carried-back', version: 5, fields: ['host', 'port'] },
-      '  < variable    symbols  version 5 of Vault written to Airflow: host, port',
+      '  < variable    symbols  copied version 5 from Vault to Airflow: host, port',
     ],
     [{ kind: 'failed', code: 'vault-denied', text: 'permission denied' }, '  x variable    symbols  permission denied'],
   ])('of %o', (outcome, expected) => {
@@ -64,9 +64,9 @@ describe('countWords', () => {
   it('counts objects, and those that were only recorded as in step', () => {
     const created: Outcome = { kind: 'created', version: 1, project: 'p' }
     const outcomes = all({ kind: 'in-step' }, { kind: 'recorded', conflict: undefined }, created, { kind: 'nothing' })
-    expect(countText(outcomes)).toBe('3 objects: 2 in step, 1 created')
-    expect(countText(all({ kind: 'conflict', what: 'both-changed' }))).toBe('1 object: 1 in conflict')
-    expect(countText([])).toBe('0 objects')
+    expect(countText(outcomes)).toBe('3 entries: 2 in sync, 1 created')
+    expect(countText(all({ kind: 'conflict', what: 'both-changed' }))).toBe('1 entry: 1 in conflict')
+    expect(countText([])).toBe('0 entries')
   })
 
   it('has a word for every outcome', () => {
@@ -82,13 +82,13 @@ describe('healthText', () => {
 
   it('is one line while all is well', () => {
     expect(healthText(well)).toBe('ok: the last pass began 1.3 s ago')
-    expect(healthText({ ...well, status: 'starting', lagSeconds: null })).toBe('starting: no pass is complete yet')
+    expect(healthText({ ...well, status: 'starting', lagSeconds: null })).toBe('starting: no pass has completed yet')
   })
 
   it('counts what somebody has to look at, and shows a trouble with its hint', () => {
     const trouble = { side: 'database', code: 'x', text: 'rows are gone', hint: 'one\ntwo' } as const
     expect(healthText({ ...well, status: 'failing', conflicts: 1, problems: 3, trouble })).toBe(
-      'failing: the last pass began 1.3 s ago; 3 to look at, 1 of them in conflict\n  rows are gone\n  one\n  two',
+      'failing: the last pass began 1.3 s ago; 3 needing attention (1 in conflict)\n  rows are gone\n  one\n  two',
     )
     expect(healthText({ ...well, trouble: { ...trouble, hint: undefined } })).toMatch(/\n {2}rows are gone$/)
   })
@@ -124,6 +124,6 @@ describe('eventJson', () => {
   ])('is one line with the time: %o', (event, expected) => {
     const text = eventJson(event, Date.UTC(2026, 0, 1))
     expect(text).not.toContain('\n')
-    expect(JSON.parse(text)).toEqual({ at: '2026-01-01T00:00:00.000Z', ...expected })
+    expect(JSON.parse(text)).toEqual({ formatVersion: 1, at: '2026-01-01T00:00:00.000Z', ...expected })
   })
 })

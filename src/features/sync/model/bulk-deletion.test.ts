@@ -15,8 +15,8 @@ describe('a mass', () => {
     [3, 1],
     [5, 2],
     [5, 500],
-  ])('is not what people delete by hand: %d gone, %d as before', (gone, inStep) => {
-    expect(isBulkDeletion(gone, inStep)).toBe(false)
+  ])('is not what people delete by hand: %d gone, %d as before', (gone, inSync) => {
+    expect(isBulkDeletion(gone, inSync)).toBe(false)
   })
 
   it.each([
@@ -27,8 +27,8 @@ describe('a mass', () => {
     [6, 3],
     [6, 10_000],
     [400, 0],
-  ])('is more than a few, or nearly all: %d gone, %d as before', (gone, inStep) => {
-    expect(isBulkDeletion(gone, inStep)).toBe(true)
+  ])('is more than a few, or nearly all: %d gone, %d as before', (gone, inSync) => {
+    expect(isBulkDeletion(gone, inSync)).toBe(true)
   })
 })
 
@@ -123,12 +123,12 @@ describe('the stop', () => {
     const { set } = judgement
     const error = new RowsGoneError('PostgreSQL db/airflow', judgement, { set: 'deadbeef', meant: 'delete' })
     expect(error.message).toBe(
-      'PostgreSQL db/airflow: the rows of 4 of 5 objects are gone; nothing was written to Vault',
+      'PostgreSQL db/airflow: the rows of 4 of 5 synced entries are missing; nothing was written to Vault',
     )
-    expect(error.hint).toContain('deadbeef is not the set')
+    expect(error.hint).toContain('deadbeef does not match the current set')
     expect(error.hint).toContain(`--once --keep-gone ${set}`)
     expect(error.hint).toContain(`--once --delete-gone ${set}`)
     expect(error.hint).not.toContain(digestOf('a', sensitive({ value: 'one' }), KEY).slice(0, 8))
-    expect(new RowsGoneError('x', judgement, undefined).hint).not.toContain('another set')
+    expect(new RowsGoneError('x', judgement, undefined).hint).not.toContain('does not match the current set')
   })
 })

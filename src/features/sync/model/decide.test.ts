@@ -67,7 +67,7 @@ describe('without a conflict', () => {
     digest,
     conflict: undefined,
   })
-  const inStep = object({ synced: [3, A] })
+  const inSync = object({ synced: [3, A] })
 
   it.each<Case & { readonly gives: Decision }>([
     // Vault has no data yet.
@@ -89,14 +89,14 @@ describe('without a conflict', () => {
     },
 
     // Sync follows the object, and only Airflow changes it.
-    { name: 'in step', row: row(A), object: inStep, gives: NOTHING },
+    { name: 'in step', row: row(A), object: inSync, gives: NOTHING },
     {
       name: 'in step, with the claim that led there: not looked at again',
       row: row(A),
       object: object({ synced: [3, A], claims: [[3, A]] }),
       gives: NOTHING,
     },
-    { name: 'a new row over the version that was synced', row: row(B), object: inStep, gives: write(3) },
+    { name: 'a new row over the version that was synced', row: row(B), object: inSync, gives: write(3) },
     {
       name: 'back to an older value of the row',
       row: row(A),
@@ -106,7 +106,7 @@ describe('without a conflict', () => {
     {
       name: 'a row that is gone',
       row: NO_ROW,
-      object: inStep,
+      object: inSync,
       gives: { kind: 'delete', version: 3, conflict: undefined },
     },
     {
@@ -376,7 +376,7 @@ describe('without a conflict', () => {
       declared: true,
       gives: { kind: 'leave', why: 'declared' },
     },
-    { name: 'declared, and the row is gone', row: NO_ROW, object: inStep, declared: true, gives: NOTHING },
+    { name: 'declared, and the row is gone', row: NO_ROW, object: inSync, declared: true, gives: NOTHING },
     {
       name: "another hub's, even when it looks like ours otherwise",
       row: row(B),
