@@ -73,7 +73,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
     ...(host.loggers === undefined ? [] : loggerRoutes(host.loggers)),
     {
       pattern: /seal|step-down/,
-      about: '`seal` seals the server. `step-down` does nothing, because there is no other node.',
+      about: 'Seals the server. `step-down` does nothing, because there is no other node.',
       fields: {},
       operations: {
         update: async ({ path }) => {
