@@ -76,7 +76,7 @@ describe('a line sink', () => {
     const to = device()
     to.room = 4
     const sink = createLineSink(to)
-    const failed = 'cannot write the audit log /x: ENOSPC: no space left on device, write'
+    const failed = 'cannot write to the audit log /x: ENOSPC: no space left on device, write'
     expect(await outcomes([sink.write('a\n'), sink.write('bcd\n'), sink.write('e\n')])).toEqual([
       failed,
       failed,
@@ -89,7 +89,7 @@ describe('a line sink', () => {
 
   it('rejects when the device takes nothing, rather than to try for ever', async () => {
     const sink = createLineSink({ ...device(), name: 'it', take: () => 0 })
-    expect(await outcomes([sink.write('a\n')])).toEqual(['cannot write it: it takes no more'])
+    expect(await outcomes([sink.write('a\n')])).toEqual(['cannot write to it: the device is not accepting more data'])
   })
 
   it('begins a line of its own after what an earlier process left', async () => {
@@ -120,7 +120,7 @@ describe('a line sink', () => {
       throw new Error('EACCES')
     }
     const sink = createLineSink(to)
-    expect(await outcomes([sink.write('a\n')])).toEqual(['cannot write the audit log /x: EACCES'])
+    expect(await outcomes([sink.write('a\n')])).toEqual(['cannot write to the audit log /x: EACCES'])
     to.begin = begin
     expect(await outcomes([sink.write('b\n')])).toEqual(['stored'])
     expect(to.text).toBe('b\n')
@@ -155,7 +155,7 @@ describe('a line sink', () => {
     sink.close()
     await write
     expect([to.text, to.closed]).toEqual(['a\n', 1])
-    expect(await outcomes([sink.write('b\n')])).toEqual(['cannot write the audit log /x: it is closed'])
+    expect(await outcomes([sink.write('b\n')])).toEqual(['cannot write to the audit log /x: the device is closed'])
     expect(to.text).toBe('a\n')
   })
 })

@@ -96,7 +96,7 @@ describe('the socket device', () => {
     await first.close()
     const sink = tcp(first.port)
     await expect(sink.write('one\n')).rejects.toThrow(
-      `cannot write the audit socket tcp 127.0.0.1:${first.port}: connect ECONNREFUSED`,
+      `cannot write to the audit socket tcp 127.0.0.1:${first.port}: connect ECONNREFUSED`,
     )
     await expect(sink.write('two\n')).rejects.toBeInstanceOf(AuditWriteError)
     const second = await collector({ port: first.port })
@@ -110,7 +110,7 @@ describe('the socket device', () => {
     const line = `${'x'.repeat(1 << 20)}\n`
     const outcome = await Promise.allSettled(Array.from({ length: 32 }, () => sink.write(line)))
     expect(outcome[0]).toMatchObject({ status: 'rejected', reason: { code: 'audit-write' } })
-    expect(outcome[0]).toHaveProperty('reason.message', expect.stringContaining('it took longer than 100 ms'))
+    expect(outcome[0]).toHaveProperty('reason.message', expect.stringContaining('timed out after 100 ms'))
   })
 
   it('connects anew when told to', async () => {

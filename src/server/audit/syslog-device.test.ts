@@ -36,13 +36,13 @@ describe('the syslog device', () => {
   })
 
   it.each([
-    ['ends badly', 'exit 3', 'cannot write the system log as hub: logger ended with status 3'],
+    ['ends badly', 'exit 3', 'cannot write to the system log (tag hub): logger exited with status 3'],
     [
       'says that a line did not arrive, and ends well',
       'echo "logger: send message failed: Message too long" >&2',
-      'cannot write the system log as hub: logger: send message failed: Message too long',
+      'cannot write to the system log (tag hub): logger: send message failed: Message too long',
     ],
-    ['is killed', 'kill -9 $$', 'logger was ended by SIGKILL'],
+    ['is killed', 'kill -9 $$', 'logger was killed by SIGKILL'],
   ])('S44: rejects when logger %s', async (_, end, text) => {
     standIn(end)
     const sink = createSyslogDevice({ facility: 'auth', tag: 'hub' })

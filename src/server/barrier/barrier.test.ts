@@ -26,7 +26,7 @@ storageSuite({
 storageSuite({
   name: 'a barrier view that rotates all the time',
   open: async () =>
-    (await makeBarrier(createMemoryStorage(), { mostEncryptions: 6000, reserveAtOnce: 2 })).barrier.view('auth/2/'),
+    (await makeBarrier(createMemoryStorage(), { maxEncryptions: 6000, reserveAtOnce: 2 })).barrier.view('auth/2/'),
   closes: false,
   runs: 20,
 })

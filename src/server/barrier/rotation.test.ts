@@ -111,7 +111,7 @@ describe('rotation', () => {
 
   it('does not let a setting reach beyond what nonces allow, on or off', async () => {
     for (const enabled of [true, false]) {
-      const { barrier, lower } = await makeBarrier(createMemoryStorage(), { mostEncryptions: 50, reserveAtOnce: 10 })
+      const { barrier, lower } = await makeBarrier(createMemoryStorage(), { maxEncryptions: 50, reserveAtOnce: 10 })
       await barrier.setRotation({ enabled, maxOperations: 1_000_000, interval: 0 })
       for (let i = 0; i < 120; i += 1) await barrier.view('a/').commit([put(`k${i}`)])
       const uses = new Map<number, number>()

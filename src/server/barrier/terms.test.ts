@@ -19,7 +19,7 @@ describe('terms', () => {
   })
 
   it('are replaced before a key is used more often than it may be', async () => {
-    const { barrier, lower } = await makeBarrier(createMemoryStorage(), { mostEncryptions: 100, reserveAtOnce: 10 })
+    const { barrier, lower } = await makeBarrier(createMemoryStorage(), { maxEncryptions: 100, reserveAtOnce: 10 })
     const view = barrier.view('a/')
     for (let i = 0; i < 60; i += 1) {
       await view.commit(Array.from({ length: 7 }, (_, k) => put(`${i}/${k}`)))
@@ -34,10 +34,10 @@ describe('terms', () => {
 
   it('count what a crash may have left unused as used', async () => {
     const lower = createMemoryStorage()
-    await makeBarrier(lower, { mostEncryptions: 100, reserveAtOnce: 30 })
+    await makeBarrier(lower, { maxEncryptions: 100, reserveAtOnce: 30 })
     let terms = 0
     for (let start = 0; start < 9; start += 1) {
-      const barrier = createBarrier({ lower, ...options, mostEncryptions: 100, reserveAtOnce: 30 })
+      const barrier = createBarrier({ lower, ...options, maxEncryptions: 100, reserveAtOnce: 30 })
       barrier.unseal(rootKey)
       await barrier.view('a/').commit([put(`start ${start}`)])
       terms = barrier.activeKey.term
@@ -47,7 +47,7 @@ describe('terms', () => {
 
   it('refuse to encrypt when no new block can be stored, go on reading, and recover', async () => {
     const gate = gated(createMemoryStorage())
-    const { barrier } = await makeBarrier(gate.storage, { mostEncryptions: 1000, reserveAtOnce: 4 })
+    const { barrier } = await makeBarrier(gate.storage, { maxEncryptions: 1000, reserveAtOnce: 4 })
     const view = barrier.view('a/')
     await view.commit([put('x')])
     await turn()

@@ -48,11 +48,11 @@ describe('user_lockout', () => {
   it.each([
     [
       'user_lockout "github" {}',
-      '1:23 user_lockout "github": logins are counted for all, userpass, approle, ldap, and no other type',
+      '1:23 user_lockout "github": unsupported lockout type: expected one of all, userpass, approle, ldap',
     ],
     [
       'user_lockout "all" {}\nuser_lockout "ALL" {}',
-      '2:20 user_lockout "ALL": this type has a block already: say all of it in one',
+      '2:20 user_lockout "ALL": duplicate block for this type: merge the settings into one block',
     ],
     ['user_lockout "all" {\n lockout = 3\n}', '2:2 user_lockout "all": unknown key "lockout"'],
     [
@@ -69,15 +69,15 @@ describe('user_lockout', () => {
     ],
     [
       'user_lockout "all" {\n lockout_duration = "0s"\n}',
-      '2:2 user_lockout "all": lockout_duration must be more than 0: to lock out nobody say disable_lockout = true',
+      '2:2 user_lockout "all": lockout_duration must be greater than 0: to turn off lockout, set disable_lockout = true',
     ],
     [
       'user_lockout "all" {\n lockout_counter_reset = 0\n}',
-      '2:2 user_lockout "all": lockout_counter_reset must be more than 0: to lock out nobody say disable_lockout = true',
+      '2:2 user_lockout "all": lockout_counter_reset must be greater than 0: to turn off lockout, set disable_lockout = true',
     ],
     [
       'user_lockout "all" {\n lockout_duration = "-5m"\n}',
-      '2:21 user_lockout "all": lockout_duration must be a duration: "30s", "768h", or a number of seconds',
+      '2:21 user_lockout "all": lockout_duration must be a duration such as "30s" or "768h", or a number of seconds',
     ],
     [
       'user_lockout "all" {\n disable_lockout = "perhaps"\n}',

@@ -172,7 +172,9 @@ describe('a KV mount that becomes version 2', () => {
   it('S46: stays version 1 while a secret cannot be read, and says how many', async () => {
     const world = await version1()
     await world.shelf.commit([{ kind: 'delete', key: 'v1/mark/dir/c' }])
-    await expect(world.mounts.change('kv/', V2)).rejects.toThrow('cannot upgrade: 1 of 4 secrets cannot be read')
+    await expect(world.mounts.change('kv/', V2)).rejects.toThrow(
+      'cannot upgrade the mount because 1 of 4 secrets are unreadable',
+    )
     expect([world.version(), await world.ask('read', 'a')]).toEqual(['1', '{"n":1.10}'])
     await world.ask('update', 'dir/c', '{"data":{"x":null}}')
     await world.mounts.change('kv/', V2)

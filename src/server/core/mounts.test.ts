@@ -142,7 +142,7 @@ describe('the mount table', () => {
     const table = open(createMemoryStorage())
     await table.enable(mount('a/'))
     for (const to of ['sys/', 'sys/a/', 'auth/a/', 'cubbyhole/', 'identity/a/', ' sys/', '//'])
-      await expect(table.move('a/', to)).rejects.toThrow(/cannot mount|white space/)
+      await expect(table.move('a/', to)).rejects.toThrow(/cannot mount|whitespace/)
     expect(table.get('a/')).toBeDefined()
   })
 

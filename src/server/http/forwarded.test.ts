@@ -35,7 +35,7 @@ describe('X-Forwarded-For', () => {
     for (const text of ['unknown', '192.0.2.1:80', '10.0.0.0/8', ' ', ','])
       expect(sourceOf(rule, '10.1.2.3', text)).toEqual({
         kind: 'refused',
-        text: 'x-forwarded-for does not hold an address',
+        text: 'x-forwarded-for does not contain a valid IP address',
       })
   })
 })

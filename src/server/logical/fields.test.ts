@@ -75,7 +75,7 @@ describe('request fields', () => {
   it('takes a negative duration only where it may be negative', () => {
     expect(signedDurationField(data('-1h'), 'x')).toBe(-3600)
     expect(signedDurationField(data(-5), 'x')).toBe(-5)
-    expect(() => durationField(data('-1h'), 'x')).toThrow('not negative')
+    expect(() => durationField(data('-1h'), 'x')).toThrow('non-negative')
   })
 
   it.each<[JsonValue, string[]]>([

@@ -134,24 +134,28 @@ describe('the JSON form', () => {
 
 describe('an error', () => {
   it.each([
-    ['path "a" {\n  capabilities = ["read"]\n', 'at 1:10: this { is not closed: add }', 1],
-    ['path "a" {\n  capabilities = [read]\n}', 'at 2:19: expected a value, found an identifier; text needs quotes', 2],
-    ['path "a" = { policy = "read" }', 'at 1:10: a labelled block takes no =', 1],
-    ['path "a', 'at 1:6: this string is not closed on its line: add a quote', 1],
-    ['\n\n/* open', 'at 3:1: this comment is not closed: add */', 3],
+    ['path "a" {\n  capabilities = ["read"]\n', 'at 1:10: unclosed {: add a matching }', 1],
+    [
+      'path "a" {\n  capabilities = [read]\n}',
+      'at 2:19: expected a value, found an identifier (strings must be quoted)',
+      2,
+    ],
+    ['path "a" = { policy = "read" }', 'at 1:10: unexpected = after a block label', 1],
+    ['path "a', 'at 1:6: unterminated string: add a closing quote on the same line', 1],
+    ['\n\n/* open', 'at 3:1: unterminated comment: add */', 3],
     ['path "a" { capabilities = "read" }', 'path "a": "capabilities" must be a list', 1],
     [
       'path "a" { capabilities = ["read"] capabilities = ["list"] }',
-      'path "a": "capabilities" stands twice, again on line 1',
+      'path "a": duplicate key "capabilities" on line 1',
       1,
     ],
     ['path { policy = "read" }', 'path "policy": expected a block', 1],
-    ['path = "a"', 'path needs a path and a block: path "secret/*" { … }', 1],
+    ['path = "a"', 'path requires a label and a block, as in path "secret/*" { … }', 1],
     ['path "a" { min_wrapping_ttl = "soon" }', 'error parsing min_wrapping_ttl: invalid duration "soon"', 1],
-    ['path "a" { policy = 007 }', 'at 1:21: a number may not start with 0', 1],
+    ['path "a" { policy = 007 }', 'at 1:21: a number must not have a leading zero', 1],
     ['{"path": {"a": {"policy": "read"}}', 'at 1:35: expected a comma or }', 1],
-    ['{"path": {}} x', 'at 1:14: expected the end of the text', 1],
-    ['§', 'at 1:1: a character that has no meaning here', 1],
+    ['{"path": {}} x', 'at 1:14: expected the end of the input', 1],
+    ['§', 'at 1:1: unexpected character', 1],
   ])('says what and where: %j', (source, message, line) => {
     const error = errorOf(source)
     expect(error.message).toBe(message)
@@ -162,10 +166,10 @@ describe('an error', () => {
   it('is what nesting without end gives, and size without end', () => {
     for (const open of ['[', '{ a = [', '{ a ']) {
       expect(errorOf(`path "a" { allowed_parameters = { k = ${open.repeat(100_000)}`).message).toMatch(
-        /nested too deep|labels/,
+        /nested too deeply|labels/,
       )
     }
-    expect(errorOf(`{"path":${'['.repeat(100_000)}`).message).toContain('nested too deep')
+    expect(errorOf(`{"path":${'['.repeat(100_000)}`).message).toContain('nested too deeply')
     expect(errorOf(`path ${'a '.repeat(MAX_DEPTH + 1)}{}`).message).toContain('too many labels')
     expect(errorOf('#'.repeat(MAX_POLICY_BYTES + 1)).message).toContain('split it')
   })

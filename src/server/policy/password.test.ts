@@ -28,7 +28,7 @@ describe('parsePasswordPolicy', () => {
     ['length = 10', '', 'no charset'],
     ['length = 10', rule(''), 'no charset'],
     ['length = 10', rule('a', 11), 'at least 11'],
-    ['length = 10', rule('a\u0007'), 'cannot be printed'],
+    ['length = 10', rule('a\u0007'), 'non-printable characters'],
     ['length = 10', 'rule "words" {}', 'unrecognized rule type'],
     ['length = 10\nsize = 3', rule('a'), 'unknown key'],
     ['length = {', '', 'unable to decode'],

@@ -140,8 +140,8 @@ describe('the policy store', () => {
     const store = openStore(storage)
     await expect(store.put('p', 'path "a" {')).rejects.toThrow('failed to parse policy: at 1:10')
     await expect(store.put('p', '  \n')).rejects.toThrow("'policy' parameter not supplied or empty")
-    await expect(store.put('.', ruleText('a', ['read']))).rejects.toThrow('a policy name has 1 to')
-    await expect(store.put('é'.repeat(50), ruleText('a', ['read']))).rejects.toThrow('a policy name has 1 to')
+    await expect(store.put('.', ruleText('a', ['read']))).rejects.toThrow('a policy name must be 1 to')
+    await expect(store.put('é'.repeat(50), ruleText('a', ['read']))).rejects.toThrow('a policy name must be 1 to')
     expect(storage.entries.size).toBe(0)
   })
 

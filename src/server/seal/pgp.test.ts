@@ -78,15 +78,21 @@ describe('a PGP key', () => {
   })
 
   it.each([
-    ['', 'error decoding given PGP key: it is neither base64 of a binary public key nor an armoured one'],
-    ['not base64!', 'error decoding given PGP key: it is neither base64 of a binary public key nor an armoured one'],
+    ['', 'error decoding given PGP key: the key is neither a base64-encoded nor an ASCII-armoured public key'],
+    [
+      'not base64!',
+      'error decoding given PGP key: the key is neither a base64-encoded nor an ASCII-armoured public key',
+    ],
     [
       'keybase:someone',
-      'error decoding given PGP key: it is neither base64 of a binary public key nor an armoured one',
+      'error decoding given PGP key: the key is neither a base64-encoded nor an ASCII-armoured public key',
     ],
-    ['bm90IGEga2V5IGF0IGFsbA==', 'error parsing given PGP key: it holds no OpenPGP public key'],
-    ['-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nbroken', 'error parsing given PGP key: it holds no OpenPGP public key'],
-    ['A'.repeat(1024 * 1024 + 4), 'error decoding given PGP key: it is longer than 1048576 characters'],
+    ['bm90IGEga2V5IGF0IGFsbA==', 'error parsing given PGP key: the key does not contain an OpenPGP public key'],
+    [
+      '-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nbroken',
+      'error parsing given PGP key: the key does not contain an OpenPGP public key',
+    ],
+    ['A'.repeat(1024 * 1024 + 4), 'error decoding given PGP key: the key is longer than 1048576 characters'],
   ])('is not %.20j', async (text, message) => {
     expect(await refusal([text])).toBe(message)
   })
@@ -96,24 +102,26 @@ describe('a PGP key', () => {
       message: await createMessage({ text: 'x' }),
       encryptionKeys: ada.secret.toPublic(),
     })
-    expect(await refusal([message])).toBe('error parsing given PGP key: it holds no OpenPGP public key')
+    expect(await refusal([message])).toBe('error parsing given PGP key: the key does not contain an OpenPGP public key')
     const bytes = Buffer.from(ada.base64, 'base64')
-    expect(await refusal([bytes.subarray(0, 40).toString('base64')])).toContain('error parsing given PGP key: it ')
+    expect(await refusal([bytes.subarray(0, 40).toString('base64')])).toContain('error parsing given PGP key: the key ')
     const both = Buffer.concat([bytes, Buffer.from(bob.base64, 'base64')]).toString('base64')
-    expect(await refusal([both])).toBe('error parsing given PGP key: it holds several keys: export one alone')
+    expect(await refusal([both])).toBe(
+      'error parsing given PGP key: the key contains multiple keys: export a single key',
+    )
   })
 
   it('is never a private one', async () => {
     const given = [ada.secret.armor(), Buffer.from(ada.secret.write()).toString('base64')]
     for (const text of given)
       expect(await refusal([text])).toBe(
-        'error parsing given PGP key: it is a private key: give its public one, and keep this to yourself',
+        'error parsing given PGP key: the key is a private key: pass the public key instead, and keep the private key secret',
       )
   })
 
   it('has to be in force, and made for encryption', async () => {
     const cannot =
-      'error parsing given PGP key: it cannot encrypt: it has expired, is revoked, or is for signatures only'
+      'error parsing given PGP key: the key cannot be used for encryption: it is expired, revoked or signing-only'
     const brief = await person('Brief', { keyExpirationTime: 30 })
     expect(await refusal([brief.base64])).toBe(cannot)
     const signer = await person('Signer', { subkeys: [{ sign: true }] })
@@ -125,7 +133,7 @@ describe('a PGP key', () => {
 
   it('is told by its number when there are several', async () => {
     expect(await refusal([ada.base64, 'bm90IGEga2V5', bob.base64])).toBe(
-      'error parsing given PGP key: key 2 of 3 holds no OpenPGP public key',
+      'error parsing given PGP key: key 2 of 3 does not contain an OpenPGP public key',
     )
   })
 
@@ -137,7 +145,7 @@ describe('a PGP key', () => {
     const plain = Buffer.from('x')
     await expect(recipient?.encrypt(plain)).rejects.toMatchObject({
       code: 'invalid-request',
-      message: 'error encrypting with the given PGP key: it cannot take a message any more',
+      message: 'error encrypting with the given PGP key: the key can no longer be used for encryption',
     })
     expect(plain).toEqual(Buffer.alloc(1))
   })
@@ -146,7 +154,7 @@ describe('a PGP key', () => {
     const load = () => Promise.reject(new Error('Cannot find package'))
     await expect(readPgpKeys([ada.base64], { now, load })).rejects.toMatchObject({
       code: 'invalid-request',
-      message: expect.stringMatching(/optional dependency.*npm install openpgp@6/),
+      message: expect.stringMatching(/optional npm package.*npm install openpgp@6/),
     })
     expect(await readPgpKeys([], { now, load })).toEqual([])
   })
@@ -206,7 +214,7 @@ describe('shares for the holders of PGP keys', () => {
     }
     await expect(attempt()).rejects.toThrow('disk full')
     time += 2 * 3600 * 1000
-    await expect(attempt()).rejects.toThrow('cannot take a message any more')
+    await expect(attempt()).rejects.toThrow('can no longer be used for encryption')
     expect(await unsealWith(make(lower).seal, keys)).toBe(true)
   })
 
@@ -258,7 +266,7 @@ describe('a root token for the holder of a PGP key', () => {
     const { nonce } = generation.startFor(recipient)
     expect(() => generation.start(undefined)).toThrow('root generation already in progress')
     time += 2 * 3600 * 1000
-    await expect(generation.submit(hex(keys[0]), nonce)).rejects.toThrow('cannot take a message any more')
+    await expect(generation.submit(hex(keys[0]), nonce)).rejects.toThrow('can no longer be used for encryption')
     expect(made).toBe(1)
   })
 })

@@ -224,7 +224,7 @@ describe('S46: what the seal stored', () => {
     const value = Buffer.from('{"version":2,"type":"other","storeId":"x"}')
     await lower.commit([{ kind: 'put', key: 'core/seal-config', value }])
     expect(() => make(lower).seal.status()).toThrow(expect.objectContaining({ code: 'seal-version' }))
-    await expect(make(lower).seal.init({ shares: 1, threshold: 1 })).rejects.toThrow('use that one')
+    await expect(make(lower).seal.init({ shares: 1, threshold: 1 })).rejects.toThrow('upgrade to that version')
     expect(lower.get('core/seal-config')).toEqual(Uint8Array.from(value))
   })
 

@@ -156,7 +156,9 @@ describe('the format file', () => {
     writeFileSync(join(folder, 'store.json'), text)
     expect(refusal(folder)).toMatchObject({
       code: 'store-version',
-      text: expect.stringContaining('is of version 4, this Plenum knows versions 1 to 3: use the Plenum that wrote it'),
+      text: expect.stringContaining(
+        'has format version 4, but this version of Plenum supports 1 to 3: upgrade to the Plenum version that wrote it',
+      ),
     })
     expect(readFileSync(join(folder, 'store.json'), 'utf8')).toBe(text)
   })
@@ -251,7 +253,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     await withLmdb(folder, (database) => database.remove(Buffer.from('data/150/entry')))
     expect(refusal(folder)).toMatchObject({
       code: 'store-corrupt',
-      text: expect.stringContaining('it holds 299 entries and 300 were written'),
+      text: expect.stringContaining('expected 300 entries but found 299'),
     })
     await withLmdb(folder, (database) => database.put(Buffer.from('data/150/entrx'), Buffer.from('x')))
     expect(refusal(folder).code).toBe('store-corrupt')
@@ -261,7 +263,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     })
     expect(await namesOrRefusal(folder, 'data/')).toHaveLength(300)
     await withLmdb(folder, (database) => database.remove(Buffer.from([0])))
-    expect(refusal(folder).text).toContain('what it holds is not what was written')
+    expect(refusal(folder).text).toContain('its contents do not match the stored checksum')
   })
 
   it('with one entry as it was before: refused, until somebody accepts it', async () => {
@@ -272,7 +274,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     await storage.close()
     await withLmdb(folder, (database) => database.put(Buffer.from('a'), Buffer.from('old')))
     expect(refusal(folder).text).toMatch(
-      /data\.mdb is damaged: what it holds is not what was written; restore the folder from a backup, or, .* replace "present" by "damaged" in .*store\.json$/,
+      /data\.mdb is damaged: its contents do not match the stored checksum; restore the folder from a backup, or change "present" to "damaged" in .*store\.json to continue with the remaining data$/,
     )
     writeFileSync(join(folder, 'store.json'), '{"format":"plenum-store","version":3,"data":"damaged"}')
     expect(await valueOrRefusal(folder, 'a')).toEqual(Buffer.from('old'))

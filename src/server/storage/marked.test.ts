@@ -75,6 +75,6 @@ describe('marked entries', () => {
     const storage = createMemoryStorage()
     await put(storage, 'v/a', Buffer.from('\u0002 of another format'))
     await put(storage, 'm/a', Buffer.from('\u0002 of another format'))
-    expect(() => open(storage).get('a')).toThrow('not of format 1')
+    expect(() => open(storage).get('a')).toThrow('not in format 1')
   })
 })

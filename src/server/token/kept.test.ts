@@ -7,7 +7,7 @@ import type { TokenStore } from './token-store.ts'
 
 const PATHS = ['secret/a', 'mark/a', 'secret/b/c', 'mark/b/c']
 const keep = (world: TokenWorld, owner: TokenEntry, tokens: TokenStore = world.tokens): Promise<void> =>
-  tokens.changeKept(owner, () =>
+  tokens.changeIfActive(owner, () =>
     world.shelf.commit(
       PATHS.map((path) => ({ kind: 'put', key: `cubbyhole/${owner.id}/${path}`, value: Buffer.from('planted') })),
     ),
@@ -73,7 +73,7 @@ describe('what a token keeps', () => {
   it('S40: is removed again when it came into the store after its token went with the parent', async () => {
     const world = await createTokenWorld()
     const { parent, child } = await family(world.tokens)
-    const late = world.tokens.changeKept(child.entry, async () => {
+    const late = world.tokens.changeIfActive(child.entry, async () => {
       await world.tokens.revoke(parent.entry)
       await world.shelf.commit([{ kind: 'put', key: `cubbyhole/${child.entry.id}/secret/a`, value: Buffer.from('x') }])
     })

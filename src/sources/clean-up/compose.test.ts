@@ -94,23 +94,23 @@ describe('taking names out of a compose file', () => {
     const shared = text.replace('- D=1', '- D=1\n    labels: {l: *s}')
     const { after, notes } = edit(shared, 'remove', 'A')
     expect(after).toBe(shared.replace('      A: *s\n', ''))
-    expect(notes).toEqual(['A: its value stays in line 1, as &s'])
+    expect(notes).toEqual(['the value of A remains on line 1, under the YAML anchor &s'])
   })
 
   it('keeps an entry whose value others use through an alias', () => {
     const text = 'e:\n  A: &a planted\n  B: *a\n  C: 1\n'
     const { after, kept } = edit(text, 'remove', 'A')
     expect(after).toBe(text)
-    expect(kept).toEqual([{ name: 'A', text: 'an entry that stays uses its value through an alias' }])
+    expect(kept).toEqual([{ name: 'A', text: 'a remaining entry uses the value through a YAML alias' }])
     expect(edit(text, 'remove', 'A', 'B').after).toBe('e:\n  C: 1\n')
     expect(edit('e:\n  &k A: 1\n  x: *k\n', 'remove', 'A').kept).toHaveLength(1)
   })
 
   it.each([
-    ['e: [1\n', 'the file is no YAML'],
-    ['e:\n  A: 1\n', 'it is not written there'],
-    ['e:\n  B: {a: 1}\n', 'it is not written there'],
-    ['- B: 1\n  A: 1\n', 'shares its line'],
+    ['e: [1\n', 'the file is not valid YAML'],
+    ['e:\n  A: 1\n', 'the variable is not written as a mapping entry'],
+    ['e:\n  B: {a: 1}\n', 'the variable is not written as a mapping entry'],
+    ['- B: 1\n  A: 1\n', 'shares a line'],
     ['B: 1\n', 'would change'],
   ])('keeps what it cannot remove: %j', (text, why) => {
     const { edits, kept } = editCompose(text, [{ name: 'B', line: 1, lastLine: 9, path: 'p' }], 'remove')

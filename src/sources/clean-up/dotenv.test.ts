@@ -92,7 +92,7 @@ describe('taking names out of a .env file', () => {
   it('removes every assignment of a name, also overridden ones', () => {
     const { after, notes } = edit('B=old\nA=1\nB=new\n', ['B'], 'remove')
     expect(after).toBe('A=1\n')
-    expect(notes).toEqual(['B is set 2 times: all of them are removed, otherwise an earlier value would take effect'])
+    expect(notes).toEqual(['B is set 2 times: removing every assignment so that no earlier value takes effect'])
   })
 
   it('keeps a name that a remaining line or another file uses', () => {
@@ -100,7 +100,7 @@ describe('taking names out of a .env file', () => {
     expect(after).toBe('A=1\nB=2\nC=${A}\nD=$B\n'.replace('A=1\n', '').replace('C=${A}\n', ''))
     expect(kept.map(({ name }) => name)).toEqual(['B'])
     expect(editDotenv('A=1\n', [target('A')], 'remove', new Map([['A', 'c.yml']])).kept).toEqual([
-      { name: 'A', text: 'c.yml uses its value from here' },
+      { name: 'A', text: 'c.yml still uses this variable' },
     ])
   })
 

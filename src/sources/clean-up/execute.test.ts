@@ -151,7 +151,7 @@ describe('what changed meanwhile', () => {
       state: 'done',
       rows: 1,
       files: ['c.yml'],
-      left: [{ where: 'variable r1', text: 'the row was changed since' }, { where: 'a.env' }],
+      left: [{ where: 'variable r1', text: 'the row has been modified in the meantime' }, { where: 'a.env' }],
     })
     expect(one.files.texts()['/a.env']).toBe('AAA=edited\n')
     expect(one.database.rows).toEqual([variableRow(1, 'r1', 'edited'), variableRow(2, 'r2', '')])
@@ -182,7 +182,7 @@ describe('what changed meanwhile', () => {
     expect(one.database.rows).toEqual([])
     one.database.rows = [variableRow(7, 'r1', 'new')]
     const undone = await undoFinish(one.id, one.ports)
-    expect(undone).toMatchObject({ rows: [{ id: 'r2' }], left: [{ text: 'there is another row of this name' }] })
+    expect(undone).toMatchObject({ rows: [{ id: 'r2' }], left: [{ text: 'another row with the same id now exists' }] })
     expect(one.database.rows).toEqual([variableRow(2, 'r2', 'planted-r2'), variableRow(7, 'r1', 'new')])
   })
 
@@ -193,7 +193,7 @@ describe('what changed meanwhile', () => {
     }
     const first = await finish(one)
     expect(first).toMatchObject({ state: 'prepared', rows: 2, files: ['c.yml'] })
-    expect(first.left).toEqual([{ where: 'a.env', text: 'the system refuses it: EACCES' }])
+    expect(first.left).toEqual([{ where: 'a.env', text: 'cannot read or write the file: EACCES' }])
     one.files.fault = () => undefined
     expect(await continueFinish(one.id, one.ports)).toMatchObject({
       state: 'done',

@@ -77,7 +77,7 @@ describe('a plan for text files', () => {
       {
         where: ['.env:2'],
         ids: ['AAA'],
-        text: 'the value of AAA is here once more: remove it when nothing reads it here',
+        text: 'this line contains a copy of the value of AAA: remove the copy once nothing uses it',
       },
     ])
   })
@@ -91,7 +91,7 @@ describe('a plan for text files', () => {
     const { files: edited } = plan(files, () => ({ isProven }))
     expect(edited.map(({ path, notes }) => [path, notes])).toEqual([
       ['/.env', []],
-      ['/c.yml', ['AAA: its value came from UUU, which stays in .env']],
+      ['/c.yml', ['the value of AAA came from UUU, which is still set in .env']],
     ])
   })
 
@@ -231,6 +231,6 @@ describe('what Plenum does not edit', () => {
       ['old/x', 'c3'],
     ])
     expect(made.byHand[0]?.text).toContain('delete the file')
-    expect(made.byHand[1]?.text).toContain('stay in every image')
+    expect(made.byHand[1]?.text).toContain('remain in every image')
   })
 })

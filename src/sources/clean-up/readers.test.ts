@@ -62,9 +62,9 @@ describe('what a clean-up leaves because a program reads it there', () => {
     const made = clean({ '/.env': env, '/c.yml': compose })
     expect(made.texts).toEqual(['API_KEY=planted-4\n', compose])
     expect(readOf(made)).toEqual([
-      'API_KEY: read by scheduler',
-      'POSTGRES_PASSWORD: read by db',
-      '_AIRFLOW_WWW_USER_PASSWORD: read by init',
+      'API_KEY: still used by scheduler',
+      'POSTGRES_PASSWORD: still used by db',
+      '_AIRFLOW_WWW_USER_PASSWORD: still used by init',
     ])
     expect(made.byHand).toEqual([])
   })
@@ -83,26 +83,26 @@ describe('what a clean-up leaves because a program reads it there', () => {
     expect(made.texts[0]).toBe(
       compose.replace("{ AIRFLOW_CONN_LAKE: 'http://x:planted-2@l', AIRFLOW_VAR_A: planted-3 }", '{}'),
     )
-    expect(readOf(made)).toEqual(['AIRFLOW_CONN_BROKER: read by gateway'])
+    expect(readOf(made)).toEqual(['AIRFLOW_CONN_BROKER: still used by gateway'])
   })
 
   it('is what code reads from its environment', () => {
     const env = 'AIRFLOW_VAR_A=planted-1\nAIRFLOW_VAR_B=planted-2\n'
     const made = clean({ '/.env': env }, { code: new Map([['AIRFLOW_VAR_A', 'dags/a.py']]) })
     expect(made.texts).toEqual(['AIRFLOW_VAR_A=planted-1\n'])
-    expect(readOf(made)).toEqual(['AIRFLOW_VAR_A: dags/a.py reads it from its environment'])
+    expect(readOf(made)).toEqual(['AIRFLOW_VAR_A: dags/a.py reads the variable directly from the environment'])
   })
 
   it('is a file that containers mount as a secret, without advice to delete it', () => {
     const compose = 'services: {}\nsecrets:\n  api: { file: api.txt }\n'
     const made = clean({ '/c.yml': compose, '/api.txt': 'planted-1' })
-    expect(readOf(made)).toEqual(['api: read by the containers that mount it'])
+    expect(readOf(made)).toEqual(['api: still used by the containers that mount the file'])
     expect(made.byHand).toEqual([])
   })
 
   it('is not a name whose program asks Vault now', () => {
     const made = clean({ '/.env': 'API_KEY=planted-1\nAPI_URL_TOKEN=planted-2\n' }, { moved: ['API_K*'] })
     expect(made.texts).toEqual(['API_URL_TOKEN=planted-2\n'])
-    expect(readOf(made)).toEqual(['API_URL_TOKEN: read by the programs that get it from here'])
+    expect(readOf(made)).toEqual(['API_URL_TOKEN: still used by the programs that load this file'])
   })
 })

@@ -126,7 +126,7 @@ describe('undoing in a file that was edited', () => {
       expect(back(current, done)).toEqual({
         text: current,
         names: [],
-        left: [{ names: ['B1'], text: 'its place was edited since' }],
+        left: [{ names: ['B1'], text: 'the surrounding lines were edited after the clean-up' }],
       })
     }
   })
@@ -137,7 +137,7 @@ describe('undoing in a file that was edited', () => {
     expect(back(current, done)).toEqual({
       text: current,
       names: [],
-      left: [{ names: ['B1'], text: 'B1 is set again' }],
+      left: [{ names: ['B1'], text: 'B1 was set again after the clean-up' }],
     })
   })
 

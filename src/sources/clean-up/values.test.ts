@@ -170,7 +170,7 @@ describe('the clean-up of chart values', () => {
     [
       'its key is in a quoted string',
       { 'values.yaml': `${REFERENCE}extraSecrets: { s: { stringData: "K: planted" } }` },
-      'not written there',
+      'not written as a mapping entry',
     ],
     [
       'Kubernetes expands it elsewhere',
@@ -178,7 +178,7 @@ describe('the clean-up of chart values', () => {
         'values.yaml':
           'env: [{ name: AIRFLOW_VAR_A, value: planted }, { name: AIRFLOW__A__B, value: $(AIRFLOW_VAR_A) }]',
       },
-      'is made from it',
+      'refers to this one',
     ],
     [
       'a component has another value',
@@ -195,13 +195,17 @@ describe('the clean-up of chart values', () => {
     ].map((use): [string, Record<string, string>, string] => [
       `other values have ${use}`,
       { 'values.yaml': REFERENCE + SECRET, 'other.yaml': use },
-      'other.yaml reads it from its environment',
+      'other.yaml reads the variable directly from the environment',
     ]),
-    ['no container gets its Secret', { 'values.yaml': SECRET.replace('K:', 'AIRFLOW_VAR_A:') }, 'to no container'],
+    [
+      'no container gets its Secret',
+      { 'values.yaml': SECRET.replace('K:', 'AIRFLOW_VAR_A:') },
+      'do not pass this Secret or ConfigMap to any container',
+    ],
     [
       'an alias repeats its value',
       { 'values.yaml': 'env:\n  - { name: AIRFLOW_VAR_A, value: &v planted }\nredis: { password: *v }' },
-      'through an alias',
+      'through a YAML alias',
     ],
   ])('leaves a variable if %s', (_, texts, reason) => {
     expect(cleanUp(texts)).toEqual({ after: {}, stays: [expect.stringContaining(reason)] })

@@ -223,7 +223,7 @@ describe('what is made', () => {
   it('warnings come in Vault’s order: limits, id, policies', () =>
     expect(byRoot({ policies: ['ghost'], id: 'chosen', ttl: '30m', explicit_max_ttl: '5m' }).warnings).toEqual([
       'TTL of "30m" exceeded the effective max_ttl of "5m"; TTL value is capped accordingly',
-      'a token ID that somebody chose is easier to guess than a generated one',
+      'a custom token ID is easier to guess than a generated one',
       'Policy "ghost" does not exist',
     ]))
 
@@ -231,7 +231,7 @@ describe('what is made', () => {
     expect(byRoot({ policies: ['ghost', 'a'] }).warnings).toEqual(['Policy "ghost" does not exist'])
     const { token, warnings } = byRoot({ id: 'chosen' })
     expect(token.text).toBe('chosen')
-    expect(warnings).toEqual(['a token ID that somebody chose is easier to guess than a generated one'])
+    expect(warnings).toEqual(['a custom token ID is easier to guess than a generated one'])
   })
 
   it('a batch token is not renewable', () => {

@@ -154,7 +154,7 @@ describe('a token role', () => {
   )
 
   it.each(['token_period', 'token_explicit_max_ttl', 'period'])('refuses a negative %s', (field) =>
-    expect(() => change({ [field]: -1 })).toThrow('expected a duration that is not negative'),
+    expect(() => change({ [field]: -1 })).toThrow('expected a non-negative duration'),
   )
 
   it('may be of every type', () => {

@@ -284,7 +284,7 @@ describe('auth/token', () => {
 
     it('what the policy allowed as one of create and update does not become the other', async () => {
       const { ask } = await createWorld()
-      await expect(ask('update', 'roles/ci')).rejects.toThrow(bad('the role was deleted meanwhile: try again'))
+      await expect(ask('update', 'roles/ci')).rejects.toThrow(bad('another request just deleted this role: try again'))
       const both = await Promise.allSettled([ask('create', 'roles/ci'), ask('create', 'roles/ci')])
       expect(both.map(({ status }) => status)).toEqual(['fulfilled', 'rejected'])
     })

@@ -110,7 +110,7 @@ describe('a password', () => {
 
   it('S1: of nobody costs one hash as well, and never matches', async () => {
     const work = vi.spyOn(
-      await import('../../../base/concurrency/index.ts').then(({ Turns }) => Turns.prototype),
+      await import('../../../base/concurrency/index.ts').then(({ KeyedMutex }) => KeyedMutex.prototype),
       'run',
     )
     try {

@@ -93,7 +93,7 @@ describe('users', () => {
       bad('password length exceeds 72 bytes'),
     )
     await expect(world.user('bob', { password_hash: '$2a$10$x' })).rejects.toMatchObject(
-      bad('password_hash is not available here: set the password itself'),
+      bad('password_hash is not supported by this server: use password instead'),
     )
     await expect(world.user('bob', { token_ttl: 20, token_max_ttl: 10 })).rejects.toMatchObject(
       bad("'token_ttl' cannot be greater than 'token_max_ttl'"),
@@ -120,7 +120,7 @@ describe('users', () => {
     const deleting = world.ask('delete', 'users/bob')
     await expect(world.ask('update', 'users/bob', { password: 'new' })).rejects.toMatchObject({
       code: 'unsupported-path',
-      message: 'the user was deleted meanwhile',
+      message: 'another request just deleted this user',
     })
     await deleting
   })

@@ -9,7 +9,7 @@ import { createMemoryStorage, MarkedEntryError, type Storage } from '../../stora
 import { createCubbyhole } from './index.ts'
 
 const open = (storage: Storage = createMemoryStorage()): Backend =>
-  createCubbyhole({ storage, now: () => 1000, changeKept: (_, change) => change() })
+  createCubbyhole({ storage, now: () => 1000, changeIfActive: (_, change) => change() })
 
 const ALICE = { id: 'h1', type: 'service' } as TokenEntry
 const BOB = { id: 'h2', type: 'service' } as TokenEntry

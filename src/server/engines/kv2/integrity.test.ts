@@ -31,7 +31,7 @@ describe('the store of one key', () => {
       const current = kv.storage.get(key)
       await put(kv.storage, key, before.get(key))
       await expect(kv.restart().ask('read', 'data/a')).rejects.toThrow(KvStorageError)
-      await expect(kv.restart().ask('read', 'metadata/a')).rejects.toThrow('contradict each other')
+      await expect(kv.restart().ask('read', 'metadata/a')).rejects.toThrow('are inconsistent')
       await put(kv.storage, key, current)
     }
     await kv.restart().ask('read', 'data/a')
@@ -67,7 +67,7 @@ describe('the store of one key', () => {
     for (const [key, bytes] of broken) {
       const current = kv.storage.get(key)
       await put(kv.storage, key, bytes)
-      await expect(kv.restart().ask('read', 'data/a')).rejects.toThrow('is not of format 1')
+      await expect(kv.restart().ask('read', 'data/a')).rejects.toThrow('is not in format 1')
       await put(kv.storage, key, current)
     }
     await put(kv.storage, 'config', format2)
@@ -208,7 +208,7 @@ describe('a path', () => {
   it('S7: that no storage takes is refused as the client’s fault', async () => {
     const kv = openDriver()
     for (const path of ['x'.repeat(3000), 'a/../b', 'a//b', '..', 'a\0b']) {
-      expect(await kv.refused('update', `data/${path}`, { data: {} })).toMatch(/^400 no secret can lie at this path: /)
+      expect(await kv.refused('update', `data/${path}`, { data: {} })).toMatch(/^400 invalid secret path: /)
       expect(await kv.refused('read', `data/${path}`)).toMatch(/^400 /)
       expect(kv.backend.exists(`data/${path}`)).toBeUndefined()
     }

@@ -91,7 +91,7 @@ describe('a patch', () => {
     const fields = (from: number) => Object.fromEntries(Array.from({ length: 9999 }, (_, k) => [`k${from + k}`, 1]))
     await kv.ask('update', 'data/a', { data: fields(0) })
     expect(await kv.refused('patch', 'data/a', { data: fields(9999) })).toBe(
-      '400 the patched secret is too complex: limit of objectEntries',
+      '400 the patched secret is too complex: it exceeds the objectEntries limit',
     )
     expect(await kv.get('read', 'metadata/a')).toMatchObject({ current_version: 1 })
   })

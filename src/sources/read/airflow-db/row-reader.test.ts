@@ -69,7 +69,7 @@ describe('a connection', () => {
       notes: [
         {
           kind: 'normalised',
-          text: 'its type is stored unchanged; providers from 4.7.2 on read it from Vault as postgres',
+          text: 'the type is stored unchanged, but provider 4.7.2 and later read it from Vault as postgres',
         },
       ],
     })
@@ -97,14 +97,14 @@ describe('a connection', () => {
       connection({ password: HELLO, is_encrypted: true }),
       OTHER,
       'import-row-key-lost',
-      'the Fernet key does not open its password',
+      'the Fernet key cannot decrypt the password column',
     ],
     [
       'no key of two',
       connection({ extra: HELLO, is_extra_encrypted: true }),
       `${OTHER},${OTHER}`,
       'import-row-key-lost',
-      'none of the 2 Fernet keys opens its extra',
+      'none of the 2 Fernet keys can decrypt the extra column',
     ],
     ['garbage', connection({ password: 'planted', is_encrypted: true }), KEY, 'import-row-key-lost', 'altered'],
     [
@@ -112,26 +112,26 @@ describe('a connection', () => {
       connection({ password: HELLO, is_encrypted: true }),
       undefined,
       'import-row-encrypted',
-      'there is no Fernet key',
+      'no Fernet key is available',
     ],
     [
       'no keys in Airflow',
       variable({ val: HELLO, is_encrypted: true }),
       '',
       'import-row-encrypted',
-      'its val is encrypted',
+      'the val column is encrypted',
     ],
-    ['an encrypted nothing', variable({ val: '', is_encrypted: true }), KEY, 'import-row-key-lost', 'its val'],
-    ['extra that is no JSON', connection({ extra: 'planted' }), KEY, 'import-row-extra', 'not JSON'],
-    ['extra that is no object', connection({ extra: '["planted"]' }), KEY, 'import-row-extra', 'no object'],
-    ['a port that is text', connection({ port: 'planted' }), KEY, 'import-row-port', 'not a whole number'],
-    ['a port with a point', connection({ port: 54.32 }), KEY, 'import-row-port', 'not a whole number'],
+    ['an encrypted nothing', variable({ val: '', is_encrypted: true }), KEY, 'import-row-key-lost', 'the val column'],
+    ['extra that is no JSON', connection({ extra: 'planted' }), KEY, 'import-row-extra', 'not valid JSON'],
+    ['extra that is no object', connection({ extra: '["planted"]' }), KEY, 'import-row-extra', 'not an object'],
+    ['a port that is text', connection({ port: 'planted' }), KEY, 'import-row-port', 'not an integer'],
+    ['a port with a point', connection({ port: 54.32 }), KEY, 'import-row-port', 'not an integer'],
     [
       'bytes',
       connection({ host: 'planted' }, { unreadable: ['host'] }),
       KEY,
       'import-row-bytes',
-      'its host holds bytes',
+      'binary data in the host column',
     ],
     ['no id', connection({ conn_id: null }, { key: '' }), KEY, 'import-row-id', 'no id'],
     ['no value', variable({ val: null }), KEY, 'import-row-empty', 'no value'],
@@ -145,7 +145,7 @@ describe('a connection', () => {
     [
       { conn_type: 'google-cloud-platform' },
       'normalised',
-      'with "_" for each "-"',
+      'with "_" instead of "-"',
       { conn_type: 'google-cloud-platform' },
     ],
     [{ conn_type: '' }, 'dialect', 'no type', {}],
@@ -185,10 +185,10 @@ describe('a team', () => {
 
 describe('createRowReader', () => {
   it.each([
-    ['planted', 'the Fernet key is not'],
-    [`${KEY},planted`, 'Fernet key 2 of 2 is not'],
-    [`${KEY},`, 'Fernet key 2 of 2 is not'],
-    [KEY.slice(0, 22), 'the Fernet key is not'],
+    ['planted', 'the Fernet key is invalid'],
+    [`${KEY},planted`, 'Fernet key 2 of 2 is invalid'],
+    [`${KEY},`, 'Fernet key 2 of 2 is invalid'],
+    [KEY.slice(0, 22), 'the Fernet key is invalid'],
   ])('refuses the keys %j, and says which one is wrong without showing it', (keys, text) => {
     expect(() => createRowReader(sensitive(keys))).toThrow(
       expect.objectContaining({
@@ -201,7 +201,7 @@ describe('createRowReader', () => {
   })
 
   it.each([
-    [undefined, 'no Fernet key given'],
+    [undefined, 'no Fernet key specified'],
     ['', 'Airflow has no Fernet key'],
     [KEY, '1 Fernet key'],
     [`${KEY},${OTHER}`, '2 Fernet keys'],

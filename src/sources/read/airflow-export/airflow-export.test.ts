@@ -130,7 +130,9 @@ describe('connections as JSON', () => {
     const { found } = read('connections.json', '{"a": {"conn_type": "my-crm"}, "b": "my-crm://h"}')
     expect(found.map(({ data }) => data.reveal()['conn_type'])).toEqual(['my-crm', 'my_crm'])
     expect(found.map((one) => notesOf(one, 'normalised'))).toEqual([
-      ['its type is stored unchanged; providers from 4.7.2 on read it from Vault as the same with "_" for each "-"'],
+      [
+        'the type is stored unchanged, but provider 4.7.2 and later read it from Vault as the same name with "_" instead of "-"',
+      ],
       [],
     ])
   })
@@ -139,7 +141,7 @@ describe('connections as JSON', () => {
     const { found, findings } = read('connections.json', '{"1": {"Conn Type": "postgres", "Password": "planted"}}')
     expect(found).toEqual([])
     expect(findings.map(({ code, text }) => [code, text])).toEqual([
-      ['import-bad-connection', 'it has keys that no connection has: did you mean conn_type, password?'],
+      ['import-bad-connection', 'the connection has unknown keys: did you mean conn_type, password?'],
     ])
   })
 
@@ -239,9 +241,9 @@ describe('connections as lines', () => {
       ['b', { conn_type: 'aws', password: 'k', extra: { n: 1 } }, 'connections.env:4'],
     ])
     expect(found.map((one) => notesOf(one, 'lossy'))).toEqual([
-      ['a URI does not hold: description, capital letters in its type; if Airflow had that, the export lost it'],
+      ['exporting as a URI drops the following, if present: description, capital letters in the connection type'],
       [
-        'a URI does not hold: description, capital letters in its type, a port of 0; if Airflow had that, the export lost it',
+        'exporting as a URI drops the following, if present: description, capital letters in the connection type, a port of 0',
       ],
     ])
   })
@@ -322,7 +324,7 @@ describe('variables', () => {
       ['variable', 'list', '[\n  1,\n  {\n    "\\u00e9": []\n  }\n]'],
       ['variable', 'none', '{}'],
     ])
-    expect(found.every((one) => notesOf(one, 'lossy').includes('Airflow 2 exports no descriptions'))).toBe(true)
+    expect(found.every((one) => notesOf(one, 'lossy').includes('Airflow 2 does not export descriptions'))).toBe(true)
     expect(found.map((one) => notesOf(one, 'lossy').length)).toEqual([2, 2, 2, 2, 2, 2])
   })
 

@@ -98,7 +98,7 @@ describe('airflow_settings.yaml', () => {
     expect([reading.findings, notes(reading), reading.facts]).toEqual([
       [],
       [],
-      ['1 pool of airflow_settings.yaml, left out'],
+      ['1 pool skipped in airflow_settings.yaml'],
     ])
   })
 
@@ -121,7 +121,7 @@ describe('airflow_settings.yaml', () => {
       connections('- conn_id: a', '  conn_type: http', '  conn_extra: {Key: x, "n": {big: 9007199254740993}}'),
     )
     expect(only(reading).data.reveal()['extra']).toBe('{"Key":"x","n":{"big":9007199254740993}}')
-    expect(notes(reading)[0]).toContain('uses only a part')
+    expect(notes(reading)[0]).toContain('may use only part')
     const small = read(connections('- conn_id: a', '  conn_type: http', '  conn_extra: {Key: x, on: [1, true]}'))
     expect(only(small).data.reveal()['extra']).toEqual({ Key: 'x', on: [1, true] })
   })
@@ -141,7 +141,7 @@ describe('airflow_settings.yaml', () => {
   it('ignores a URI if there are other fields, as the Astro CLI does', () => {
     const reading = read(connections('- conn_id: a', '  conn_type: http', '  conn_host: h', '  conn_uri: ftp://x'))
     expect(only(reading).data.reveal()).toEqual({ conn_type: 'http', host: 'h' })
-    expect(notes(reading)).toEqual(['its conn_uri is passed over, because other fields are filled'])
+    expect(notes(reading)).toEqual(['conn_uri is ignored because other fields are set'])
     const kept = read(connections('- conn_id: a', '  conn_type: my-crm'))
     expect(only(kept).data.reveal()).toEqual({ conn_type: 'my-crm' })
     const untyped = read(connections('- conn_id: a', '  conn_host: h', '  conn_uri: ftp://x'))
@@ -153,7 +153,7 @@ describe('airflow_settings.yaml', () => {
       connections('- {conn_id: a, conn_uri: "http://one"}', '- {conn_id: a, conn_uri: "http://two"}'),
     )
     expect(only(reading).data.reveal()).toMatchObject({ host: 'two' })
-    expect(notes(reading)).toEqual(['it is also at airflow_settings.yaml:3:5; the last one wins'])
+    expect(notes(reading)).toEqual(['also defined at airflow_settings.yaml:3:5 (the last definition is used)'])
   })
 
   // The results are those of viper 1.21 with go-yaml 3 and mapstructure.
@@ -188,10 +188,10 @@ describe('airflow_settings.yaml', () => {
   })
 
   it.each([
-    ['12345678901234567890123', 'loses digits'],
-    ['0.1234567890123456789', 'loses digits'],
-    ['.inf', 'loses digits'],
-    ['2026-01-02', 'refuses the file'],
+    ['12345678901234567890123', 'loses precision'],
+    ['0.1234567890123456789', 'loses precision'],
+    ['.inf', 'loses precision'],
+    ['2026-01-02', 'reject the file'],
     ["it's", 'single quote'],
   ])('keeps %s as it is written and says what the Astro CLI does', (written, said) => {
     expect(only(variable(written)).data.reveal()).toEqual({ value: written })
@@ -201,7 +201,7 @@ describe('airflow_settings.yaml', () => {
   it('names keys that the Astro CLI does not know', () => {
     const reading = read(connections('- conn_id: a', '  conn_type: http', '  host: h', '  colour: blue', '  login:'))
     expect(codes(reading)).toEqual([['warning', 'import-settings-shape', 'airflow_settings.yaml:3:5', 'a']])
-    expect(reading.findings[0]?.text).toBe('the Astro CLI passes over "host", a key of it')
+    expect(reading.findings[0]?.text).toBe('the Astro CLI ignores "host", an unknown key in this connection')
     expect(reading.findings[0]?.hint).toContain('conn_host')
   })
 
