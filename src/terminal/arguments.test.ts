@@ -20,7 +20,7 @@ describe('parseDuration', () => {
     '%s is none',
     (text) => {
       expect(() => parseDuration(text)).toThrow(
-        'A duration is a number with its unit (500ms, 2s, 1m, 1h, 30d), 100ms or more.',
+        'Expected a duration of at least 100ms, such as 500ms, 2s, 1m, 1h or 30d.',
       )
     },
   )
@@ -46,7 +46,9 @@ describe('parseMoment', () => {
   })
 
   it.each(['', 'soon', '2', 'h', '2 h', '1', '2026', '2026-13-01', '100ms', '-2h'])('%s is none', (text) => {
-    expect(() => parseMoment(text)).toThrow('A time is how long ago (30m, 2h, 3d), or a date as in 2026-01-31T12:00Z.')
+    expect(() => parseMoment(text)).toThrow(
+      'Expected a relative time (30m, 2h, 3d) or a date such as 2026-01-31T12:00Z.',
+    )
   })
 })
 
@@ -79,11 +81,11 @@ describe('parsePlace', () => {
     '[]:80',
     '[::1:80',
   ])('%s is none', (text) => {
-    expect(() => parseHostAndPort(text)).toThrow('A place is HOST:PORT, PORT, or none.')
+    expect(() => parseHostAndPort(text)).toThrow('Expected HOST:PORT, PORT or none.')
   })
 
   it('refuses a port above 65535', () => {
-    expect(() => parseHostAndPort('127.0.0.1:65536')).toThrow('A port is a number from 0 to 65535')
+    expect(() => parseHostAndPort('127.0.0.1:65536')).toThrow('Expected a port from 0 to 65535')
   })
 })
 
@@ -97,7 +99,7 @@ describe('parsePort', () => {
   })
 
   it.each(['', '-1', '65536', '80a', '1.5', '0x50', ' 80'])('%s is none', (text) => {
-    expect(() => parsePort(text)).toThrow('A port is a number from 0 to 65535')
+    expect(() => parsePort(text)).toThrow('Expected a port from 0 to 65535')
   })
 })
 
@@ -110,6 +112,6 @@ describe('parseMebibytes', () => {
   })
 
   it.each(['', '-1', '1.5', '64MiB', '12345678'])('refuses "%s"', (text) => {
-    expect(() => parseMebibytes(text)).toThrow('A size is a whole number of MiB')
+    expect(() => parseMebibytes(text)).toThrow('Expected a whole number of MiB')
   })
 })

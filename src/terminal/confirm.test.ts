@@ -8,9 +8,9 @@ it('asks nothing with --yes', async () => {
 })
 
 it.each([
-  ['remove x', 'to remove x needs a yes, and there is nobody to ask'],
-  [{ question: 'Do this?' }, 'this needs a yes, and there is nobody to ask'],
-  [{ question: 'Make 2 changes?', refusal: '2 changes need' }, '2 changes need a yes, and there is nobody to ask'],
+  ['remove x', 'confirmation required to remove x'],
+  [{ question: 'Do this?' }, 'confirmation required'],
+  [{ question: 'Make 2 changes?', refusal: '2 changes need' }, 'confirmation required'],
 ])('refuses %j without a terminal', async (what, message) => {
   await expect(confirmOrFail(what, {}, unattended)).rejects.toMatchObject({
     code: 'apply-unconfirmed',

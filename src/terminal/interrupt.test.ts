@@ -17,7 +17,7 @@ describe('an interruption', () => {
     expect(signal.aborted).toBe(false)
     process.emit(name)
     await arrived
-    expect(signal.reason).toMatchObject({ code: 'interrupted', hint: expect.stringContaining('run it again') })
+    expect(signal.reason).toMatchObject({ code: 'interrupted', hint: expect.stringContaining('run the command again') })
     expect(process.status).toBeUndefined()
   })
 

@@ -33,7 +33,7 @@ it.each(['before', 'after'])('data that cannot be written %s the end is a failur
   for (let n = 0; n < 3; n += 1) stdout.emit('error', failure('ENOSPC'))
   if (when === 'before') output.finish(0)
   expect(process.exitCode).toBe(1)
-  expect(stderr.written).toEqual(['plenum: the output could not be written: ENOSPC: planted  [system]\n'])
+  expect(stderr.written).toEqual(['plenum: cannot write to standard output: ENOSPC: planted  [system]\n'])
 })
 
 it('a status other than 0 is kept', () => {

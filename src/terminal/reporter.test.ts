@@ -24,7 +24,7 @@ it('reports errors of the server in this process', () => {
   server({ kind: 'audit-notice', severity: 'info', text: 'room again' })
   expect(told).toEqual([
     'internal error: no space left',
-    'the audit device file/ cannot write entries; requests that no other device records are refused: no space left',
+    'audit device file/ cannot write entries, so requests are rejected unless another device records them: no space left',
     'little room',
   ])
 })

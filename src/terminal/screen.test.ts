@@ -12,7 +12,7 @@ function shown(use: (screen: Screen) => void, { json = false, isTTY = false } = 
 const NAME = 'a\u001b[31m\r\u009b\u202e\n  ::error::b ##[group]'
 const ESCAPED = String.raw`a\u{1b}[31m\u{d}\u{9b}\u{202e}`
 
-it.each(['print', 'say', 'insist'] as const)('%s escapes control characters and CI commands', (method) => {
+it.each(['print', 'say', 'sayAlways'] as const)('%s escapes control characters and CI commands', (method) => {
   expect(shown((screen) => screen[method](NAME))).toBe(`${ESCAPED}\n  \\u{3a}:error::b \\u{23}#[group]\n`)
 })
 

@@ -64,7 +64,7 @@ describe('anything else', () => {
   it.each(['/', '/healthz/', '/metrics/x', '/v1/sys/health'])('%s is not found', async (path) => {
     const answer = await fetch(`${listener.url}${path}`)
     expect(answer.status).toBe(404)
-    expect(await answer.text()).toContain('/healthz and /metrics')
+    expect(await answer.text()).toContain('/healthz or /metrics')
   })
 })
 
@@ -73,7 +73,7 @@ describe('an address to listen on', () => {
     const port = Number(new URL(listener.url).port)
     await expect(listenForStatus({ host: '127.0.0.1', port }, status)).rejects.toMatchObject({
       code: 'listen-port-taken',
-      message: `cannot listen on 127.0.0.1:${port} for /healthz and /metrics: the port is taken`,
+      message: `cannot listen on 127.0.0.1:${port} for /healthz and /metrics: the port is in use`,
       hint: expect.stringContaining('--listen none'),
     })
   })

@@ -34,8 +34,12 @@ it.each([
 })
 
 it.each([
-  ['none', Buffer.from('planted-text\n'), `${file}, line 1: this is no unseal share`],
-  ['another file', Buffer.alloc(1024 * 1024 + 1, 'a'), `${file} is larger than 1 MB: these are no unseal shares`],
+  ['none', Buffer.from('planted-text\n'), `${file}, line 1: not a valid unseal share`],
+  [
+    'another file',
+    Buffer.alloc(1024 * 1024 + 1, 'a'),
+    `${file} is larger than 1 MB, which is too large for a file of unseal shares`,
+  ],
 ])('a wrong share is reported by its place, not by its text: %s', async (_, bytes, message) => {
   writeFileSync(file, bytes)
   await expect(keyFromFiles([file], 2, process)).rejects.toMatchObject({ code: 'unseal-shares', message })

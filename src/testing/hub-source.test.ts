@@ -26,7 +26,7 @@ it('a test can give files as text or bytes', () => {
 })
 
 it('given bytes that are not text are an error, and are not replaced by a placeholder', () => {
-  expect(() => values({ files: { text: Buffer.from([0xff]) } })).toThrow(/text:1 is not UTF-8 text/)
+  expect(() => values({ files: { text: Buffer.from([0xff]) } })).toThrow(/text:1 is not valid UTF-8 text/)
 })
 
 it('a connection whose URI is not given gets a placeholder that is a valid URI', () => {

@@ -218,7 +218,7 @@ describe('retries', () => {
     const error = await failure(connect({ address: gone.address }).request('POST', 'a', { body: {}, retry: false }))
     expect(error).toMatchObject({ code: 'vault-unreachable', effect: 'none', address: gone.address })
     expect(error.message).toContain(gone.address)
-    expect(error.message).toMatch(/nothing listens there; start the server, or correct the address \(ECONNREFUSED\)/)
+    expect(error.message).toMatch(/connection refused; start the server, or correct the address \(ECONNREFUSED\)/)
     expect(slept).toHaveLength(2)
   })
 })
@@ -281,7 +281,7 @@ describe('a cluster', () => {
     const { slept, connect } = await fake(() => LEADERLESS)
     const error = await failure(connect({ timeoutMs: 0 }).request('GET', 'a'))
     expect(error).toMatchObject({ code: 'vault-server', effect: 'none' })
-    expect(error.message).toContain('no node is active')
+    expect(error.message).toContain('no active node')
     const waited = slept.reduce((sum, ms) => sum + ms, 0)
     expect(waited).toBeGreaterThan(30_000)
     expect(waited).toBeLessThan(36_000)
@@ -431,7 +431,7 @@ describe('redirects', () => {
 
   it('does not follow a second one or one to another protocol', async () => {
     const { asked, connect } = await fake((one) => ({ status: 307, headers: { location: one.url } }))
-    expect((await failure(connect().request('GET', 'a'))).message).toContain('redirects to')
+    expect((await failure(connect().request('GET', 'a'))).message).toContain('redirected to')
     expect(asked).toHaveLength(2)
     await vault.close()
     const files = await fake(() => ({ status: 307, headers: { location: 'file:///etc/passwd' } }))

@@ -90,15 +90,15 @@ describe('credentials that cannot be used', () => {
   const address = 'http://127.0.0.1:1'
 
   it.each([
-    [{}, 'none of them'],
-    [{ roleId: undefined, secretId: undefined }, 'none of them'],
-    [{ roleId: '', secretId: SECRET_ID }, 'it got secretId'],
-    [{ roleId: ROLE_ID }, 'it got roleId'],
-    [{ token: null }, 'none of them'],
-    [{ token: sensitive(TOKEN) }, 'none of them'],
-    [{ tokens, token: TOKEN }, 'it got tokens and token'],
-    [{ tokens, roleId: ROLE_ID, secretId: SECRET_ID }, 'it got tokens and roleId and secretId'],
-    [{ token: TOKEN, roleId: ROLE_ID, secretId: SECRET_ID }, 'it got token and roleId and secretId'],
+    [{}, 'none was provided'],
+    [{ roleId: undefined, secretId: undefined }, 'none was provided'],
+    [{ roleId: '', secretId: SECRET_ID }, 'got secretId'],
+    [{ roleId: ROLE_ID }, 'got roleId'],
+    [{ token: null }, 'none was provided'],
+    [{ token: sensitive(TOKEN) }, 'none was provided'],
+    [{ tokens, token: TOKEN }, 'got tokens and token'],
+    [{ tokens, roleId: ROLE_ID, secretId: SECRET_ID }, 'got tokens and roleId and secretId'],
+    [{ token: TOKEN, roleId: ROLE_ID, secretId: SECRET_ID }, 'got token and roleId and secretId'],
   ])('%o: the error names the options and shows no value', (credentials, got) => {
     const options = { address, ...credentials } as unknown as ConstructorParameters<typeof VaultClient>[0]
     const error = thrownBy(() => new VaultClient(options))
@@ -143,10 +143,10 @@ describe('the fields of a secret', () => {
   })
 
   it.each([
-    ['a/none', 'user', 'secret/a/none: there is no such secret'],
-    ['a/gone', 'user', 'secret/a/gone: its newest version, 3, is deleted'],
-    ['a/b', 'toString', 'secret/a/b: it has no field toString'],
-    ['a/b', 'port', 'secret/a/b: its field port is not text; readSecret returns it as it is'],
+    ['a/none', 'user', 'secret/a/none: secret not found'],
+    ['a/gone', 'user', 'secret/a/gone: the latest version (3) is deleted'],
+    ['a/b', 'toString', 'secret/a/b: field toString not found'],
+    ['a/b', 'port', 'secret/a/b: field port is not a string; use readSecret to read other types'],
   ])('%s, %s: a missing field is an error that shows no value', async (path, name, text) => {
     const { address } = await vault()
     client = new VaultClient({ address, token: TOKEN })

@@ -16,7 +16,7 @@ function refusal(status: number, text: string, sent = call): VaultError {
 describe('the error for a request that is too large has its size, and names the limit of', () => {
   it.each([
     ['the request size', 413, '{"errors":["http: request body too large"]}', 'max_request_size'],
-    ['a proxy', 413, '<html>413 Request Entity Too Large', 'a proxy on the way'],
+    ['a proxy', 413, '<html>413 Request Entity Too Large', 'a size limit of the server or a proxy'],
     [
       'raft',
       500,
@@ -33,13 +33,13 @@ describe('the error for a request that is too large has its size, and names the 
       'the number of strings',
       400,
       '{"errors":["refused JSON input due to high complexity: exceeded maximum number of strings"]}',
-      'more texts or levels',
+      'more strings or nesting levels',
     ],
   ])('%s', (_, status, text, limit) => {
     const { code, message, effect } = refusal(status, text)
     expect([code, effect]).toEqual(['vault-too-large', 'none'])
     expect(message).toContain('POST kv/data/a')
-    expect(message).toContain('the request has 13 bytes')
+    expect(message).toContain('the request is 13 bytes')
     expect(message).toContain(limit)
   })
 })

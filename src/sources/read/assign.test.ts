@@ -84,7 +84,7 @@ describe('assignProject', () => {
   })
 
   it.each([
-    [{ rules: [{ pattern: '*', project: 'Trading' }] }, 'write trading'],
+    [{ rules: [{ pattern: '*', project: 'Trading' }] }, 'use lower case: trading'],
     [{ map: [{ pattern: '*', project: 'a b' }] }, 'lower-case letters'],
     [{ holding: '' }, 'lower-case letters'],
   ])('refuses a project that no hub can declare: %j', (wrong, hint) => {

@@ -9,8 +9,8 @@ function chosen(
   said: readonly DetectedVersion[],
   given: { readonly airflow?: string; readonly provider?: string } = {},
 ) {
-  const { doubts, ...versions } = chooseVersions(said, { airflow: given.airflow, provider: given.provider })
-  return [versions.airflow, versions.provider, ...doubts.map(({ text }) => text)]
+  const { warnings, ...versions } = chooseVersions(said, { airflow: given.airflow, provider: given.provider })
+  return [versions.airflow, versions.provider, ...warnings.map(({ text }) => text)]
 }
 
 describe('the versions of a new plenum.yaml', () => {
@@ -29,7 +29,7 @@ describe('the versions of a new plenum.yaml', () => {
     expect(chosen([])).toEqual([
       '3.3',
       '4.8',
-      'no source shows the version of Airflow; the new plenum.yaml guesses 3.3',
+      'cannot detect the Airflow version from any source, so the new plenum.yaml assumes 3.3',
     ])
   })
 
@@ -43,8 +43,8 @@ describe('the versions of a new plenum.yaml', () => {
     expect(chosen(said)).toEqual([
       '2.9',
       '3.7',
-      'c.yml:3 says Airflow 2.9.3, but r.txt:1 says 2.10.1; the new plenum.yaml has 2.9',
-      'r.txt:2 says provider 3.7.1, but k.txt:9 says 4.1.0; the new plenum.yaml has 3.7',
+      'c.yml:3 indicates Airflow 2.9.3, but r.txt:1 indicates 2.10.1 (the new plenum.yaml uses 2.9)',
+      'r.txt:2 indicates provider 3.7.1, but k.txt:9 indicates 4.1.0 (the new plenum.yaml uses 3.7)',
     ])
   })
 

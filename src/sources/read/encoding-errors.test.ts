@@ -19,20 +19,20 @@ const compose = (files: readonly TextFile[]): Reading =>
 const exported = (files: readonly TextFile[]): Reading => readAirflowExport(files, {})
 
 it.each([
-  ['values.yaml', 'CR alone', readHelm, '# ours\renv:\r  - { name: A, value: b }\r'],
-  ['Dockerfile', 'CR alone', compose, 'FROM x\rENV A=b\r'],
+  ['values.yaml', 'CR-only line endings', readHelm, '# ours\renv:\r  - { name: A, value: b }\r'],
+  ['Dockerfile', 'CR-only line endings', compose, 'FROM x\rENV A=b\r'],
   ['Dockerfile', 'UTF-16', compose, Buffer.from('FROM x\nENV A=b\n', 'utf16le')],
   ['compose.yaml', 'Markdown', compose, '```yaml\nservices: {}\n```\n'],
   ['variables.json', 'Markdown', exported, '```json\n{}\n```\n'],
-  ['variables.json', 'no comments', exported, '{\n// ours\n"a": 1}'],
-  ['variables.json', 'no comma', exported, '{"a": 1,\n}'],
+  ['variables.json', 'comments are not allowed', exported, '{\n// ours\n"a": 1}'],
+  ['variables.json', 'trailing comma', exported, '{"a": 1,\n}'],
 ] as const)('the refusal of %s names its cause: %s', (name, cause, read, written) => {
   const { found, findings } = read([fileOf(name, written)])
   expect([found, findings.map(({ text }) => text)]).toEqual([[], [expect.stringContaining(cause)]])
 })
 
 it('a project map whose lines end in CR is not taken for one comment', () => {
-  expect(() => parseProjectMap(fileOf('map.yaml', '# ours\rmail: platform\r'))).toThrow('CR alone')
+  expect(() => parseProjectMap(fileOf('map.yaml', '# ours\rmail: platform\r'))).toThrow('CR-only line endings')
 })
 
 it('a line in UTF-16 at the end of an env file in UTF-8 is named as that, and the rest is read', () => {

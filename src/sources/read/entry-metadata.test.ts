@@ -23,9 +23,7 @@ describe('entryMetadata', () => {
   it('notes which texts it has cut', () => {
     const { metadata, notes } = entryMetadata([variable('x', 'v', { description: 'ü'.repeat(300) })])
     expect(metadata['description']).toBe('ü'.repeat(256))
-    expect(notes).toEqual([
-      { kind: 'kept-aside', text: 'its description is cut to 512 bytes, which Vault keeps of it' },
-    ])
+    expect(notes).toEqual([{ kind: 'kept-aside', text: "the description is truncated to Vault's limit of 512 bytes" }])
     expect(entryMetadata([variable('x', 'v', { description: 'a\nb' })]).notes).toHaveLength(1)
   })
 
@@ -54,7 +52,7 @@ describe('entryMetadata', () => {
     expect(notes).toEqual([
       {
         kind: 'kept-aside',
-        text: `its custom metadata "${'k'.repeat(128)}", "wide", "hidden", "empty" is not imported: Vault keeps 128 bytes of a key and 512 visible ones of a value`,
+        text: `custom metadata "${'k'.repeat(128)}", "wide", "hidden", "empty" is not imported: Vault allows 128 bytes per key and 512 bytes of printable characters per value`,
       },
     ])
     expect(JSON.stringify(notes)).not.toContain('planted')
@@ -66,7 +64,7 @@ describe('entryMetadata', () => {
     expect(Object.keys(metadata)).toHaveLength(64 - OWN_KEYS.length - 1)
     expect(metadata).toMatchObject({ description: 'ours', 'key-0': 'v' })
     expect(notes.map(({ text }) => text)).toEqual([
-      `its custom metadata "key-56", "key-57", "key-58", "key-59", "key-60", "key-61", "key-62", "key-63" is not imported: Vault keeps 64 keys, Plenum's own among them`,
+      `custom metadata "key-56", "key-57", "key-58", "key-59", "key-60", "key-61", "key-62", "key-63" is not imported: Vault allows 64 keys, including Plenum's own`,
     ])
   })
 

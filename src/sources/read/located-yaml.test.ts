@@ -101,7 +101,7 @@ describe('a YAML text as a tree', () => {
 
   it('names a no-break space after a colon as the cause', () => {
     const [finding] = read('a: 1\nb:\u00A0x\n').findings
-    expect([finding?.where, finding?.text]).toEqual(['a.yml:2:3', expect.stringContaining('this is a no-break space')])
+    expect([finding?.where, finding?.text]).toEqual(['a.yml:2:3', expect.stringContaining('found a no-break space')])
   })
 
   it('quickly refuses a small text whose aliases stand for too many values', () => {

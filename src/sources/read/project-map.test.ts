@@ -72,32 +72,36 @@ describe('parseProjectMap', () => {
   })
 
   it.each([
-    ['map.yaml', 'a: b\n  c: d\n', 'map.yaml:1: this is not YAML that can be read'],
-    ['map.yaml', 'a: b: c\n', 'map.yaml:1: this is not YAML that can be read'],
-    ['map.yaml', 'a: b\nc:\u00A0d\n', 'map.yaml:2: this is a no-break space instead of a normal one'],
+    ['map.yaml', 'a: b\n  c: d\n', 'map.yaml:1: invalid YAML syntax'],
+    ['map.yaml', 'a: b: c\n', 'map.yaml:1: invalid YAML syntax'],
+    ['map.yaml', 'a: b\nc:\u00A0d\n', 'map.yaml:2: found a no-break space instead of a normal space'],
     ['map.yaml', '- a\n', 'map.yaml:1: expected a mapping of ids or patterns to projects'],
-    ['map.yaml', 'x: y\na: [b]\n', 'map.yaml:2: this id or pattern needs the name of one project'],
-    ['map.yaml', 'a:\n', 'map.yaml:1: this id or pattern needs the name of one project'],
-    ['map.yaml', 'a: &x b\nc: *x\n', 'map.yaml:2: this id or pattern needs the name of one project'],
-    ['map.yaml', '[a]: b\n', 'map.yaml:1: an id or a pattern is a plain text'],
-    ['map.yaml', 'a: B\n', 'map.yaml:1: this cannot be the name of a project'],
-    ['map.yaml', 'a: trading-\n', 'map.yaml:1: this cannot be the name of a project'],
-    ['map.yaml', 'a: b\n\na: c\n', 'map.yaml:3: this id or pattern is also in line 1'],
-    ['map.yaml', 'a: null\n', 'map.yaml:1: this id or pattern needs the name of one project'],
-    ['map.json', '{"a": null}', 'map.json:1: this id or pattern needs the name of one project'],
-    ['map.yaml', 'a: true\n', 'map.yaml:1: the project here is not text'],
-    ['map.yaml', 'a: 007\n', 'map.yaml:1: the project here is not text'],
-    ['map.yaml', 'a: b\n*_db: trading\n', 'map.yaml:2: to YAML a "*" in front is no text'],
-    ['map.csv', 'a,b\nc\n', 'map.csv:2: a line has an id or pattern, a comma, semicolon or tab, and a project'],
-    ['map.csv', ',b\n', 'map.csv:1: an id or a pattern is missing'],
-    ['map.csv', 'a,\n', 'map.csv:1: this cannot be the name of a project'],
-    ['map.csv', Buffer.from([0x61, 0x2c, 0x62, 0x0a, 0xff]), 'map.csv:2: this line is not UTF-8'],
+    ['map.yaml', 'x: y\na: [b]\n', 'map.yaml:2: expected one project name for this id or pattern'],
+    ['map.yaml', 'a:\n', 'map.yaml:1: expected one project name for this id or pattern'],
+    ['map.yaml', 'a: &x b\nc: *x\n', 'map.yaml:2: expected one project name for this id or pattern'],
+    ['map.yaml', '[a]: b\n', 'map.yaml:1: an id or pattern must be a plain string'],
+    ['map.yaml', 'a: B\n', 'map.yaml:1: invalid project name'],
+    ['map.yaml', 'a: trading-\n', 'map.yaml:1: invalid project name'],
+    ['map.yaml', 'a: b\n\na: c\n', 'map.yaml:3: duplicate id or pattern (first used on line 1)'],
+    ['map.yaml', 'a: null\n', 'map.yaml:1: expected one project name for this id or pattern'],
+    ['map.json', '{"a": null}', 'map.json:1: expected one project name for this id or pattern'],
+    ['map.yaml', 'a: true\n', 'map.yaml:1: the project name must be a string'],
+    ['map.yaml', 'a: 007\n', 'map.yaml:1: the project name must be a string'],
+    ['map.yaml', 'a: b\n*_db: trading\n', 'map.yaml:2: YAML treats a leading "*" as an alias'],
+    [
+      'map.csv',
+      'a,b\nc\n',
+      'map.csv:2: expected an id or pattern and a project, separated by a comma, semicolon or tab',
+    ],
+    ['map.csv', ',b\n', 'map.csv:1: missing id or pattern'],
+    ['map.csv', 'a,\n', 'map.csv:1: invalid project name'],
+    ['map.csv', Buffer.from([0x61, 0x2c, 0x62, 0x0a, 0xff]), 'map.csv:2: this line is not valid UTF-8'],
   ])('refuses %s %j', (name, text, message) => {
     expect(refusal(name, text)).toBe(message)
   })
 
   it('refuses aliases without expanding them', () => {
     const bomb = `a: &a [x]\n${Array.from({ length: 9 }, (_, index) => `b${index}: &b${index} [*a, *a, *a]`).join('\n')}\n`
-    expect(refusal('map.yaml', bomb)).toContain('needs the name of one project')
+    expect(refusal('map.yaml', bomb)).toContain('expected one project name')
   })
 })

@@ -56,31 +56,31 @@ describe('renderReport', () => {
 
       errors
         x twice  has different values: variable row 3, .env:4  [import-collision]
-            --prefer airflow-db or --prefer env-file says which is right
+            choose a value with --prefer airflow-db or --prefer env-file
 
-      the same value under several names
+      same value under several names
         = connection trading_db: password  =  variable x_token
 
       to import
-        + connection  trading_db      trading     named in it; connection row 17
-        + variable    x_token         unassigned  nothing says where it belongs; variable row 2
+        + connection  trading_db      trading     project name appears in the id; connection row 17
+        + variable    x_token         unassigned  no matching project found; variable row 2
             came as a number
-        + secret      unassigned/env  unassigned  nothing says where it belongs; .env:1
+        + secret      unassigned/env  unassigned  no matching project found; .env:1
 
-      left out: environment variables of another class
-        - name        THING  may be a secret or not (its name)  .env:2; --class unknown imports it
+      skipped: environment variables excluded by --names or --class
+        - name        THING  may or may not be a secret (its name)  .env:2; pass --class unknown to import it
 
-      left out: Airflow's own default connections, never edited
-        - connection  aws_default  connection row 1; --with-defaults imports it
+      skipped: Airflow's unmodified default connections
+        - connection  aws_default  connection row 1; pass --with-defaults to import it
 
-      7 found: 3 become 3 entries; left out: 4 (1 default and never edited, 1 of another class, 2 in collision); 1 error"
+      7 found: 3 become 3 entries; skipped: 4 (1 unmodified default, 1 excluded by --names or --class, 2 in conflict); 1 error"
     `)
   })
 
   it('shortens each group by itself', () => {
     const all = Array.from({ length: 60 }, (_, index) => variable(`v${index}`))
     const text = renderReport(reported([...all, connection('a b')]), { paint: PAINT, all: false })
-    expect(text).toContain('    … and 20 more (--all shows them)')
+    expect(text).toContain('    … and 20 more (use --all to show them)')
     expect(text).toContain('  x a b')
     expect(renderReport(reported(all), { paint: PAINT, all: true }).match(/^ {2}\+ /gm)).toHaveLength(60)
   })
@@ -99,15 +99,15 @@ describe('renderReportMarkdown', () => {
 
       - PostgreSQL at db:5432/airflow, Airflow 3.3, 7 found
 
-      7 found: 3 become 3 entries; left out: 4 (1 default and never edited, 1 of another class, 2 in collision); 1 error
+      7 found: 3 become 3 entries; skipped: 4 (1 unmodified default, 1 excluded by --names or --class, 2 in conflict); 1 error
 
       ## errors: 1
 
       | kind | name | |
       |---|---|---|
-      |  | twice | has different values: variable row 3, .env:4; \\[import-collision\\]; --prefer airflow-db or --prefer env-file says which is right |
+      |  | twice | has different values: variable row 3, .env:4; \\[import-collision\\]; choose a value with --prefer airflow-db or --prefer env-file |
 
-      ## the same value under several names: 1
+      ## same value under several names: 1
 
       | kind | name | |
       |---|---|---|
@@ -117,21 +117,21 @@ describe('renderReportMarkdown', () => {
 
       | kind | name | |
       |---|---|---|
-      | connection | trading\\_db | trading; named in it; connection row 17 |
-      | variable | x\\_token | unassigned; nothing says where it belongs; variable row 2; came as a number |
-      | secret | unassigned/env | unassigned; nothing says where it belongs; .env:1 |
+      | connection | trading\\_db | trading; project name appears in the id; connection row 17 |
+      | variable | x\\_token | unassigned; no matching project found; variable row 2; came as a number |
+      | secret | unassigned/env | unassigned; no matching project found; .env:1 |
 
-      ## left out: environment variables of another class: 1
-
-      | kind | name | |
-      |---|---|---|
-      | name | THING | may be a secret or not (its name); .env:2; --class unknown imports it |
-
-      ## left out: Airflow's own default connections, never edited: 1
+      ## skipped: environment variables excluded by --names or --class: 1
 
       | kind | name | |
       |---|---|---|
-      | connection | aws\\_default | connection row 1; --with-defaults imports it |
+      | name | THING | may or may not be a secret (its name); .env:2; pass --class unknown to import it |
+
+      ## skipped: Airflow's unmodified default connections: 1
+
+      | kind | name | |
+      |---|---|---|
+      | connection | aws\\_default | connection row 1; pass --with-defaults to import it |
       "
     `)
   })

@@ -75,8 +75,8 @@ describe('selectObjects', () => {
     ]
     const texts = (options: Partial<SelectOptions>): string[] => select(all, options).findings.map(({ text }) => text)
     expect(texts({})).toEqual([
-      'belongs to team sales in Airflow, and in Vault the tasks of every team can read it: a, b',
-      'belongs to team ops in Airflow, and in Vault the tasks of every team can read it: d',
+      'these entries belong to team sales in Airflow, but in Vault the tasks of every team can read them: a, b',
+      'these entries belong to team ops in Airflow, but in Vault the tasks of every team can read them: d',
     ])
     expect(texts({ except: ['a', 'b', 'd'] })).toEqual([])
     expect(texts({ openTeams: true })).toEqual([])
@@ -96,7 +96,7 @@ describe('selectObjects', () => {
   it("leaves out Airflow's default connections, unless they are asked for or declared", () => {
     const all = [connection('aws_default', { conn_type: 'aws' })]
     expect(left(select(all))).toEqual(['connection aws_default: default'])
-    expect(only(select(all))?.hint).toBe('--with-defaults imports it')
+    expect(only(select(all))?.hint).toBe('pass --with-defaults to import it')
     expect(left(select(all, { only: ['aws*'] }))).toEqual(['connection aws_default: default'])
     const declared = new Map([['connection:aws_default', { external: true, project: 'trading' }]])
     for (const options of [{ withDefaults: true }, { only: ['aws_default'] }, { declared }])
@@ -180,7 +180,7 @@ describe('the same id in several places', () => {
     expect(codes(selection)).toEqual(['error import-collision x'])
     expect(selection.findings[0]).toMatchObject({
       text: 'has different values (port): row 1, .env:2',
-      hint: '--prefer airflow-db or --prefer env-file says which is right',
+      hint: 'choose a value with --prefer airflow-db or --prefer env-file',
     })
     expect(selection.collisions).toEqual([
       { kind: 'value', object: 'connection', ids: ['x'], where: ['row 1', '.env:2'], decided: undefined },
@@ -256,9 +256,9 @@ describe('environment variables', () => {
         id: 'DB_HOST',
         reason: 'name-class',
         text: 'looks like configuration (its name)',
-        hint: '--class configuration imports it',
+        hint: 'pass --class configuration to import it',
       },
-      { id: 'THING', reason: 'name-class', hint: '--class unknown imports it' },
+      { id: 'THING', reason: 'name-class', hint: 'pass --class unknown to import it' },
     ])
   })
 
@@ -282,7 +282,7 @@ describe('environment variables', () => {
     const selection = select(all, { names: 'none' })
     expect(taken(selection)).toEqual([])
     expect(new Set(selection.leftOut.map(({ hint }) => hint))).toEqual(
-      new Set(['--names secrets or --names variables imports it']),
+      new Set(['pass --names secrets or --names variables to import it']),
     )
   })
 

@@ -68,7 +68,7 @@ describe('an id that stood in the name of an environment variable', () => {
     const selection = select([source], 'Variable.get("TIDE_TABLE"), Connection.get("Pilot_DB")')
     expect(ids(selection)).toEqual(['connection Pilot_DB', 'variable TIDE_TABLE'])
     expect(selection.entries[1]?.data.reveal()).toEqual({ value: 'north' })
-    expect(notes(selection)).toContain('AIRFLOW_VAR_TIDE_TABLE is imported as TIDE_TABLE: dags/a.py spells it so')
+    expect(notes(selection)).toContain('AIRFLOW_VAR_TIDE_TABLE is imported as TIDE_TABLE: dags/a.py uses this spelling')
   })
 
   it('becomes one entry for each spelling that the DAGs use', () => {
@@ -92,7 +92,7 @@ describe('an id that stood in the name of an environment variable', () => {
     const lower = select([envFile(ENV_TEXT)], '')
     expect(ids(lower)).toEqual(['connection pilot_db', 'variable tide_table'])
     expect(notes(lower)).toContain(
-      'AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: no source shows its upper and lower case; --spelling upper imports it as TIDE_TABLE',
+      'AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: no source shows the case of this id; pass --spelling upper to import it as TIDE_TABLE',
     )
     const upper = select([envFile(ENV_TEXT)], '', { spelling: { asked: new Map(), otherwise: 'upper' } })
     expect(ids(upper)).toEqual(['connection PILOT_DB', 'variable TIDE_TABLE'])
@@ -171,7 +171,7 @@ describe('an id that stood in the name of an environment variable', () => {
     const all = [reading([envName('CHART_KEY', 'one')])]
     const capitals = select(all, 'Variable.get("CHART_KEY")', { names: 'variables' })
     expect(ids(capitals)).toEqual(['variable CHART_KEY'])
-    expect(notes(capitals)).toEqual(['CHART_KEY is imported as it is written: dags/a.py spells it so'])
+    expect(notes(capitals)).toEqual(['CHART_KEY is imported under the same name: dags/a.py uses this spelling'])
     expect(ids(select(all, 'os.environ["CHART_KEY"]', { names: 'variables' }))).toEqual(['variable chart_key'])
   })
 

@@ -32,7 +32,7 @@ describe('a number in a text field of a connection', () => {
 
   it('is refused as the password, without a mention of JSON in a YAML file', () => {
     expect(exported('connections.yaml', 'a: { conn_type: redis, password: 4711 }').findings).toMatchObject([
-      { text: 'it has a password that is not text', hint: 'write the password as a string, in quotes' },
+      { text: 'the connection has a password that is not a string', hint: 'write the password as a string, in quotes' },
     ])
   })
 })
@@ -42,7 +42,7 @@ describe('an unencoded URL in the query of a URI', () => {
     ['aws://key:planted@/?region_name=eu-west-1&endpoint_url=http://planted:9000', 'parameter endpoint_url'],
     ['http://host/?first=https://planted&second=https://planted', 'parameter first'],
     ['ftp://host:21?proxy=http://user:planted@squid', 'parameter proxy'],
-    ['ftp://user:pass?planted=a://b@host', 'after its "?"'],
+    ['ftp://user:pass?planted=a://b@host', 'the part after "?"'],
   ])('is named as the cause, without its value: %s', (uri, cause) => {
     const { findings } = envFile(uri)
     expect(findings).toMatchObject([{ code: 'import-bad-connection' }])

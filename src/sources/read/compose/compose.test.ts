@@ -68,7 +68,9 @@ describe('environment', () => {
       where: 'c.yml:4:7',
       place: { kind: 'lines', file: '/hub/c.yml', line: 4, lastLine: 4, name: 'A' },
     })
-    expect(reading.found[2]?.notes.map(({ text }) => text)).toEqual([expect.stringContaining('as compose writes it')])
+    expect(reading.found[2]?.notes.map(({ text }) => text)).toEqual([
+      expect.stringContaining('the reformatted value is imported'),
+    ])
   })
 
   it('gives connections and variables, and leaves settings of Airflow out', () => {
@@ -79,7 +81,7 @@ describe('environment', () => {
     )
     expect(reading.found.map(({ kind, id }) => `${kind} ${id}`)).toEqual(['connection db', 'variable x'])
     expect(reading.found[0]?.data.reveal()).toMatchObject({ conn_type: 'postgres', login: 'u', password: 'p@' })
-    expect(reading.facts).toEqual(['2 settings of Airflow itself, left out'])
+    expect(reading.facts).toEqual(['2 Airflow settings skipped'])
     expect(codes(reading)).toEqual(['warning import-setting-secret c.yml:6:7'])
   })
 
@@ -123,8 +125,8 @@ secrets:
         code: 'import-compose-differs',
         where: 'c.yml:4:5',
         id: 'B',
-        text: 'it has one value in web, beat, another in worker',
-        hint: 'each service keeps reading its own value; a value that code reads from Vault needs its own name',
+        text: 'the value differs between services: one value in web, beat, another in worker',
+        hint: 'each service keeps using its own value; to read one of the values from Vault, give it a unique name',
       },
     ])
   })
@@ -190,8 +192,8 @@ describe('variables', () => {
     const reading = read(texts, { X: 'process' })
     expect(values(reading)).toEqual({ A: 'process-file', B: 'der$X', C: 'd', X: 'process', Y: 'file' })
     expect(reading.found[0]?.notes.map(({ text }) => text)).toEqual([
-      'it holds what the environment of this command has for X',
-      'it holds Y of .env:2',
+      'the value contains X from the environment of this command',
+      'the value contains Y from .env:2',
     ])
     expect(codes(reading)).toEqual(['warning import-compose-variable c.yml:9:7'])
   })
@@ -244,7 +246,7 @@ describe('env files', () => {
       lastLine: 2,
       name: 'B',
     })
-    expect(reading.found[2]?.notes[0]?.text).toBe('one.env:3:1 sets it too; the last one wins')
+    expect(reading.found[2]?.notes[0]?.text).toBe('also set at one.env:3:1; the last definition wins')
     expect(codes(reading)).toEqual([
       'warning import-compose-differs sub/two.env:1:1',
       'warning import-compose-differs c.yml:5:7',
@@ -299,7 +301,7 @@ describe('several files', () => {
     const reading = read(texts, {}, ['c.yml', 'sub/o.yml'])
     expect(values(reading)).toEqual({ A: 'over', B: 'base', E: '1' })
     expect(reading.found.find(({ id }) => id === 'A')?.notes.map(({ text }) => text)).toEqual([
-      'c.yml:3:19 sets it too; the last one wins',
+      'also set at c.yml:3:19; the last definition wins',
     ])
     expect(reading.label).toBe('c.yml, sub/o.yml')
   })
@@ -391,7 +393,9 @@ describe('several files', () => {
       ]),
     )
     const reading = read({ ...texts, 'f30.yml': 'services: {a: {environment: {A: 1}}}' })
-    expect(reading.findings.some(({ text }) => text.startsWith('more than 500 files'))).toBe(true)
+    expect(
+      reading.findings.some(({ text }) => text.startsWith('include and extends refer to more than 500 files')),
+    ).toBe(true)
   })
 
   it('may have several documents', () => {
@@ -416,7 +420,7 @@ describe('secrets and configs', () => {
       ['secret', 'db', { kind: 'file', file: '/hub/c.yml' }, { value: 'x' }],
       ['name', 'app', { kind: 'file', file: '/hub/c.yml' }, { value: 'key=x\n' }],
     ])
-    expect(reading.found[0]?.notes[0]?.text).toContain('ends with a line end')
+    expect(reading.found[0]?.notes[0]?.text).toContain('ends with a newline')
     expect(reading.findings).toEqual([])
   })
 

@@ -33,22 +33,22 @@ describe('devcontainer.json', () => {
       ['C', ':9:24', 'z'],
     ])
     expect(found[1]?.notes.map(({ text }) => text)).toEqual([
-      'it holds what the environment of this command has for TOKEN',
+      'the value contains TOKEN from the environment of this command',
     ])
     expect(findings.map(({ code, text }) => [code, text])).toEqual([
       [
         'import-compose-differs',
-        'it has one value in .devcontainer/devcontainer.json (containerEnv), another in .devcontainer/devcontainer.json (remoteEnv)',
+        'the value differs between services: one value in .devcontainer/devcontainer.json (containerEnv), another in .devcontainer/devcontainer.json (remoteEnv)',
       ],
     ])
   })
 
   it.each([
-    ['"${localEnv:planted}"', 'does not have'],
+    ['"${localEnv:planted}"', 'environment variable that is not set'],
     ['"planted${containerEnv:PATH}"', 'editor'],
     ['"${planted}"', 'editor'],
     ['5', undefined],
-    ['["planted"]', 'no text'],
+    ['["planted"]', 'not a string'],
   ])('leaves out a value that is not fully known: %s', (value, said) => {
     const { found, findings } = read(`{"containerEnv": {"A": ${value}, "B": "1"}}`)
     expect(found.map(({ id }) => id)).toEqual(said === undefined ? ['A', 'B'] : ['B'])

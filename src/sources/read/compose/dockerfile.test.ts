@@ -59,7 +59,10 @@ describe('a Dockerfile', () => {
     const { found, findings } = read('FROM x as base\nENV A=1\nENV A=2\nFROM y\nENV A=3\n')
     expect(found.map(({ data }) => data.reveal()['value'])).toEqual(['2', '3'])
     expect(findings.map(({ code, text }) => [code, text])).toEqual([
-      ['import-compose-differs', 'it has one value in Dockerfile (stage base), another in Dockerfile (stage 1)'],
+      [
+        'import-compose-differs',
+        'the value differs between services: one value in Dockerfile (stage base), another in Dockerfile (stage 1)',
+      ],
     ])
   })
 

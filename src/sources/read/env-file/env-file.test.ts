@@ -78,7 +78,7 @@ describe('.env files', () => {
     const found = only(read('AIRFLOW_VAR_report_day=monday\n'))
     expect(found.id).toBe('report_day')
     expect(found.notes.map(({ text }) => text)).toEqual([
-      'Airflow looks for AIRFLOW_VAR_REPORT_DAY and never finds AIRFLOW_VAR_report_day',
+      'Airflow never reads AIRFLOW_VAR_report_day, because it looks for AIRFLOW_VAR_REPORT_DAY',
     ])
   })
 
@@ -114,7 +114,7 @@ describe('.env files', () => {
   it('give the last of several values, with a note', () => {
     const found = only(read('A=one\nA=two\n'))
     expect(found.data.reveal()).toEqual({ value: 'two' })
-    expect(found.notes.map(({ text }) => text)).toEqual(['.env also sets it in line 1; the last one wins'])
+    expect(found.notes.map(({ text }) => text)).toEqual(['also set in .env on line 1; the last definition wins'])
   })
 
   it("leave Airflow's own settings out, and name those that hold a secret", () => {
@@ -122,7 +122,7 @@ describe('.env files', () => {
       'AIRFLOW__CORE__FERNET_KEY=abc\nAIRFLOW__CORE__LOAD_EXAMPLES=False\nAIRFLOW__DATABASE__SQL_ALCHEMY_CONN_SECRET=conn\n',
     )
     expect(found).toEqual([])
-    expect(facts).toEqual(['3 settings of Airflow itself, left out'])
+    expect(facts).toEqual(['3 Airflow settings skipped'])
     expect(findings.map(({ severity, code, id }) => [severity, code, id])).toEqual([
       ['warning', 'import-setting-secret', 'AIRFLOW__CORE__FERNET_KEY'],
       ['warning', 'import-setting-backend', 'AIRFLOW__DATABASE__SQL_ALCHEMY_CONN_SECRET'],
@@ -191,9 +191,9 @@ describe('.env files', () => {
     const env = { get: (name: string) => (name === 'HOME_HOST' ? 'h' : undefined) }
     const { found } = readEnvFiles([file('A=${HOME_HOST}/${NOWHERE}\n')], { env })
     const notes = found[0]?.notes.map(({ text }) => text)
-    expect(notes).toContain('it holds what the environment of this command has for HOME_HOST')
+    expect(notes).toContain('the value contains HOME_HOST from the environment of this command')
     expect(notes).toContain(
-      'a ${…} in it is read as a variable that is set nowhere, and became nothing; in single quotes it is kept as it is written',
+      'a ${…} in the value refers to an unset variable and was replaced with an empty string; use single quotes to keep it as written',
     )
     expect(JSON.stringify(found)).not.toContain('NOWHERE')
   })
@@ -207,7 +207,7 @@ describe('.env files', () => {
   it('may have CR LF, and a fact says that a shell reads them otherwise', () => {
     const { found, facts } = read("A='1'\r\nB=2\r\n")
     expect(found.map(({ data }) => data.reveal()['value'])).toEqual(['1', '2'])
-    expect(facts).toEqual(['the lines of .env end in CR LF, which a shell reads as a part of each value'])
+    expect(facts).toEqual(['.env has CRLF line endings, so a shell would add a carriage return to each value'])
   })
 
   it('may hold 5 MB in one value', () => {
@@ -241,29 +241,29 @@ describe('dialects', () => {
   }
 
   it.each([
-    ['A=x#y', 'Node cuts the value at the #'],
-    ['A=`x`', 'Node reads backticks as quotes'],
-    ['A="${X}"', 'Node does not replace ${NAME}'],
-    [String.raw`A="a\tb"`, 'Node reads other escapes within quotes'],
-    [String.raw`A='it\'s'`, 'Node reads other escapes within quotes'],
-    ["'A B'=x", 'Node reads the quotes as a part of the name'],
+    ['A=x#y', 'Node treats the # and the rest of the value as a comment'],
+    ['A=`x`', 'Node treats backticks as quotes'],
+    ['A="${X}"', 'Node does not expand ${NAME}'],
+    [String.raw`A="a\tb"`, 'Node handles escapes inside quotes differently'],
+    [String.raw`A='it\'s'`, 'Node handles escapes inside quotes differently'],
+    ["'A B'=x", 'Node treats the quotes as part of the name'],
     ['A = x', 'a shell does not allow spaces'],
     ['A= x', 'a shell does not allow spaces'],
     ['A=two words', 'only the first word'],
-    ['A=a&b', 'a shell ends it before the first "&"'],
-    ['A=~/x', 'a shell replaces ~'],
-    ['A=a"b"', 'a shell interprets the quotes and backslashes in it'],
-    [String.raw`A="a\nb"`, 'a shell reads other escapes within quotes'],
-    ['a.b=x', 'a shell has no variable of this name'],
+    ['A=a&b', 'a shell would end the value at the first "&"'],
+    ['A=~/x', 'a shell would expand ~'],
+    ['A=a"b"', 'a shell would interpret the quotes and backslashes in the value'],
+    [String.raw`A="a\nb"`, 'a shell would handle escapes inside quotes differently'],
+    ['a.b=x', 'a shell does not allow this variable name'],
     ['A="$(date)"', 'a shell would run the command'],
     ['A=`date`', 'a shell would run the command'],
-    ['A="cost $USD"', 'Docker Compose also replaces $NAME without braces'],
-    ['A="cost $USD"', 'a shell also replaces $NAME without braces'],
-    ['A=a$$b', 'Docker Compose makes one $ of $$'],
-    [String.raw`A='a\\b'`, 'Docker Compose keeps'],
-    ['A=x\t# comment', 'Docker Compose reads another value'],
-    ['A/B=x', 'Docker Compose refuses the whole file'],
-    ["A='${X}'", 'python-dotenv also replaces ${NAME} within single quotes'],
+    ['A="cost $USD"', 'Docker Compose also expands $NAME without braces'],
+    ['A="cost $USD"', 'a shell also expands $NAME without braces'],
+    ['A=a$$b', 'Docker Compose turns $$ into a single $'],
+    [String.raw`A='a\\b'`, 'Docker Compose does not unescape'],
+    ['A=x\t# comment', 'Docker Compose reads a different value'],
+    ['A/B=x', 'Docker Compose rejects the whole file'],
+    ["A='${X}'", 'python-dotenv expands ${NAME} even inside single quotes'],
   ])('%s', (written, said) => {
     expect(notes(written)).toContain(said)
   })

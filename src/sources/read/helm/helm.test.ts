@@ -240,7 +240,7 @@ extraEnvFrom: |
     ])
     expect(reading.findings).toEqual([])
     expect(notes(reading)).toContain(
-      'the encoded text ends in a line break, which is imported too; echo without -n adds one',
+      'the decoded value ends with a newline, which is imported too (echo adds one unless you pass -n)',
     )
   })
 
@@ -414,7 +414,7 @@ secret: [{envName: A, secretName: s}]
       ['warning', 'import-helm-differs', 'values.yaml:1:30', 'B'],
       ['warning', 'import-helm-differs', 'values.yaml:2:19', 'B'],
     ])
-    expect(notes(reading)).toEqual(['it is also at values.yaml:1:53, with the same value'])
+    expect(notes(reading)).toEqual(['also set at values.yaml:1:53 with the same value'])
   })
 
   it('gives the last value of a list, or only a finding if a reference wins', () => {
@@ -445,7 +445,7 @@ config:
 env: [{name: AIRFLOW__CORE__FERNET_KEY, value: hunter2}]
 `)
     expect(reading.found).toEqual([])
-    expect(reading.facts).toEqual(['5 settings of Airflow itself, left out'])
+    expect(reading.facts).toEqual(['5 Airflow settings skipped'])
     expect(codes(reading)).toEqual([
       ['warning', 'import-setting-secret', 'values.yaml:6:33', 'data.metadataConnection.pass'],
       ['warning', 'import-setting-secret', 'values.yaml:1:1', 'fernetKey'],
@@ -466,12 +466,12 @@ describe('scalars without quotes', () => {
     ['Off', 'false', 'boolean'],
     ['TRUE', 'true', 'boolean'],
     ['true', 'true', undefined],
-    ['012', '10', 'in another way'],
-    ['08', '8', 'in another way'],
-    ['1_000', '1000', 'in another way'],
-    ['1.50', '1.5', 'in another way'],
+    ['012', '10', 'Helm reformats'],
+    ['08', '8', 'Helm reformats'],
+    ['1_000', '1000', 'Helm reformats'],
+    ['1.50', '1.5', 'Helm reformats'],
     ['100000', '100000', undefined],
-    ['1e3', '1000', 'in another way'],
+    ['1e3', '1000', 'Helm reformats'],
     ['1234567', '1234567', 'with an exponent'],
     ['0.00001', '0.00001', 'with an exponent'],
     ['9007199254740993', '9007199254740993', 'with an exponent'],
@@ -489,7 +489,7 @@ describe('scalars without quotes', () => {
   it.each(['yes', '012', '1234567'])('%s inside a text of YAML stays as it is written', (written) => {
     const reading = read(`extraEnv: |\n  - name: A\n    value: ${written}\n`)
     expect(only(reading).data.reveal()).toEqual({ value: written })
-    expect(notes(reading)).toEqual([expect.stringContaining('Kubernetes refuses')])
+    expect(notes(reading)).toEqual([expect.stringContaining('Kubernetes rejects')])
   })
 })
 

@@ -50,7 +50,7 @@ describe('manifests', () => {
     expect({ values, codes }).toEqual({ values: ['variable a a', 'name API_TOKEN b'], codes: [] })
     expect(found[0]?.origin.place).toMatchObject({
       kind: 'file',
-      instruction: expect.stringContaining('from its pods'),
+      instruction: expect.stringContaining('from the pods'),
     })
   })
 
@@ -133,7 +133,7 @@ describe('manifests', () => {
         'error import-helm-base64 AIRFLOW_VAR_BYTES',
         'warning import-helm-reference',
       ],
-      facts: ['4 Secrets of Kubernetes, Helm or Airflow itself, left out'],
+      facts: ['4 Secrets skipped (internal to Kubernetes, Helm or Airflow)'],
     })
   })
 

@@ -24,8 +24,8 @@ describe('a connection', () => {
       '{"conn_type":"http","host":"1.0","port":443,"extra":"{\\"id\\":12345678901234567890,\\"a\\":[1e3]}"}',
     )
     expect(notes).toEqual([
-      'normalised: "host" is not text and is stored as text',
-      'normalised: its extra is kept as a text: in an object its numbers would change',
+      'normalised: non-string fields are stored as strings: "host"',
+      'normalised: the extra is stored as a JSON string, because storing it as an object would change its numbers',
     ])
   })
 
@@ -34,8 +34,8 @@ describe('a connection', () => {
     const stored = form('connection', data)
     expect(stored.data).toEqual({ conn_type: 'postgres', port: 5432, extra: { a: 1 } })
     expect(stored.notes).toEqual([
-      'normalised: its type is read as postgres',
-      'normalised: its port is text and is stored as a number, as Airflow reads it',
+      'normalised: the type is read as postgres',
+      'normalised: the port is converted from a string to a number, as Airflow does',
     ])
   })
 
@@ -50,8 +50,8 @@ describe('a connection', () => {
       schema: 's',
       extra: { a: 'b' },
     })
-    expect(stored.notes?.[0]).toContain('"note" beside conn_uri')
-    expect(stored.notes?.[1]).toMatch(/^lossy: it is a URI, which has no description/)
+    expect(stored.notes?.[0]).toContain('"note" not imported: Airflow ignores all other fields when conn_uri is set')
+    expect(stored.notes?.[1]).toMatch(/^lossy: the connection is a URI, which cannot have a description/)
     expect(form('connection', { uri: 'http://h/' }).data).toEqual({ conn_type: 'http', host: 'h' })
     expect(form('connection', { conn_uri: '{"conn_type": "http"}' }).data).toEqual({ conn_type: 'http' })
   })
@@ -60,7 +60,9 @@ describe('a connection', () => {
     const stored = form('connection', { conn_type: 'http', owner: 'planted-owner', conn_uri: '' })
     expect(stored.data).toEqual({ conn_type: 'http' })
     expect(stored.notes).toHaveLength(1)
-    expect(stored.notes?.[0]).toMatch(/^kept-aside: "owner", "conn_uri" is no field .* Airflow loses/)
+    expect(stored.notes?.[0]).toMatch(
+      /^kept-aside: "owner", "conn_uri" not imported: unknown connection fields make Airflow fail to load/,
+    )
     expect(stored.notes?.[0]).not.toContain('planted')
   })
 
@@ -83,7 +85,9 @@ describe('a connection', () => {
   it.each(['{"id": 12345678901234567890}', '{"timeout": 1.0}'])('keeps %s as the text of its extra', (extra) => {
     expect(form('connection', { conn_type: 'http', extra })).toEqual({
       data: { conn_type: 'http', extra },
-      notes: ['normalised: its extra is kept as a text: in an object its numbers would change'],
+      notes: [
+        'normalised: the extra is stored as a JSON string, because storing it as an object would change its numbers',
+      ],
     })
   })
 
@@ -135,7 +139,7 @@ describe('an extra in a URI', () => {
     const extra = '{"id": 12345678901234567890}'
     const { data, notes } = form('connection', { [key]: `http://h/?__extra__=${encodeURIComponent(extra)}` })
     expect(data).toEqual({ conn_type: 'http', host: 'h', extra })
-    expect(notes?.at(-1)).toContain('its extra is kept as a text')
+    expect(notes?.at(-1)).toContain('the extra is stored as a JSON string')
   })
 })
 
@@ -148,7 +152,9 @@ describe('a variable', () => {
   it('of another type becomes text that Airflow can hand out', () => {
     const stored = form('variable', { value: { a: 1 }, owner: 'planted' })
     expect(stored.data).toEqual({ value: '{"a":1}' })
-    expect(stored.notes?.join()).toMatch(/"owner" beside value.*stored as JSON text/)
+    expect(stored.notes?.join()).toMatch(
+      /"owner" not imported: Airflow reads only the "value" key.*stored as a JSON string/,
+    )
     expect(stored.notes?.join()).not.toContain('planted')
     expect(readStoredVariable(sensitive(stored.data ?? {})).kind).toBe('variable')
   })

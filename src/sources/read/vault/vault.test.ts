@@ -128,10 +128,14 @@ describe('KV version 2', () => {
     expect(connection?.origin.place).toEqual({ kind: 'vault', path: 'airflow/connections/db', version: 3 })
     const older = history.get('airflow/connections/db')
     expect(older?.map(({ version, data }) => [version, data.reveal()['host']])).toEqual([[1, '1']])
-    expect(connection?.notes.map(({ text }) => text)).toEqual(['version 2 is deleted or destroyed, and not imported'])
+    expect(connection?.notes.map(({ text }) => text)).toEqual([
+      'version 2 is deleted or destroyed and will not be imported',
+    ])
     const variable = found.find(({ id }) => id === 'v')
     expect(history.get('airflow/variables/v')?.map(({ version }) => version)).toEqual([1])
-    expect(variable?.notes.map(({ text }) => text)).toContain('version 2 is not readable for Airflow, and not imported')
+    expect(variable?.notes.map(({ text }) => text)).toContain(
+      'version 2 is unreadable by Airflow and will not be imported',
+    )
     expect(history.size).toBe(2)
   })
 
@@ -145,7 +149,9 @@ describe('KV version 2', () => {
     const { found } = await read()
     const variable = found.find(({ id }) => id === 'v')
     expect(variable).toMatchObject({ description: 'about v', customMetadata: { description: 'about v', extra: 'e' } })
-    expect(variable?.notes.map(({ text }) => text).join()).toContain('"owner" uses keys of Plenum itself')
+    expect(variable?.notes.map(({ text }) => text).join()).toContain(
+      '"owner" is not imported, because Plenum reserves these keys',
+    )
     expect(found.find(({ id }) => id === 'db')?.customMetadata).toEqual({ team: 't' })
   })
 
@@ -153,7 +159,7 @@ describe('KV version 2', () => {
     const { found } = await read()
     const lost = found.find(({ id }) => id === 'lost')
     expect(lost?.notes.map(({ kind }) => kind)).toEqual(['normalised', 'lossy'])
-    expect(lost?.notes[0]?.text).toContain('it lies at secret/secret/airflow/connections/lost')
+    expect(lost?.notes[0]?.text).toContain('the path secret/secret/airflow/connections/lost has an extra')
   })
 
   it('reads one folder, or one secret', async () => {
@@ -178,7 +184,7 @@ describe('KV version 2', () => {
       'import-vault-folder secret/denied/',
       'import-vault-form secret/airflow/connections/broken',
     ])
-    expect(reading.facts.join()).toContain('may not read the metadata of 6')
+    expect(reading.facts.join()).toContain('cannot read the metadata of 6')
     expect(reading.history.size).toBe(0)
     await client.close()
   })
