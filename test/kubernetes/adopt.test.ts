@@ -56,7 +56,7 @@ it('edits the last file, leaves a shared one alone, and can be repeated and undo
   }
   const { cwd, read, adopt } = repository('layers', files)
   const first = await adopt(...NEW, '--release', 'etl', '--all')
-  expect(first).toMatchObject({ status: 0, said: expect.stringContaining('still in a file too: base') })
+  expect(first).toMatchObject({ status: 0, said: expect.stringContaining('but also still in a file: base') })
   expect(first.said).toContain(
     'install etl apache-airflow/airflow -n airflow -f helm/values.yaml -f helm/values-prod.yaml',
   )
@@ -70,10 +70,13 @@ it('edits the last file, leaves a shared one alone, and can be repeated and undo
   expect(wired).toMatch(/^# Plenum takes the release from this line: helm upgrade --install etl /m)
   const write = (text: string) => writeFileSync(join(cwd, 'helm/values-prod.yaml'), text)
   write(`${wired}airflowVersion: "2.11.2"\n`)
-  expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('the values have Airflow 2.11.2') })
+  expect(await adopt()).toMatchObject({
+    status: 1,
+    said: expect.stringContaining('the chart values specify Airflow 2.11.2'),
+  })
   const edited = wired.replace('readOnly: true', 'readOnly: false')
   write(edited)
-  expect(await adopt('--undo')).toMatchObject({ status: 1, said: expect.stringContaining('no file was changed') })
+  expect(await adopt('--undo')).toMatchObject({ status: 1, said: expect.stringContaining('no files were changed') })
   expect(read('helm/values-prod.yaml')).toBe(edited)
   write(wired)
   expect((await adopt('--undo')).status).toBe(0)
@@ -114,7 +117,7 @@ it('keeps a team out of the central pattern, and does not call a lookup that wou
     'values.yaml': HEAD.replace('Celery', 'Local'),
     'dags/cranes/a.py': 'from airflow.sdk import DAG, Variable\nwith DAG(Variable.get("day")): pass\n',
   })
-  expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('teams cannot be apart') })
+  expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('teams cannot be isolated') })
   writeFileSync(join(cwd, 'values.yaml'), HEAD)
   expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('day, for the DAG processor') })
   expect(parse(read('values.yaml')).workers.celery.sets[0].serviceAccount.name).toBe('team-cranes')
@@ -137,7 +140,7 @@ it('keeps environments apart, and follows a hub that gains a team', async () => 
   expect((await adopt(...flags, '--namespace', 'other')).said).toContain('which would be locked out')
   await adopt(...flags)
   expect(read('values.yaml')).toBe(wired)
-  expect((await adopt(...NEW, '-e', 'staging')).said).toContain('the environment prod has the same Vault')
+  expect((await adopt(...NEW, '-e', 'staging')).said).toContain('environment prod already uses this Vault')
 
   mkdirSync(join(cwd, 'dags/trucks'))
   write('dags/trucks/a.py', dag('trucks_key'))
@@ -145,13 +148,13 @@ it('keeps environments apart, and follows a hub that gains a team', async () => 
   write('values.yaml', `${wired}${secret}extraEnv: |\n  - { name: AIRFLOW_VAR_TRUCKS_KEY, value: made-up-7Hq2xP }\n`)
   const { status, said } = await adopt(...flags)
   expect(status).toBe(1)
-  expect(said).toMatch(/Every team's workers get ships_api[^]*Pods would not find region/)
+  expect(said).toMatch(/Every team's workers receive ships_api[^]*Pods would not find region/)
   expect(parse(read('values.yaml')).workers.celery.sets.at(-1)).toMatchObject({
     name: 'trucks',
     env: { 0: { name: 'A' } },
   })
   write('values.yaml', read('values.yaml').replace('value: a', 'value: b'))
-  expect((await adopt()).said).toContain("The teams' workers do not get A")
+  expect((await adopt()).said).toContain("The teams' workers do not get the same A")
 })
 
 it("does not give another environment's release this Vault", async () => {
@@ -163,7 +166,10 @@ it("does not give another environment's release this Vault", async () => {
     'plenum.yaml': hubOf('theirs', environments, '{ theirs: {} }'),
     'values.yaml': values,
   })
-  expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('reads the Vault of staging') })
+  expect(await adopt()).toMatchObject({
+    status: 1,
+    said: expect.stringContaining('points to the Vault of environment staging'),
+  })
   expect(read('values.yaml')).toBe(values)
 })
 
@@ -175,7 +181,9 @@ it('prints the script that a Vault lacks, and changes nothing', async () => {
     'plenum.yaml': hubOf('unready', environments, '{ unready: {} }'),
     'values.yaml': values,
   })
-  const said = expect.stringMatching(/^# For the administrator[^]*vault auth enable[^]*auth\/absent is not enabled/)
+  const said = expect.stringMatching(
+    /^# Commands for the Vault administrator[^]*vault auth enable[^]*auth\/absent is not enabled/,
+  )
   expect(await adopt()).toMatchObject({ status: 1, said })
   expect(read('plenum.yaml')).not.toContain('external')
   expect(read('values.yaml')).toBe(values)
@@ -193,18 +201,22 @@ it('keeps the wiring that release 8d26a88 wrote', async () => {
 })
 
 it.for([
-  ['another backend', `${HEAD}config: { secrets: { backend: own.Backend } }\n`, 'config.secrets.backend sets another'],
+  [
+    'another backend',
+    `${HEAD}config: { secrets: { backend: own.Backend } }\n`,
+    'config.secrets.backend configures another',
+  ],
   [
     'a backend in a text',
     `${HEAD}extraEnv: |\n  - { name: AIRFLOW__SECRETS__BACKEND, value: x }\n`,
-    'extraEnv sets another',
+    'extraEnv configures another',
   ],
   [
     'its own pod template',
     `${HEAD.replace('Celery', 'Kubernetes')}podTemplate: 'kind: Pod'\n`,
-    'a template of your own',
+    'use a custom pod template',
   ],
-  ['an old chart', `# helm install af a/airflow --version 1.8.0 -f values.yaml\n${HEAD}`, 'need 1.9.0'],
+  ['an old chart', `# helm install af a/airflow --version 1.8.0 -f values.yaml\n${HEAD}`, 'require 1.9.0'],
   ['another chart', 'executor: CeleryExecutor\nworker: { replicaCount: 1 }\n', 'plenum airflow config patch'],
   ['an unknown image', `${HEAD}defaultAirflowRepository: ours/etl\n`, '--provider VERSION'],
 ] as const)('leaves the values as they are with %s', async ([name, head, message]) => {
@@ -220,9 +232,12 @@ it('writes nothing for a call that does not fit', async () => {
   expect(await adopt(...NEW)).toMatchObject({ status: 2, said: expect.stringContaining('--airflow-version') })
   expect((await adopt(...NEW, '--airflow-version', '3.3', '--release', 'a b')).status).toBe(2)
   expect((await adopt('--vault-address', 'https://me:7Hq2xP@127.0.0.1:1')).status).toBe(2)
-  expect((await adopt(...NEW, '--airflow-version', '3.3', '--teams', 'apart')).said).toContain('two teams or more')
+  expect((await adopt(...NEW, '--airflow-version', '3.3', '--teams', 'apart')).said).toContain('at least two teams')
   writeFileSync(join(cwd, 'values.yaml'), `${HEAD}tag: {{ .Values.tag }}\n`)
-  expect(await adopt(...NEW)).toMatchObject({ status: 1, said: expect.stringContaining('is not one YAML mapping') })
+  expect(await adopt(...NEW)).toMatchObject({
+    status: 1,
+    said: expect.stringContaining('is not a single YAML mapping'),
+  })
   expect(readdirSync(cwd)).toEqual(['dags', 'values.yaml'])
 })
 
@@ -231,6 +246,6 @@ it('does not call a Vault on loopback adopted, and moves no value that component
   const { read, adopt } = repository('loopback', { 'values.yaml': HEAD + env('twice') + scheduler })
   const { status, said } = await adopt('--vault-address', address)
   expect(status).toBe(1)
-  expect(said).toMatch(/Pods do not reach[^]*a lookup would change: twice/)
+  expect(said).toMatch(/Pods cannot reach[^]*a lookup's result would change: twice/)
   expect(read('values.yaml')).toContain(env('twice'))
 })

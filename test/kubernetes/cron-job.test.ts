@@ -105,7 +105,7 @@ describe('a CronJob with its own service account', () => {
     const typo = await plenum(`backup ${flags} ${JOB}s`)
     expect([typo.status, typo.stderr]).toEqual([
       1,
-      expect.stringMatching(/admits the account jobs\/[^]*--replace-role/),
+      expect.stringMatching(/is bound to the account jobs\/[^]*--replace-role/),
     ])
     expect(readFileSync(c.at(`schedule/${BACKUP}.yaml`), 'utf8')).not.toContain('jobss')
     const ran = await runPod(pod, 'backup-pod')
@@ -157,8 +157,11 @@ describe('a CronJob with its own service account', () => {
 
     expect(await plenum('revoke rotate --yes')).toMatchObject({ stderr: expect.not.stringContaining('error') })
     const revoked = await runPod(pod, 'rotate-pod')
-    expect([revoked.status, revoked.stderr]).toEqual([1, expect.stringContaining('as after `plenum revoke rotate')])
-    expect(revoked.stderr).not.toContain("operator's next")
+    expect([revoked.status, revoked.stderr]).toEqual([
+      1,
+      expect.stringContaining('possibly through `plenum revoke rotate'),
+    ])
+    expect(revoked.stderr).not.toContain('as the operator')
   })
 })
 
@@ -184,7 +187,7 @@ it("serves a lookup from the sidecar of the chart's worker", async ({ skip }) =>
   const { env, args } = await prepareContainer(cluster, 'airflow', { spec }, c.at('worker-pod'), agent.name)
   const started = startPlenum(args, { env })
   onTestFinished(async () => void (started.child.kill(), await started.ended))
-  await expect.poll(() => started.stderr(), { timeout: 60_000 }).toContain('serves')
+  await expect.poll(() => started.stderr(), { timeout: 60_000 }).toContain('serving')
   execFileSync(process.execPath, agent.startupProbe.exec.command.slice(1))
 
   const variable = spec.containers[0].env.find(({ name }: Manifest) => name === 'AIRFLOW__SECRETS__BACKEND_KWARGS')

@@ -185,7 +185,7 @@ describe.sequential('docs/kubernetes.md', () => {
     expect(UNTESTED).toEqual([])
     const said = await shell(ADOPT)
     expect(said).toContain('Adopted.')
-    expect(said).toMatch(/one triggerer .* read shared entries only.* Shared now: region/)
+    expect(said).toMatch(/one triggerer .* can read only shared entries.* Currently shared: region/)
     const text = read('deploy/values.yaml')
     expect(text).toMatch(/^# Our Airflow\n/)
     expect(text + read('plenum.yaml')).not.toMatch(new RegExp(`7Hq2xP|9Kd4wQ|${work}`))

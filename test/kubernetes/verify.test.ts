@@ -148,12 +148,12 @@ it('prints a script that sets the methods up, and leaves them alone the second t
   declare('admin')
   const { stderr, stdout, status } = await run(HELM, { VAULT_TOKEN: '' })
   expect([status, stdout.includes('vault auth')]).toEqual([0, false])
-  expect(stderr).toContain('cannot tell whether auth/admin-kubernetes is set up')
-  const script = /^# For the administrator[^]*^fi$/m.exec(stderr)?.[0]
+  expect(stderr).toContain('could not check whether auth/admin-kubernetes is set up')
+  const script = /^# Commands for the Vault administrator[^]*^fi$/m.exec(stderr)?.[0]
   const [first] = await Promise.all([runScript(script), fillReviewerSecret()])
   expect(first.stdout + first.stderr).not.toMatch(ANY_JWT)
   await logsIn('admin')
-  expect((await runScript(script)).stdout.match(/left as it is/g)).toHaveLength(2)
+  expect((await runScript(script)).stdout.match(/was not changed/g)).toHaveLength(2)
 })
 
 it('takes no reviewer to a Vault that is said to run in the cluster', async () => {
@@ -168,13 +168,13 @@ it('sets the methods up with --setup, and never overwrites a configuration', asy
   declare('own')
   const first = await run([...HELM, '--setup', '--kube-context', 'test'])
   expect(first.status, first.said).toBe(0)
-  expect(first.stderr).toContain('Logins fail once the cluster rotates its keys')
+  expect(first.stderr).toContain('When the cluster rotates its keys, logins will fail')
   await logsIn('own')
   const configs = [await configOf('own-kubernetes'), await configOf('own-jwt')]
   expect(configs).toEqual([await configOf('admin-kubernetes'), await configOf('admin-jwt')])
 
   const again = await run([...HELM, '--setup', '--kubectl', '--kubernetes-host', 'https://127.0.0.1:1'])
-  expect([again.status, again.stderr.match(/left as it is/g)?.length]).toEqual([0, 2])
+  expect([again.status, again.stderr.match(/was not changed/g)?.length]).toEqual([0, 2])
   expect([await configOf('own-kubernetes'), await configOf('own-jwt')]).toEqual(configs)
   expect((await run(HELM)).stderr).not.toContain('auth/')
 })
@@ -194,7 +194,7 @@ it('repairs a deleted binding and outdated keys with --reconfigure, after a conf
 
   declare('admin')
   const { stderr } = await run([...HELM, '--reconfigure'])
-  await runScript(/^# For the administrator[^]*^}$/m.exec(stderr)?.[0])
+  await runScript(/^# Commands for the Vault administrator[^]*^}$/m.exec(stderr)?.[0])
   await logsIn('admin')
   declare('own')
 })
@@ -209,9 +209,9 @@ async function install(values: string, ...sets: readonly string[]): Promise<void
 it('says what keeps it from the cluster, and runs no kubectl without the flag', async () => {
   const up = await run(['up', '--yes'])
   expect(up.status, up.said).toBe(0)
-  expect(up.said).toContain('but what is shared (2 not tried)')
+  expect(up.said).toContain('only their own and shared entries (2 not tested)')
   const plain = await run(['verify'])
-  expect([plain.status, plain.said.includes('cannot be read here')]).toEqual([1, true])
+  expect([plain.status, /cannot read \S+ on this machine/.test(plain.said)]).toEqual([1, true])
   for (const [env, said] of [
     [{ PATH: place.home }, 'kubectl-missing'],
     [{ KUBECONFIG: await kubeconfigWith({ server: `https://127.0.0.1:${await freePort()}` }) }, 'was refused'],
@@ -227,13 +227,13 @@ it('says what keeps it from the cluster, and runs no kubectl without the flag', 
 it('fails for a release that is not upgraded yet', async () => {
   await install('{}')
   const { said, status } = await run(['verify', '--kubectl'])
-  expect(said).toMatch(/x workload +airflow-scheduler +has none of Plenum's settings/)
-  expect(said).toMatch(/x role +plenum-quay-team-cranes +no worker of the release uses it/)
+  expect(said).toMatch(/x workload +airflow-scheduler +the container has none of Plenum's settings/)
+  expect(said).toMatch(/x role +plenum-quay-team-cranes +no worker in the release uses this role/)
   expect(said).toMatch(
-    /! role +plenum-quay-team-docks +names accounts that do not exist: airflow\/airflow-worker-docks/,
+    /! role +plenum-quay-team-docks +the role lists service accounts that do not exist: airflow\/airflow-worker-docks/,
   )
-  expect(said).toMatch(/! role +plenum-quay-team-docks +its rights were not tried .*not found/)
-  expect(said).toMatch(/! account +airflow\/airflow-triggerer +runs DAG code and may create pods/)
+  expect(said).toMatch(/! role +plenum-quay-team-docks +permissions were not tested .*not found/)
+  expect(said).toMatch(/! account +airflow\/airflow-triggerer +runs DAG code and is allowed to create pods/)
   expect(status).toBe(1)
 })
 
@@ -256,7 +256,7 @@ it('passes the upgraded release, with every role, and leaves no token on disk', 
   expect([ok, status], said).toEqual([true, 0])
 
   const real = await run(['verify', '--kubectl', '--project', 'cranes', '--airflow', pythonOf('3.3')])
-  expect(real.said).toMatch(/([1-9]) of \1 look-ups give the same result in the real VaultBackend/)
+  expect(real.said).toMatch(/([1-9]) of \1 lookups return the same result in the real VaultBackend/)
   expect(real.status, real.said).toBe(0)
   const files = [place.hub, place.home].flatMap((folder) =>
     readdirSync(folder, { recursive: true, withFileTypes: true }),
@@ -269,7 +269,7 @@ it('empties the source of an import once the role itself has read the entry', as
   const source = join(place.hub, 'old.env')
   writeFileSync(source, `AIRFLOW_VAR_OLD_KEY=${PASSWORD}\n`)
   const call = ['import', 'env-file', source, '--project', 'cranes', '--yes', '--kubectl']
-  expect((await run(call)).said).toContain('1 of 1 object arrives')
+  expect((await run(call)).said).toContain('1 of 1 entry read back from Vault')
   const finished = await run([...call, '--finish'])
   expect(finished.status, finished.said).toBe(0)
   expect(readFileSync(source, 'utf8')).not.toContain(PASSWORD)
@@ -288,15 +288,15 @@ it('fails for a hidden option, a wrong role, an account that is not admitted, an
   await vault.request('POST', 'auth/own-kubernetes/role/plenum-quay-team-cranes', { body })
   const { said, status } = await run(['verify', '--kubectl'])
   for (const line of [
-    /x workload +airflow-scheduler +AIRFLOW__CORE__FERNET_KEY hides the option core.fernet_key in Vault; the values differ/,
-    /x workload +airflow-worker-cranes +has the settings of role plenum-quay-airflow-shared instead of plenum-quay-team-cranes/,
-    /x workload +airflow-triggerer +role plenum-quay-airflow-shared does not admit its account/,
-    /x account +airflow\/airflow-migrate-database-job +role plenum-quay-airflow-shared does not admit it/,
+    /x workload +airflow-scheduler +AIRFLOW__CORE__FERNET_KEY overrides the option core.fernet_key in Vault \(the values differ\)/,
+    /x workload +airflow-worker-cranes +the settings are for role plenum-quay-airflow-shared, expected plenum-quay-team-cranes/,
+    /x workload +airflow-triggerer +role plenum-quay-airflow-shared does not accept the workload's service account/,
+    /x account +airflow\/airflow-migrate-database-job +role plenum-quay-airflow-shared does not accept this service account/,
     /x account +airflow\/airflow-worker +can log in as plenum-quay-team-cranes/,
     /x account +airflow\/airflow-worker-docks +can log in as plenum-quay-team-cranes/,
-    /x role +plenum-quay-team-cranes +the task policy .* lacks its current settings/,
-    /! workload +airflow-scheduler +cannot read its pod_template_file/,
-    /! account +airflow\/airflow-worker-docks +belongs to team docks, and role plenum-quay-airflow-shared admits it too/,
+    /x role +plenum-quay-team-cranes +the task policy .* does not have this role's current settings/,
+    /! workload +airflow-scheduler +could not read the scheduler's pod_template_file/,
+    /! account +airflow\/airflow-worker-docks +this service account belongs to team docks, but role plenum-quay-airflow-shared also accepts it/,
   ])
     expect(said).toMatch(line)
   expect(status).toBe(1)

@@ -90,7 +90,7 @@ describe('a rehearsal', () => {
     const own = at('taken')
     onTestFinished(async () => void (await Promise.all([other.stop(), stopRehearsal(own)])))
     writeClusterFiles(await planClusterFiles({ ...own, node }))
-    await expect(startRehearsal(own, silent)).rejects.toThrow(/bao-1 did not come up.*address already in use/)
+    await expect(startRehearsal(own, silent)).rejects.toThrow(/bao-1 failed to start.*address already in use/)
     writeFileSync(join(own.dir, 'bao-1/server.pid'), readFileSync(join(other.folder.path, 'bao-1/server.pid')))
     expect(await stopRehearsal(own)).toMatchObject([{ changed: false }])
     await other.kill('bao-1')
@@ -128,13 +128,13 @@ describe('renewing certificates', () => {
 
     const second = read('bao-2/node.pem')
     const losing = 'cp "$PLENUM_NODE_FOLDER/node.pem.before" "$PLENUM_NODE_FOLDER/node.pem"'
-    expect(await renew({ force: true, deploy: losing, wait: 100 })).toMatch(/^bao-1 does not serve/)
-    expect(await renew({ force: true, deploy: 'exit 7' })).toBe('the command of --deploy ended with 7 for bao-1')
+    expect(await renew({ force: true, deploy: losing, wait: 100 })).toMatch(/^bao-1 is not serving/)
+    expect(await renew({ force: true, deploy: 'exit 7' })).toBe('the --deploy command for bao-1 failed with 7')
     expect(read('bao-2/node.pem')).toBe(second)
     const deploy = 'kill -HUP "$(cat "$PLENUM_NODE_FOLDER/server.pid")"'
     expect((await renewCertificates(folder, { deploy })).nodes).toHaveLength(3)
 
     await nodes.kill('bao-2')
-    expect(await renew({ force: true })).toMatch(/^bao-1,bao-3,bao-2 does not answer/)
+    expect(await renew({ force: true })).toMatch(/^bao-1,bao-3,bao-2 is not responding/)
   })
 })

@@ -173,7 +173,7 @@ describe('a node with Shamir shares', () => {
     const { status, stdout } = await c.run('status')
     expect(status).toBe(0)
     expect(stdout).toMatch(
-      /active, [\d.]+, certificate until \d{4}[^]*bao-1 {2}votes[^]*ci {2}valid, until[^]*backup +none/,
+      /active, [\d.]+, certificate expires \d{4}[^]*bao-1 {2}voter[^]*ci {2}valid, expires[^]*backup +none/,
     )
   })
 
@@ -225,7 +225,7 @@ describe('a node with Shamir shares', () => {
     expect(await failureOf(newRootToken(c.hub, { ...c.how(), shares }))).toMatch(/^unseal-shares.*refuses/)
     vi.stubEnv('VAULT_TOKEN', (await newRootToken(c.hub, c.how())).reveal())
     await c.ask((client) => writePolicy(client, 'cluster-admin', 'path "*" { capabilities = ["read"] }'))
-    expect(await failureOf(hardenCluster(c.hub, c.how()))).toMatch(/the root token stays/)
+    expect(await failureOf(hardenCluster(c.hub, c.how()))).toMatch(/the root token was not revoked/)
     expect((await clusterStatus(c.hub, c.how())).rootTokens).toBe(1)
     await c.ask((client) => deletePolicy(client, 'cluster-admin'))
     expect((await hardenCluster(c.hub, c.how())).rootEnded).toBe(true)

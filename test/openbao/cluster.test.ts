@@ -96,7 +96,7 @@ it('a hub that names the nodes goes on with another one when the active node is 
   declare(800, { address, other_addresses: others, airflow_address })
   try {
     const [said] = await Promise.all([run('up', '--yes'), sleep(1500).then(() => cluster.killLeader())])
-    expect(said).not.toContain('the address of one node')
+    expect(said).not.toContain('connects to a single node')
   } finally {
     await cluster.heal()
   }
@@ -105,7 +105,7 @@ it('a hub that names the nodes goes on with another one when the active node is 
 
 it('says that Airflow would be given the address of one node', async () => {
   declare(800, { address: cluster.nodes[1] })
-  expect(await run('up', '--yes')).toContain(`Airflow is given ${cluster.nodes[1]}, the address of one node`)
+  expect(await run('up', '--yes')).toContain(`Airflow connects to a single node, ${cluster.nodes[1]},`)
 })
 
 it('reads what it has just written from standbys that are behind and do not say so', async () => {

@@ -103,14 +103,14 @@ it('leaves nothing on the lost machine that works, and keeps Airflow signed in m
   const revoked = said['revoke admin --since 30d --audit-log node-logs']
   expect(revoked).toMatch(/^ {2}airflow .* issued by person:admin on /m)
   expect(revoked).toMatch(/^ {2}airflow .* issued by token:root on old-laptop$/m)
-  expect(revoked).toContain('end the one-time link that admin made for carol')
-  expect(revoked).toMatch(/link for dave, which was used.*they know the password.*people link dave/)
+  expect(revoked).toContain('revoke the invite link that admin created for carol')
+  expect(revoked).toMatch(/link for dave, which has since been used.*they know the password.*people link dave/)
   expect(revoked).not.toContain('erin')
   expect([await signsIn('carol', carol), await signsIn('dave', SECOND)]).toEqual([false, true])
   const replaced = await invite('link dave')
   await invite('link dave')
   expect([await signsIn('dave', SECOND), await signsIn('dave', replaced)]).toEqual([false, false])
-  expect(said['people remove admin']).not.toContain('keep working')
+  expect(said['people remove admin']).not.toContain('remain valid')
   expect(said['credentials retire --issuer admin']).not.toContain('may lock')
   for (let tries = 0; tries < 6; tries += 1) await works('auth/approle/login', lost.airflow)
   expect(said['credentials']).toMatch(/^airflow .* person:second on /m)
@@ -205,7 +205,10 @@ it('shows the leader and the nodes that are left while the CA is replaced, and s
   await expect.poll(look, settled).toEqual(left('active old', 'standby', 'standby old'))
   await c.restart('bao-3')
   await expect.poll(look, settled).toEqual(left('active old', 'standby', 'standby'))
-  expect(await c.run('status')).toMatchObject({ status: 1, stdout: expect.stringMatching(/active, .*of the old CA/) })
+  expect(await c.run('status')).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/active, .*signed by the old CA/),
+  })
 
   // A client that trusts both CAs refuses no node.
   writeFileSync(c.at('both.pem'), read('ca.pem.before') + read('ca.pem'))

@@ -242,7 +242,7 @@ it('sees a sync that is away', async () => {
   syncPort = await freePort()
   const monitor = watchSync()
   expect(await look(monitor)).toEqual(['CheckFailed sync'])
-  await synced.start(tables, '--listen', String(syncPort)).untilSaid(/following/)
+  await synced.start(tables, '--listen', String(syncPort)).untilSaid(/watching for changes/)
   await expect.poll(() => look(monitor), PATIENT).toEqual([])
 })
 
@@ -316,7 +316,7 @@ it('sees a restore that has not shut out what was revoked', async () => {
 
 it('sees a proof that fails, and keeps that alert while the node is sealed or gone', async () => {
   vi.stubEnv('PLENUM_OPENBAO', c.at('plenum.yaml'))
-  await expect(plenum.proveBackup(hub, backups())).rejects.toThrow('did not come up')
+  await expect(plenum.proveBackup(hub, backups())).rejects.toThrow('failed to start')
   const monitor = watch({ skip: ['audit'] })
   expect(await look(monitor)).toEqual(['BackupProofFailed', 'BackupUnproven'])
   vi.stubEnv('VAULT_MAX_RETRIES', '0')

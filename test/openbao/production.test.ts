@@ -225,7 +225,7 @@ it('keeps the copies whole through log rotation, and reports one that could not 
 
   await on(nodes[2], 'sed -i.before /audit-logs/d .ssh/authorized_keys')
   await shell(fetchLogs, 1)
-  const marker = `${nodes[2]?.address}/audit.log.0 has lines that cannot be read`
+  const marker = `${nodes[2]?.address}/audit.log.0 has unreadable lines`
   for (const check of [shortReview, monitor]) expect(await shell(check, 1)).toContain(marker)
   const report = await shell(`set +e\n${drill}`)
   expect(report).toContain(marker)

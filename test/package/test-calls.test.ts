@@ -12,7 +12,7 @@ projects:
 
 it('responds to bad calls without quoting them, and goes on', async () => {
   const calls = new Calls(() => HUB)
-  expect(await calls.respond('{"password": hunter2')).toEqual({ error: 'the call is not JSON' })
+  expect(await calls.respond('{"password": hunter2')).toEqual({ error: 'the call is not valid JSON' })
   expect(await calls.respond('{"call": "hunter2"}')).toEqual({ error: expect.not.stringContaining('hunter2') })
   expect(await calls.respond('{"call": "env"}')).toEqual({ error: 'no server is running: call `start` first' })
 })

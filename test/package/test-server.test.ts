@@ -169,7 +169,7 @@ describe('a hub in a test server', () => {
   it('names everything that is wrong with a hub, and where a hub was looked for', async () => {
     await expect(startTestServer({ hub: 'version: 1\nhub: x\nprojects: {}\nodd: 1\n' })).rejects.toMatchObject({
       code: 'testing-hub',
-      message: expect.stringMatching(/airflow[^]*this key is not known|this key is not known[^]*airflow/),
+      message: expect.stringMatching(/airflow[^]*unknown key|unknown key[^]*airflow/),
     })
     await expect(startTestServer({ hub: 'nowhere/plenum.yaml' })).rejects.toMatchObject({
       code: 'testing-hub',

@@ -123,7 +123,7 @@ describe('TLS', () => {
   })
 
   it('requires a client certificate from its authority, where that is configured', async () => {
-    const { address } = await start([tls({ clientCertificate: 'require', clientAuthority: other.certificate })])
+    const { address } = await start([tls({ clientCertificate: 'require', clientCa: other.certificate })])
     expect((await ask(address, 'sys/init', { tls: { cert: other.certificate, key: other.key } })).status).toBe(200)
     await expect(ask(address, 'sys/init')).rejects.toBeInstanceOf(Error)
     await expect(ask(address, 'sys/init', { tls: { cert: own.certificate, key: own.key } })).rejects.toBeInstanceOf(

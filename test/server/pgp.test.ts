@@ -79,11 +79,13 @@ describe('sys/init with PGP keys', () => {
     )
     expect(await init({ pgp_keys: [ada.base64, 'keybase:bob'] })).toEqual(
       refused(
-        `${start}error decoding given PGP key: key 2 of 2 is neither base64 of a binary public key nor an armoured one`,
+        `${start}error decoding given PGP key: key 2 of 2 is neither a base64-encoded nor an ASCII-armoured public key`,
       ),
     )
     expect(await init({ root_token_pgp_key: ada.secret.armor() })).toEqual(
-      refused('error parsing given PGP key: it is a private key: give its public one, and keep this to yourself'),
+      refused(
+        'error parsing given PGP key: it is a private key: pass the public key instead, and keep the private key secret',
+      ),
     )
     expect((await ask('GET', 'sys/init')).json).toEqual({ initialized: false })
   })
@@ -235,7 +237,7 @@ describe('with gpg', () => {
     const fingerprint = /^fpr:+([0-9A-F]{40}):/m.exec(listed)?.[1] ?? ''
     const signer = run(['--export', fingerprint]).toString('base64')
     const none = await ask('PUT', 'sys/generate-root/attempt', { pgp_key: signer })
-    expect(none.json).toEqual({ errors: [expect.stringContaining('for signatures only')] })
+    expect(none.json).toEqual({ errors: [expect.stringContaining('signing-only')] })
     run(['--quick-add-key', fingerprint, sub, 'encr', 'never'])
     const started = await ask('PUT', 'sys/generate-root/attempt', {
       pgp_key: run(['--export', fingerprint]).toString('base64'),

@@ -158,7 +158,7 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     for (const [what, body] of bad) {
       const answer = await restore(server, Buffer.from(body))
       expect([what, answer.status]).toEqual([what, 400])
-      expect(errorOf(answer), what).toMatch(/nothing was changed/)
+      expect(errorOf(answer), what).toMatch(/nothing was changed/i)
     }
     expect(await valueOf(server, 'kept')).toBe('since')
     expect(JSON.parse((await call(server, 'GET', 'sys/seal-status')).text).sealed).toBe(false)
@@ -270,7 +270,7 @@ describe('who may save and restore', () => {
       'request update',
       'response update',
     ])
-    expect(about[3].error).toMatch(/^the snapshot is damaged/)
+    expect(about[3].error).toMatch(/^the file is damaged or is not a snapshot/)
     for (const { request: asked, response } of about) {
       expect(asked.data).toBeUndefined()
       expect(response?.data).toBeUndefined()
@@ -286,7 +286,7 @@ describe('on the wire', () => {
     expect(headers.get('content-type')).toBe('application/gzip')
     expect(headers.get('cache-control')).toBe('no-store')
     const wrapped = await call(server, 'GET', SNAPSHOT, { headers: { 'X-Vault-Wrap-TTL': '60' } })
-    expect([wrapped.status, errorOf(wrapped)]).toEqual([400, 'this answer is too large to be wrapped'])
+    expect([wrapped.status, errorOf(wrapped)]).toEqual([400, 'this response is too large to be wrapped'])
     const listed = await call(server, 'GET', 'sys/storage/raft/configuration')
     expect(JSON.parse(listed.text).data.config.servers).toMatchObject([{ leader: true, voter: true }])
   })

@@ -101,10 +101,12 @@ describe('S46: a store with files that are not its own', () => {
     const to = lmdb(one.folder)
     await to.put(key, foreign ?? Buffer.alloc(0))
     await to.close()
-    await expect(open(one.folder, one[KEY])).rejects.toThrow('is damaged: what it holds is not what was written')
+    await expect(open(one.folder, one[KEY])).rejects.toThrow(
+      'is damaged: its contents do not match the stored checksum',
+    )
     writeFileSync(join(one.folder, 'store.json'), '{"format":"plenum-store","version":3,"data":"damaged"}')
     await expect(open(one.folder, one[KEY])).rejects.toThrow(
-      /it is the key of another store, or the keyring was altered/,
+      /the key belongs to another store, or the keyring was altered/,
     )
   })
 
@@ -122,7 +124,7 @@ describe('S46: a store with files that are not its own', () => {
     writeFileSync(join(folder, 'store.json'), '{"format":"plenum-store","version":99,"data":"present"}')
     const before = readFileSync(join(folder, 'data.mdb'))
     await expect(open(folder, key)).rejects.toThrow(
-      /is of version 99, this Plenum knows versions 1 to 3: use the Plenum that wrote it/,
+      /has format version 99, but this version of Plenum supports 1 to 3: upgrade to the Plenum version that wrote it/,
     )
     expect(readFileSync(join(folder, 'data.mdb')).equals(before)).toBe(true)
   })

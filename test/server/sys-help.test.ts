@@ -47,7 +47,8 @@ describe('help', () => {
       const paths = field(answer, 'openapi', 'paths') as Record<string, unknown>
       expect(Object.keys(paths)).toEqual(['/sys/policies/acl/{name}'])
       const whole = String((await get(`auth/${approle}/?help=1`, token)).json['help'])
-      for (const part of ['role/{role_name}/secret-id', 'Logs a machine in.']) expect(whole).toContain(part)
+      for (const part of ['role/{role_name}/secret-id', 'Logs in with a role ID and a secret ID.'])
+        expect(whole).toContain(part)
     })
   })
 

@@ -48,7 +48,7 @@ describe('sys/loggers', () => {
     const mount = async (path: string): Promise<boolean> => {
       lines.length = 0
       await ask('POST', `sys/mounts/${path}`, { type: 'kv' })
-      return lines.some((line) => line.includes('mount made'))
+      return lines.some((line) => line.includes('mount created'))
     }
     expect(await mount('a')).toBe(true)
     expect((await ask('POST', 'sys/loggers/core', { level: 'error' })).status).toBe(204)

@@ -55,7 +55,10 @@ describe('a wrapped answer', () => {
     const before = await counted()
     for (const path of ['sys/internal/ui/mounts', 'sys/internal/specs/openapi', 'sys/replication/status']) {
       const answer = await vault.request('GET', path, { token: '', headers })
-      expect([answer.status, String(field(answer, 'errors'))]).toEqual([400, expect.stringContaining('is not wrapped')])
+      expect([answer.status, String(field(answer, 'errors'))]).toEqual([
+        400,
+        expect.stringContaining('cannot be wrapped'),
+      ])
     }
     expect(await counted()).toEqual(before)
     const secret = await vault.request('POST', `auth/${approle}/role/r/secret-id`)

@@ -48,7 +48,7 @@ it('needs its folder alone, and takes a server with another certificate for an o
 
   const agent = startChild(process.execPath, [PLENUM_MAIN, 'agent', '--credentials', worker], { env: { HOME: work } })
   onTestFinished(async () => void (await agent.stop()))
-  await expect.poll(() => agent.said(), PATIENT).toContain('serves plenum-tls-airflow')
+  await expect.poll(() => agent.said(), PATIENT).toContain('serving plenum-tls-airflow')
   const url = `http://127.0.0.1:${port}/v1/secret/data/airflow/variables/key`
   const read = async () => (await fetch(url, { headers: { 'x-vault-token': 'any' } })).json()
   const data = { data: { value: CANARY } }

@@ -84,7 +84,7 @@ async function importsWithoutToken(place: Place): Promise<void> {
   const imported = await run(place, [...call, '--yes'])
   expect(imported.said).toContain('1 of 1 entry in Vault matches the source')
   expect(imported.said).toContain('plenum verify --kubectl -e prod')
-  expect(imported.said).not.toContain('arrive')
+  expect(imported.said).not.toContain('read back from Vault')
   expect(imported.status).toBe(0)
   expect((await run(place, [...call, '--check'])).status).toBe(1)
   expect((await run(place, [...call, '--finish', '--yes'])).said).toContain('platform-token-missing')
@@ -107,15 +107,15 @@ it('logs in with a JWT: only the declared subject, and without a stored credenti
   await vault.request('POST', 'auth/jwt/config', { body: { jwt_validation_pubkeys: [issuer.publicKey] } })
 
   const absent = await run(place, ['up', '--yes'])
-  expect(absent.said).toContain('1 of 1 look-ups were not tried')
-  expect(absent.said).toContain("Airflow's login was not tried")
+  expect(absent.said).toContain('1 of 1 lookups were not tested')
+  expect(absent.said).toContain("Airflow's login was not tested")
   expect(absent.status).toBe(0)
   expect((await run(place, ['verify'])).status).toBe(1)
   await importsWithoutToken(place)
   mkdirSync(dirname(tokenFile))
   write(WORKER)
   const up = await run(place, ['up', '--yes'])
-  expect(up.said).toContain('1 of 1 look-ups resolve')
+  expect(up.said).toContain('1 of 1 Airflow lookups succeeded')
   expect(up.status, up.said).toBe(0)
   // Airflow's role has no secret_id here, and that of CI still has to last its 90 days.
   expect(field(await vault.request('GET', 'sys/auth/approle/tune'), 'data', 'max_lease_ttl')).toBe(90 * 86_400)
@@ -127,13 +127,13 @@ it('logs in with a JWT: only the declared subject, and without a stored credenti
 
   const ci = await run(place, ['plan'], await tokenWith('plenum-signed-ci'))
   expect(ci.status, ci.said).toBe(0)
-  expect(ci.said).not.toContain('may not read')
+  expect(ci.said).not.toMatch(/may not read|not allowed to read|cannot read the record/)
 
   // As where Airflow runs: plenum.yaml and the token are there, the credentials of others are not.
   rmSync(join(place.run, 'credentials'), { recursive: true })
   const there = await run(place, ['verify'])
-  expect(there.said).toContain('1 of 1 look-ups resolve')
-  expect(there.said).toMatch(/! role +plenum-signed-project-trading +its rights were not tried from this machine/)
+  expect(there.said).toContain('1 of 1 Airflow lookups succeeded')
+  expect(there.said).toMatch(/! role +plenum-signed-project-trading +permissions were not tested from this machine/)
   expect(there.status).toBe(1)
 
   write('system:serviceaccount:airflow:somebody-else')

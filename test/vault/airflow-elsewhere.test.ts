@@ -80,7 +80,7 @@ it("names no path of this machine in Airflow's settings", async () => {
 it("verifies with a real Airflow on the operator's machine", async ({ skip }) => {
   skip(!hasPython, 'Airflow is not installed')
   const { stdout, stderr } = await plenum(`verify --airflow ${pythonOf('3.3')}`)
-  expect(stdout + stderr).toContain('give the same result in the real VaultBackend')
+  expect(stdout + stderr).toContain('return the same result in the real VaultBackend')
 })
 
 it('serves the compose example of docs/your-own-vault.md', async ({ skip }) => {
@@ -99,8 +99,8 @@ it("fails to verify while a reader's copy lacks Vault's CA, until `up` has updat
   for (const role of ['airflow', 'project-shop', 'monitor']) writeFileSync(join(credentials, role, 'ca.pem'), old)
   const { stdout, stderr } = await plenum('verify', 1)
   for (const role of ['airflow', 'project-shop'])
-    expect(stdout + stderr).toContain(`${role}/ca.pem lacks the CA of Vault's certificate`)
-  expect((await plenum('monitor --once --skip audit backup review', 1)).stdout).toContain('lacks the CA')
+    expect(stdout + stderr).toContain(`${role}/ca.pem does not contain the CA that signed Vault's certificate`)
+  expect((await plenum('monitor --once --skip audit backup review', 1)).stdout).toContain('does not contain the CA')
   await plenum('up --yes')
   for (const role of readdirSync(credentials)) expect(read(role, 'ca.pem'), role).toBe(String(server.certificate))
 })
@@ -111,7 +111,7 @@ it('adds a new CA of the cluster to the folders that have the old one', async ()
   const old = ca()
   writeFileSync(join(credentials, 'airflow/ca.pem'), old)
   const { stderr } = await plenum('cluster config --new-ca --yes')
-  expect(stderr).toContain('the folders of airflow now trust the old and the new CA')
+  expect(stderr).toContain('the credential folders of airflow now trust both the old and the new CA')
   expect(read('airflow', 'ca.pem')).toBe(`${ca()}\n${old}`)
 })
 

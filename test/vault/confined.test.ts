@@ -51,7 +51,7 @@ describe('the first setup', () => {
 
   it('is refused a second time, because it knows nothing of what has happened since', async () => {
     const again = hub.administer('sh', [], await hub.ok('admin --offline'))
-    expect(again).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('set up already') })
+    expect(again).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('already set up') })
   })
 
   it("leaves existing mounts alone, and keeps users' text as it is", async () => {
@@ -84,7 +84,7 @@ describe('the first setup', () => {
     expect(setup.stderr).not.toContain('default folders')
     expect(other.administer('sh', [], setup.stdout)).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining('hubs/late/v/ already has entries'),
+      stderr: expect.stringContaining('hubs/late/v/ already contains entries'),
     })
     expect(await policiesOf('-late-')).toEqual([])
 
@@ -106,7 +106,7 @@ describe('the first setup', () => {
   it('is not needed by a hub that is not confined, whose plan says what the operator can do', async () => {
     const open = new ConfinedHub(vault, 'open').declare({ risk: RISK }, { more: { confined: false } })
     open.token = vault.token
-    expect(await open.ok('plan')).toMatch(/plenum-open-operator\s+whoever .* administers the WHOLE Vault/)
+    expect(await open.ok('plan')).toMatch(/plenum-open-operator\s+anyone .* administer the WHOLE Vault/)
     expect(await open.run('admin')).toMatchObject({ status: 2, stdout: '' })
   })
 })
@@ -227,7 +227,7 @@ describe('a change of policies or roles', () => {
     const env = { VAULT_TOKEN: token }
     const planned = await hub.run('plan --exit-code', { env })
     expect(planned).toMatchObject({ status: 3, stdout: expect.stringMatching(what) })
-    expect(planned.stdout).toContain('`plenum admin` prints the commands')
+    expect(planned.stdout).toContain('run `plenum admin` to print the commands')
     expect(await hub.run('apply --yes', { env })).toMatchObject({
       status: 1,
       stderr: expect.stringContaining('[administrator-needed]'),
@@ -259,7 +259,7 @@ describe('a change of policies or roles', () => {
       await writePolicy(vault.client, name, withoutIndexRules((await readPolicy(vault.client, name)) ?? ''))
     expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('lack rules of this release'),
+      stderr: expect.stringContaining('are missing rules that this release adds'),
     })
   })
 
@@ -271,13 +271,13 @@ describe('a change of policies or roles', () => {
     }
     expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('lack rules of this release'),
+      stderr: expect.stringContaining('are missing rules that this release adds'),
     })
     hub.execute(await hub.ok('admin'))
     expect(await policiesOf('quay-read')).toEqual(['plenum-quay-read', 'plenum-quay-read-trading'])
     expect(await hub.run('plan --exit-code')).toMatchObject({
       status: 0,
-      stderr: expect.not.stringContaining('lack rules'),
+      stderr: expect.not.stringContaining('missing rules'),
     })
   })
 
@@ -317,7 +317,7 @@ describe('taking access away', () => {
     expect((await hub.run('verify')).stderr).toContain('project:trading is NOT finished')
     expect(await reads()).toEqual([403, 403])
     expect(await statusOf(service, 'GET auth/token/lookup-self')).toBe(403)
-    expect(await hub.ok('revoke trading --yes')).toContain('project:trading is revoked')
+    expect(await hub.ok('revoke trading --yes')).toContain('project:trading was revoked in')
     expect(await stored('quay/v/signing')).not.toEqual(before)
 
     expect((await hub.run('plan')).stderr).not.toContain('project:trading is NOT finished')
@@ -390,8 +390,8 @@ describe('taking access away', () => {
     const ran = await hub.run(
       `credentials retire --accessor ${String(field(issued, 'data', 'secret_id_accessor'))} --yes`,
     )
-    expect(ran).toMatchObject({ status: 1, stderr: expect.stringContaining('the tokens still work') })
-    hub.execute(ran.stderr.slice(ran.stderr.indexOf('# For the administrator')))
+    expect(ran).toMatchObject({ status: 1, stderr: expect.stringContaining('their tokens still work') })
+    hub.execute(ran.stderr.slice(ran.stderr.indexOf('# Commands for the Vault administrator')))
     expect(await Promise.all([token, others].map((one) => statusOf(one, 'GET auth/token/lookup-self')))).toEqual([
       403, 200,
     ])
@@ -424,7 +424,7 @@ it("works with teams apart, and deletes a team's role only after its entries hav
 
   apart.declare({ yard: { variables: { limit: '6', wire: { generate: {} } } } }, { teams: 'apart' })
   const first = await apart.run('admin')
-  expect(first.stderr).toMatch(/not deleted yet.*plenum-apart-team-cranes/)
+  expect(first.stderr).toMatch(/deletion postponed.*plenum-apart-team-cranes/)
   apart.execute(first.stdout)
   expect((await apart.run('apply --yes')).status).toBe(1)
   expect(await stored('apart/v/yard/wire')).toEqual(value)

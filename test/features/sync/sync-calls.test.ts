@@ -49,30 +49,35 @@ describe('a call that is wrong', () => {
         'no such Airflow',
         ['--airflow-home', 'nowhere', '--once'],
         1,
-        /nowhere\/airflow\.db: it cannot be read  \[import-database-file\]\n +is there such a file/,
+        /nowhere\/airflow\.db: cannot read the file  \[import-database-file\]\n +check that the file exists/,
       ],
-      ['an interval without a unit', ['--interval', '5'], 2, /'5' is invalid; a duration is a number with its unit/],
+      ['an interval without a unit', ['--interval', '5'], 2, /'5' is invalid; expected a duration of at least 100ms/],
       ['a rule that is none', ['--on-conflict', 'me'], 2, /allowed choices are report, airflow-wins, vault-wins/],
-      ['a place that is none', ['--listen', 'here'], 2, /a place is HOST:PORT, PORT, or none/i],
+      ['a place that is none', ['--listen', 'here'], 2, /expected HOST:PORT, PORT or none/i],
       [
         'no such key file',
         ['--fernet-key-file', 'nowhere', '--once'],
         1,
-        /nowhere cannot be read: ENOENT.*\n +is the path right/,
+        /nowhere cannot be read: ENOENT.*\n +check that the path is correct/,
       ],
-      ['a key that is none', ['--fernet-key-file', 'plenum.yaml', '--once'], 1, /Fernet key 1 of 2 is not 32 bytes/],
       [
-        'an unknown database',
-        ['--dsn', 'foo://planted@x/y'],
+        'a key that is none',
+        ['--fernet-key-file', 'plenum.yaml', '--once'],
         1,
-        /its scheme is not one of postgresql, mysql and sqlite/,
+        /Fernet key 1 of 2 is invalid: expected 32 bytes/,
       ],
-      ['a project rule that is none', ['--project', '=x', '--once'], 2, /--project =x is not a rule/],
+      ['an unknown database', ['--dsn', 'foo://planted@x/y'], 1, /the scheme must be postgresql, mysql or sqlite/],
+      [
+        'a project rule that is none',
+        ['--project', '=x', '--once'],
+        2,
+        /invalid --project =x: expected PROJECT or PATTERN=PROJECT/,
+      ],
       [
         'a database that is not there',
         ['--dsn', 'postgresql://u:planted@127.0.0.1:1/x', '--once'],
         1,
-        /nothing answers there/,
+        /cannot connect to the server/,
       ],
     ])('%s', async (_, args, status, message) => {
       const database = args.includes('--airflow-home') || args.includes('--dsn') ? [] : airflow.options
@@ -88,7 +93,7 @@ describe('a call that is wrong', () => {
     for (const args of [['--once'], ['--listen', 'none']]) {
       const ran = await hub.plenum(['sync', ...airflow.options, ...args], { VAULT_TOKEN: 'hvs.unknown' })
       expect([ran.status, ran.out]).toEqual([1, ''])
-      expect(ran.errors).toMatch(/403 .*\n +`plenum whoami` shows whether your login is valid/)
+      expect(ran.errors).toMatch(/403 .*\n +run `plenum whoami` to check your login/)
     }
   })
 
@@ -96,7 +101,7 @@ describe('a call that is wrong', () => {
     const fresh = makeHub()
     const ran = await fresh.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
     expect(ran.status).toBe(1)
-    expect(ran.errors).toMatch(/`plenum apply` makes the KV version 2 mount that plenum\.yaml names/)
+    expect(ran.errors).toMatch(/run `plenum apply` to create the KV version 2 mount that is declared in plenum\.yaml/)
   })
 
   it('a key of sync that is none', async () => {
@@ -107,7 +112,7 @@ describe('a call that is wrong', () => {
     expect(ran.status).toBe(1)
     // One line, like all other output of --json.
     expect(ran.lines).toMatchObject([{ event: 'failed', errors: [{ code: 'sync-key' }] }])
-    expect(`${ran.out}${ran.errors}`).toMatch(/sync has no valid key for sync, or was deleted/)
+    expect(`${ran.out}${ran.errors}`).toMatch(/the sync key at \S+\/sync is invalid or was deleted/)
     expect(`${ran.out}${ran.errors}`).not.toContain('planted')
   })
 

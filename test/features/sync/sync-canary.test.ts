@@ -108,7 +108,7 @@ describe('sync', () => {
       '127.0.0.1:0',
       '--debug',
     )
-    await heard.says(/following; /)
+    await heard.says(/watching for changes, /)
     noteProcess(child as unknown as ChildProcess)
     edit('db_var_clear', plain('SyncEdit'))
     await heard.says(/variable +db_var_clear +version 2/)
@@ -121,7 +121,7 @@ describe('sync', () => {
       (request) => request.method !== 'GET',
     )
     edit('db_var_fernet', plain('SyncRefused'))
-    await heard.says(/trying again|variable +db_var_fernet +\S.*500/)
+    await heard.says(/retrying in|variable +db_var_fernet +\S.*500/)
     const { url } =
       /(?<url>http:\S+)\/healthz/.exec([...said].filter(([who]) => who.includes('--listen')).join(''))?.groups ?? {}
     for (const path of ['healthz', 'metrics', 'other']) said.set(path, await (await fetch(`${url}/${path}`)).text())

@@ -70,7 +70,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
   it('a reset while sync follows deletes and writes nothing; when the rows are back it goes on by itself', async () => {
     const both = [hub.start(airflow), hub.start(airflow, '--listen', '127.0.0.1:0')] as const
     const [, url = ''] = await both[1].untilSaid(/http:\/\/(\S+)\/healthz/)
-    await Promise.all(both.map((sync) => sync.untilSaid(/; following; /)))
+    await Promise.all(both.map((sync) => sync.untilSaid(/; watching for changes, /)))
     expect(await operator('--status', '--listen', url)).toMatchObject({ status: 0, errors: '' })
     await reset()
     await airflow.setVariable('new', 'of another hub')
@@ -79,7 +79,9 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(await hub.versions('variable:new')).toEqual([])
     const told = await operator('--status', '--listen', url)
     expect(told.status).toBe(1)
-    expect(told.out).toMatch(/^failing: .*\n.*the rows of 7 of 7 objects are gone; nothing was written to Vault\n/)
+    expect(told.out).toMatch(
+      /^failing: .*\n.*the rows of 7 of 7 synced entries are missing; nothing was written to Vault\n/,
+    )
     // The rows come back one by one, as people restore them. The few that are still missing must not be deleted.
     for (const key of KEYS) {
       await fill([key])
@@ -118,8 +120,8 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
 
     const foreseen = await operator('--undelete', '--dry-run', '--trust')
     expect([foreseen.status, foreseen.out.split('\n').length - 1]).toEqual([0, 7])
-    expect(foreseen.errors).toContain('would restore 7 objects that sync deleted at ')
-    expect(await operator('--undelete')).toMatchObject({ status: 2, errors: expect.stringContaining('add --yes') })
+    expect(foreseen.errors).toContain('would restore 7 entries that sync deleted at ')
+    expect(await operator('--undelete')).toMatchObject({ status: 2, errors: expect.stringContaining('pass --yes') })
     expect(await values()).toEqual(KEYS.map(() => undefined))
 
     const back = await operator('--undelete', '--yes', '--json')
@@ -151,7 +153,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
 
   it('what people delete by hand is deleted without a question, also five in a row', async () => {
     const sync = hub.start(airflow)
-    await sync.untilSaid(/; following; /)
+    await sync.untilSaid(/; watching for changes, /)
     for (const key of KEYS.slice(0, 5)) await airflow.deleteVariable(key)
     for (const key of KEYS.slice(0, 5)) await sync.until(isAbout(`variable:${key}`, 'deleted'))
     expect(sync.events.filter(isStop)).toEqual([])
@@ -163,7 +165,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     skip(engine !== 'postgres', 'only PostgreSQL has the trigger')
     await airflow.run((await hub.plenum(['sync', '--print-trigger'])).out)
     const sync = hub.start(airflow, '--interval', '1h')
-    await sync.untilSaid(/; following; /)
+    await sync.untilSaid(/; watching for changes, /)
     await airflow.run('DELETE FROM variable')
     await sync.until(isStop)
     expect(await values()).toEqual(asBefore())

@@ -58,7 +58,7 @@ function targetOn({ address, rootToken, client }: TestServer): HubOptions['targe
   return { address, token: rootToken.reveal(), client, unique: target.unique }
 }
 
-const FOLLOWING = /; following; /
+const FOLLOWING = /; watching for changes, /
 const isTrouble =
   (side: string, code: RegExp) =>
   ({ event, trouble }: SyncLine): boolean =>
@@ -133,7 +133,7 @@ describe('Vault', () => {
     expect(await waiting.end()).toBe(0)
     expect(waiting.errors()).toContain('plenum sync: stopped')
     const early = hub.start(airflow)
-    await early.untilSaid(/this project declares nothing/)
+    await early.untilSaid(/this project declares no entries/)
     await sleep(100)
     expect(await early.end(), early.errors()).toBe(0)
   })
@@ -292,7 +292,7 @@ describe('the state of sync', () => {
 
     const taken = hub.start(airflow, '--listen', new URL(url).host)
     await taken.untilSaid(
-      /cannot listen on .*: the port is taken .*\n +`--listen 127\.0\.0\.1:9465` takes another place/,
+      /cannot listen on .*: the port is in use .*\n +choose another address, such as `--listen 127\.0\.0\.1:9465`/,
     )
     expect(await taken.ended()).toBe(1)
 

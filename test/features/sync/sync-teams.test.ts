@@ -96,7 +96,7 @@ it("follows a team's declaration, unless another team has the entry or a rule na
       VAULT_TOKEN: target.token,
     },
   )
-  expect(imported.out + imported.errors).toContain('but the file of yard declares it')
+  expect(imported.out + imported.errors).toContain('but is declared in the project file of yard')
 })
 
 it('is not stopped by a forged record of a mass deletion', async () => {

@@ -200,9 +200,9 @@ describe('what changed in Vault', () => {
     expect(ran.status).toBe(1)
     const told = await hub.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
     expect(told.out).toContain(
-      '  ! variable    x  conflict: changed in Airflow and in Vault since they were last in step\n',
+      '  ! variable    x  conflict: changed in both Airflow and Vault since they were last in sync\n',
     )
-    expect(told.errors).toContain('or let --on-conflict airflow-wins or vault-wins decide')
+    expect(told.errors).toContain('or pass --on-conflict airflow-wins or vault-wins')
     expect(await hub.values(X)).toEqual(['airflow 1', 'vault 2'])
   })
 
@@ -296,7 +296,7 @@ describe('what plenum.yaml says', () => {
       hub.declare('  trading:\n    variables:\n      declared: { env: DECLARED }\n')
       await sync.until(isAbout('variable:declared', 'left', { why: 'declared' }))
       hub.declare('  trading: [\n')
-      await sync.untilSaid(/plenum\.yaml cannot be used, so its last good version/)
+      await sync.untilSaid(/cannot load plenum\.yaml, continuing with the last valid version/)
       await airflow.setVariable('other', 'one')
       await sync.until(isAbout('variable:other', 'created'))
       expect(await sync.end()).toBe(0)

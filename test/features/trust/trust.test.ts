@@ -285,7 +285,7 @@ describe("a database in Airflow's settings", () => {
   it.each(DRY_RUNS)('%s --dry-run runs no _cmd setting', async (line) => {
     const place = embedded('[core]\nfernet_key_cmd = touch ran\n')
     const { stdout, stderr } = await run(place, `${line} --dry-run`)
-    expect(stdout + stderr).toContain('was not run')
+    expect(stdout + stderr).toContain('was not approved')
     expect(existsSync(join(place.hub, 'ran'))).toBe(false)
   })
 

@@ -81,14 +81,14 @@ it('tests the entry of that team, also if another team has its id', async () => 
   const command = { ...agreeing(), ids: ['broker'], project: 'analytics', python: false, timeoutMs: 10_000 } as const
   expect((await testConnections(hub.open(), command)).results).toMatchObject([failed])
   for (const path of ['airflow/variables/analytics/day', 'airflow/connections/trading/../analytics/broker', 'other/x'])
-    expect(await ask(path)).toMatchObject({ code: 422, errors: [expect.stringContaining('has no connection at')] })
+    expect(await ask(path)).toMatchObject({ code: 422, errors: [expect.stringContaining('no connection found at')] })
 })
 
 it("runs with the request's token, and never with the token of the process", async () => {
   const as = async (role: string) => ask(BROKER, { token: await tokenOf(hub, `plenum-${hub.name}-${role}`) })
   expect(await as('replace-trading')).toMatchObject({
     status: 'untested',
-    message: expect.stringContaining('not read'),
+    message: expect.stringContaining('do not have permission to read'),
   })
   expect(await as('edit-analytics')).toMatchObject({ code: 422 })
   for (const token of ['', 'expired']) expect(await ask(BROKER, { token })).toMatchObject({ code: 403 })
@@ -102,7 +102,7 @@ it('presents no file of this machine to the host of a connection', async () => {
   expect(await ask('airflow/connections/trading/mutual')).toMatchObject({
     status: 'unverified',
     method: 'reachability',
-    note: expect.stringContaining('credentials of this machine'),
+    note: expect.stringContaining("this machine's credentials"),
   })
   expect(received).toEqual([])
 })

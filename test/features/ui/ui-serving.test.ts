@@ -187,7 +187,7 @@ it('lets VAULT_ADDR count for the chosen environment alone', async () => {
 it('says when a Vault breaks off or is silent, repeats no write, and finds the node that works', async () => {
   expect(await ask('/env/broken/v1/x', { method: 'POST', body: '{}' })).toMatchObject({
     status: 502,
-    body: expect.stringContaining('may have been done'),
+    body: expect.stringContaining('may have succeeded'),
   })
   expect(seen).toHaveLength(1)
   expect((await ask('/env/cluster/v1/x')).body).toBe('active')
@@ -208,7 +208,7 @@ it('serves a company over TLS, under its address alone', async () => {
 it('does not start in plain HTTP beyond this machine, or without what it needs', async () => {
   const url = 'https://plenum.example.com'
   for (const options of [{ host: '0.0.0.0', url }, { host: '::' }, { host: '' }, { url: 'http://plenum.example.com' }])
-    expect(() => uiAddressOf(options)).toThrow('plain HTTP')
+    expect(() => uiAddressOf(options)).toThrow('would cross the network in plaintext')
   for (const [code, options] of [
     ['call-wrong', { tlsCert: tls.certificateFile, url }],
     ['call-wrong', { url: `${url}/below` }],
