@@ -160,7 +160,7 @@ async function runReported(
   } catch (error) {
     const failure = describeFailure(error)
     screen.failure(failure)
-    if (options.debug === true && error instanceof Error) screen.insist(error.stack ?? '')
+    if (options.debug === true && error instanceof Error) screen.sayAlways(error.stack ?? '')
     return failure.status
   }
 }

@@ -118,7 +118,7 @@ export {
   writtenVersion,
 } from './marks.ts'
 export { DATABASE_OPTIONS, mayShareUser } from './database-users.ts'
-export { carryLoginMark, LOGIN, loginMark, type LoginState, readLoginMark } from './login-mark.ts'
+export { copyLoginMark, LOGIN, loginMark, type LoginState, readLoginMark } from './login-mark.ts'
 export { describeReference, formatHubMessage, formatPosition, unsetVariable } from './messages.ts'
 export { isLinked, isOutsidePath, sourceName, type SourceReference } from './allow-list.ts'
 export {

@@ -45,7 +45,7 @@ export function affectsLogin({ by, field }: Pick<RotationRule, 'by' | 'field'>, 
  * Returns the marks for a new `version`. The previous version's login mark carries over unless one of the `changed`
  * fields affects the login.
  */
-export function carryLoginMark(
+export function copyLoginMark(
   marks: Marks,
   rule: RotationRule | undefined,
   changed: readonly string[],

@@ -241,7 +241,7 @@ class EntryReader {
     const reading = readValue(raw, place, this.#folder)
     if (reading.kind === 'reference') into.push(referenceField(name, reading.reference, path))
     else if (reading.kind === 'literal')
-      into.push(skipScanIfExplicit(literalField(name, reading.value, path), reading.isSaid))
+      into.push(skipScanIfExplicit(literalField(name, reading.value, path), reading.isExplicit))
     else if (reading.kind === 'wrong') this.#wrong([...path, ...reading.below], reading.complaint)
   }
 
@@ -255,7 +255,7 @@ class EntryReader {
           into.push(referenceField(joinFieldPath([...keys, key]), reading.reference, below))
           break
         case 'literal':
-          this.#literal([...keys, key], reading.value, below, into, reading.isSaid)
+          this.#literal([...keys, key], reading.value, below, into, reading.isExplicit)
           break
         case 'mapping':
           this.#warnIfLikeReference(reading.value, below)
@@ -292,7 +292,7 @@ class EntryReader {
     if (below === undefined)
       return skipScanIfExplicit(
         variableField(reading.value, path),
-        reading.kind === 'literal' ? reading.isSaid : undefined,
+        reading.kind === 'literal' ? reading.isExplicit : undefined,
       )
     const text = 'a variable is stored as a single string, so its value cannot contain a nested reference'
     const hint = 'make the whole value a reference, or wrap it in { literal: { … } } if no reference is intended'

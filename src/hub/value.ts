@@ -36,9 +36,9 @@ export type Mapping = { readonly [key: string]: Json }
 type ValueReading =
   | { readonly kind: 'reference'; readonly reference: Reference }
   /**
-   * `isSaid` is set if the value was written as `{ literal: … }`, which marks it as neither a reference nor a secret.
+   * `isExplicit` is set if the value was written as `{ literal: … }`, which marks it as neither a reference nor a secret.
    */
-  | { readonly kind: 'literal'; readonly value: Json; readonly isSaid?: true }
+  | { readonly kind: 'literal'; readonly value: Json; readonly isExplicit?: true }
   /** A mapping that is not a reference but may contain references. Only returned in the `json` context. */
   | { readonly kind: 'mapping'; readonly value: Mapping }
   /** An invalid value. `below` is the path of the invalid part within the value. */
@@ -58,7 +58,7 @@ export function readValue(raw: Json, place: ValueContext, folder: string): Value
   const [kind] = kinds
   const mayBeLiteral = place === 'json' || place === 'text'
   if (mayBeLiteral && keys.length === 1 && Object.hasOwn(raw, 'literal'))
-    return { kind: 'literal', value: raw['literal'] ?? null, isSaid: true }
+    return { kind: 'literal', value: raw['literal'] ?? null, isExplicit: true }
   if (place === 'json') {
     if (kind === undefined || keys.length > 1) return { kind: 'mapping', value: raw }
   }

@@ -45,10 +45,10 @@ export function reportSkippedProjects({ leftOut = [] }: Plan, screen: Screen): b
 
 function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   const { done, notDone, left } = applied
-  for (const line of notDoneLines(notDone, screen.newsPaint)) screen.insist(line)
+  for (const line of notDoneLines(notDone, screen.stderrPaint)) screen.sayAlways(line)
   if (plan.changes.length > 0) screen.say(applySummary(applied))
   if (left > 0)
-    screen.insist(`interrupted: ${done.length} applied, ${left} remaining; run the command again to continue`)
+    screen.sayAlways(`interrupted: ${done.length} applied, ${left} remaining; run the command again to continue`)
   screen.document({ plan: planDocument(plan), applied: applied })
   const blocked = new Set(plan.blocked.map(({ address }) => address))
   const pending = plan.administrator?.changes.filter(({ address }) => blocked.has(address)).length ?? 0

@@ -8,7 +8,7 @@ import { confirmOrFail } from './confirm.ts'
 export function approving({ yes = false, environment }: Flags<typeof YES>, screen: Screen): AccessOptions['approve'] {
   return async (steps, address) => {
     const text = [`in environment ${environment} at ${address}:`, ...steps].join('\n  ')
-    screen[yes ? 'say' : 'insist'](text)
+    screen[yes ? 'say' : 'sayAlways'](text)
     return confirmOrFail({ question: 'Continue?' }, { yes }, screen)
   }
 }

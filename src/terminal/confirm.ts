@@ -5,8 +5,6 @@ import type { Screen } from './screen.ts'
 
 export interface Confirmation {
   readonly question: string
-  /** Unused. */
-  readonly refusal?: string
 }
 
 /**

@@ -42,7 +42,7 @@ export interface Screen extends Observer, Messages {
   /** Colours for stdout. */
   readonly paint: Paint
   /** Colours for stderr, for use with `say`. */
-  readonly newsPaint: Paint
+  readonly stderrPaint: Paint
   /**
    * Adds the options for the selected hub and environment to any `plenum` commands mentioned in `text` (see
    * `createHubFlagInserter`). All output methods except `print` do this automatically.
@@ -57,7 +57,7 @@ export interface Screen extends Observer, Messages {
   /** Prints a message to stderr, unless `-q` is set. */
   say(text: string): void
   /** Prints a finding to stderr without a prefix, even with `-q`. */
-  insist(text: string): void
+  sayAlways(text: string): void
   /**
    * Prints every problem to stderr. With `--json`, also prints an error document unless the command has already printed
    * a document.
@@ -98,7 +98,7 @@ export function createScreen(options: ScreenOptions): Screen {
     json,
     quiet,
     paint: out,
-    newsPaint: err,
+    stderrPaint: err,
     calls,
     print: (text) => screen.verbatim(forTerminal(text)),
     verbatim(text) {
@@ -112,7 +112,7 @@ export function createScreen(options: ScreenOptions): Screen {
     say(text) {
       if (!quiet) toStderr(text)
     },
-    insist: toStderr,
+    sayAlways: toStderr,
     warn(text, hint, code, isUrgent = false) {
       if (isUrgent || !quiet) tell(`${err.warn('warning:')} ${text}`, hint, code)
     },

@@ -23,7 +23,7 @@ import { type Credentials, tokensOf } from './credentials.ts'
 import { Deadline } from './deadline.ts'
 import { type VaultCall, type VaultEffect, VaultError, type VaultMethod } from './errors.ts'
 import { explainFailure } from './failures.ts'
-import { LocalCarrier } from './local.ts'
+import { LocalTransport } from './local.ts'
 import type { LoginTransport } from './login.ts'
 import { CONNECTIONS, fixedPace } from './paces.ts'
 import { prepare, type Prepared, redactorFor, type Sender } from './prepared.ts'
@@ -39,7 +39,7 @@ import {
 } from './retry.ts'
 import type { Throttle } from './throttle.ts'
 import { NO_TOKEN, type TokenProvider } from './token-providers.ts'
-import { type ExchangeResponse, type Carrier, ExchangeError, Transport } from './transport.ts'
+import { type ExchangeResponse, type Exchanger, ExchangeError, Transport } from './transport.ts'
 
 /** A prepared request and the address of the node to send it to. */
 type AddressedRequest = Prepared & VaultCall
@@ -76,7 +76,7 @@ export class VaultClient implements LoginTransport {
   readonly #random: () => number
   readonly #sleep: (ms: number, signal?: AbortSignal) => Promise<void>
   readonly #now: () => number
-  readonly #carrier: Carrier
+  readonly #exchanger: Exchanger
   readonly #cluster: Cluster
   readonly #sharesCluster: boolean
   readonly #throttle: Throttle | undefined
@@ -111,15 +111,15 @@ export class VaultClient implements LoginTransport {
     this.#sleep = options.sleep ?? (async (ms, signal) => wait(ms, undefined, signal === undefined ? {} : { signal }))
     this.#now = options.now ?? Date.now
     this.#tokens = tokensOf(options, this.#now)
-    this.#carrier = this.#carrierOf(options)
+    this.#exchanger = this.#exchangerOf(options)
     this.#cluster = options.cluster ?? new Cluster()
     this.#sharesCluster = options.cluster !== undefined && this.#maxRetries > 0
     this.#throttle = this.#sharesCluster ? this.#cluster.throttle : undefined
   }
 
-  #carrierOf(options: Omit<VaultClientOptions, 'address' | 'tokens'>): Carrier {
+  #exchangerOf(options: Omit<VaultClientOptions, 'address' | 'tokens'>): Exchanger {
     const limits = { maxResponseBytes: this.#maxResponseBytes, now: this.#now }
-    if (options.local !== undefined) return new LocalCarrier(options.local, limits)
+    if (options.local !== undefined) return new LocalTransport(options.local, limits)
     return new Transport({
       ...limits,
       connections: this.pace.ceiling,
@@ -177,7 +177,7 @@ export class VaultClient implements LoginTransport {
 
   /** Waits for in-flight requests, then closes the connections. The client cannot be used afterwards. */
   async close(): Promise<void> {
-    await this.#carrier.close()
+    await this.#exchanger.close()
   }
 
   #timeFor({ archive }: Partial<Prepared>): number {
@@ -295,7 +295,7 @@ export class VaultClient implements LoginTransport {
     const { origin, pathname } = new URL(`${address}/v1/sys/health`)
     const headers = { 'x-vault-request': 'true', 'user-agent': 'plenum' }
     try {
-      return await this.#carrier.exchange({ origin, method: 'GET', path: pathname, headers, body: undefined, signal })
+      return await this.#exchanger.exchange({ origin, method: 'GET', path: pathname, headers, body: undefined, signal })
     } catch (error) {
       if (error instanceof ExchangeError) return undefined
       throw error
@@ -349,7 +349,7 @@ export class VaultClient implements LoginTransport {
 
   async #send(prepared: Prepared, url: URL, token: Sensitive<string>, signal: AbortSignal): Promise<ExchangeResponse> {
     const clear = token.reveal()
-    const answered = await this.#carrier.exchange({
+    const answered = await this.#exchanger.exchange({
       origin: url.origin,
       method: prepared.verb,
       path: `${url.pathname}${url.search}`,

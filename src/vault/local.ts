@@ -1,7 +1,7 @@
 /** Connects a client to an in-process server, using the same requests and responses as HTTP but no sockets. */
 import {
   type ExchangeResponse,
-  type Carrier,
+  type Exchanger,
   type Exchange,
   ExchangeError,
   type TransportOptions,
@@ -17,7 +17,7 @@ export interface LocalServer {
 
 type LocalOptions = Pick<TransportOptions, 'maxResponseBytes' | 'now'>
 
-export class LocalCarrier implements Carrier {
+export class LocalTransport implements Exchanger {
   readonly #server: LocalServer
   readonly #options: LocalOptions
 

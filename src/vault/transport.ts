@@ -42,8 +42,8 @@ export interface Exchange {
   readonly signal: AbortSignal
 }
 
-/** Sends requests, either over the network (`Transport`) or to an in-process server (`LocalCarrier`). */
-export interface Carrier {
+/** Sends requests, either over the network (`Transport`) or to an in-process server (`LocalTransport`). */
+export interface Exchanger {
   exchange(exchange: Exchange): Promise<ExchangeResponse>
   close(): Promise<void>
 }
@@ -74,7 +74,7 @@ export class ExchangeError extends Error {
   }
 }
 
-export class Transport implements Carrier {
+export class Transport implements Exchanger {
   readonly #options: TransportOptions
   #agent: Promise<Agent> | undefined
 

@@ -148,7 +148,7 @@ function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
     return (
       <>
         <Pending of={loaded} />
-        {isRequestFailure(loaded.error, 'away') && (
+        {isRequestFailure(loaded.error, 'unavailable') && (
           <p>
             If Airflow cannot reach Vault either, it falls back to its environment variables and its database, which may
             contain an old value.

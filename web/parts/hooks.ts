@@ -50,7 +50,7 @@ export function useLoad<Value>(
       (value) => isWanted && setState({ value }),
       (error: unknown) => {
         if (isWanted) setState((before) => ({ ...before, error }))
-        if (isRequestFailure(error, 'away')) setTimeout(() => isWanted && reload(), RETRY_DELAY_MS)
+        if (isRequestFailure(error, 'unavailable')) setTimeout(() => isWanted && reload(), RETRY_DELAY_MS)
       },
     )
     return () => {

@@ -98,7 +98,7 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
   if (error !== undefined)
     return (
       <ErrorNotice error={error}>
-        {isRequestFailure(error, 'away') && `Retrying every ${RETRY_DELAY_MS / 1000} s.`}
+        {isRequestFailure(error, 'unavailable') && `Retrying every ${RETRY_DELAY_MS / 1000} s.`}
       </ErrorNotice>
     )
   return value === undefined && isLate ? (

@@ -72,7 +72,7 @@ export async function compareAll(
       else read.set(one, await readDigests(one, digest))
     } catch (error) {
       if (!(error instanceof RequestFailure)) throw error
-      if (isRequestFailure(error, 'away', 'ended')) unavailable.add(env)
+      if (isRequestFailure(error, 'unavailable', 'ended')) unavailable.add(env)
       if (!isRequestFailure(error, 'absent')) unread.push({ env, entry, isDenied: isRequestFailure(error, 'denied') })
     }
     onProgress((done += 1))

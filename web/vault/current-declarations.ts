@@ -26,7 +26,7 @@ export async function withCurrentDeclarations(
     const [first, ...rest] = catalogs
     return { catalogs: [updated(first, projects), ...rest.map((one) => updated(one, projects))] }
   } catch (error) {
-    if (!isRequestFailure(error, 'refused', 'away')) throw error
+    if (!isRequestFailure(error, 'refused', 'unavailable')) throw error
     return {
       catalogs,
       warning: `Cannot read plenum.yaml, so ${env} is shown as of its last apply. ${messageOf(error)}`,

@@ -122,7 +122,7 @@ export async function readValues(env: string, path: string, version = 0): Promis
   ).data
 }
 
-const FAILURES = { race: 'conflict', denied: 'denied', away: 'lost' } as const
+const FAILURES = { race: 'conflict', denied: 'denied', unavailable: 'lost' } as const
 
 /**
  * Adapts an environment's KV engine for `core/store`. Failed requests are not resent: the user decides whether to

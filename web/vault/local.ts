@@ -39,7 +39,7 @@ export async function runLocally<Name extends keyof LocalActions>(
   })
     .then(async (response) => ({ status: response.status, text: await response.text() }))
     .catch(() => {
-      throw new RequestFailure('away', 'plenum ui did not respond. Check that it is still running.')
+      throw new RequestFailure('unavailable', 'plenum ui did not respond. Check that it is still running.')
     })
   const json: unknown = parseJsonText(text)?.value
   if (status === 200 && json !== undefined) return json as LocalActions[Name]['response']
@@ -47,7 +47,7 @@ export async function runLocally<Name extends keyof LocalActions>(
   if (status === 403) await requestVault(env, 'GET', 'auth/token/lookup-self')
   const reason = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? `status ${status}`
   throw new RequestFailure(
-    status === 429 ? 'away' : 'refused',
+    status === 429 ? 'unavailable' : 'refused',
     `${action === 'declarations' ? 'Cannot edit the file' : 'The check did not run'}: ${reason}.`,
   )
 }

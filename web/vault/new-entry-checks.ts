@@ -59,7 +59,7 @@ export async function environmentNotes({ env, entry }: EntrySnapshot): Promise<s
   const states = await Promise.all(
     others.map(async (other) => {
       if (!signedIn().includes(other)) return 'unknown'
-      const seen = await counterpart(other, entry).catch(expecting('denied', 'refused', 'away', 'ended'))
+      const seen = await counterpart(other, entry).catch(expecting('denied', 'refused', 'unavailable', 'ended'))
       return seen === undefined ? 'unknown' : seen.history?.state === 'there' ? 'there' : 'missing'
     }),
   )

@@ -10,10 +10,10 @@ import { site, vaultIdOf } from './site.ts'
 export type Method = 'GET' | 'LIST' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 
 /**
- * Why a request failed. `away`: Vault is sealed, slow or unreachable, so a retry may succeed. `ended`: the token has
+ * Why a request failed. `unavailable`: Vault is sealed, slow or unreachable, so a retry may succeed. `ended`: the token has
  * expired.
  */
-type Reason = 'absent' | 'denied' | 'ended' | 'race' | 'away' | 'refused'
+type Reason = 'absent' | 'denied' | 'ended' | 'race' | 'unavailable' | 'refused'
 
 export class RequestFailure extends Error {
   readonly reason: Reason
@@ -99,7 +99,7 @@ export async function send<Data>(
     .then(async (response) => ({ status: response.status, text: await response.text() }))
     .catch((error: unknown) => {
       throw new RequestFailure(
-        'away',
+        'unavailable',
         error instanceof DOMException
           ? `Vault in ${env} did not respond within ${REQUEST_TIMEOUT_MS / 1000} s. Try again.`
           : 'The web UI’s server is not responding. Check your network, and that plenum ui is still running.',
@@ -108,7 +108,8 @@ export async function send<Data>(
   const json: unknown = parseJsonText(text || '{}')?.value
   if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as VaultResponseBody<Data>
   const errorText = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
-  if (status === 421) throw new RequestFailure('away', 'This address now serves another hub or Vault. Reload the page.')
+  if (status === 421)
+    throw new RequestFailure('unavailable', 'This address now serves another hub or Vault. Reload the page.')
   if (status === 404)
     throw new RequestFailure(
       'absent',
@@ -125,5 +126,5 @@ export async function send<Data>(
     : status === 502
       ? 'cannot be reached'
       : `returned status ${status}`
-  throw new RequestFailure('away', `Vault in ${env} ${state}. If this continues, contact the hub’s operator.`)
+  throw new RequestFailure('unavailable', `Vault in ${env} ${state}. If this continues, contact the hub’s operator.`)
 }

@@ -76,7 +76,7 @@ export async function resumeSessions(): Promise<void> {
  */
 async function confirmSession(env: string, { token }: Session): Promise<void> {
   const facts = await describeToken(env, token).catch((error: unknown) =>
-    isRequestFailure(error, 'denied') ? 'invalid' : expecting('away', 'refused', 'absent')(error),
+    isRequestFailure(error, 'denied') ? 'invalid' : expecting('unavailable', 'refused', 'absent')(error),
   )
   const current = sessions.get(env)
   if (facts === undefined || current?.token !== token) return
@@ -156,7 +156,7 @@ export async function renewSessions(): Promise<void> {
     sessions.set(env, { ...session, renewAt: Date.now() + 30_000 })
     // If renewal fails, the token expires as scheduled and the UI warns.
     const response = await send(env, 'POST', 'auth/token/renew-self', { token, body: {} }).catch(
-      expecting('away', 'denied', 'refused'),
+      expecting('unavailable', 'denied', 'refused'),
     )
     if (response?.auth && sessions.get(env)?.token === token)
       share(env, { ...session, ...lifeOf(response.auth.lease_duration, true) })

@@ -19,7 +19,7 @@ import {
   writeVersion,
 } from '../../src/core/store/index.ts'
 import { WHOLE_HUB } from '../../src/hub/entry-index.ts'
-import { carryLoginMark } from '../../src/hub/login-mark.ts'
+import { copyLoginMark } from '../../src/hub/login-mark.ts'
 import {
   copyMarks,
   type CustomMetadata,
@@ -343,6 +343,6 @@ function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
   return isDefinedInConfig(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
-    ? { ...carryLoginMark(history.marks, entry.declared?.rotate, changed, version), [WRITTEN_VERSION]: String(version) }
+    ? { ...copyLoginMark(history.marks, entry.declared?.rotate, changed, version), [WRITTEN_VERSION]: String(version) }
     : undefined
 }

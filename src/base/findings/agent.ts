@@ -2,27 +2,27 @@
 export const AGENT = {
   'agent-folder': {
     happened: '`agent.json` in the credential folder is missing, unreadable or invalid',
-    mend: 'set `agent` for the environment in `plenum.yaml`, run `plenum up`, and start the agent with a read-only role',
+    fix: 'set `agent` for the environment in `plenum.yaml`, run `plenum up`, and start the agent with a read-only role',
   },
   'agent-address': {
     happened: 'the agent cannot listen on its port or socket, because it is already in use or cannot be created',
-    mend: 'check whether the agent is already running. If not, choose another address with `--port` or `--socket`',
+    fix: 'check whether the agent is already running. If not, choose another address with `--port` or `--socket`',
   },
   'agent-loopback': {
     happened: "the agent listens on a TCP port, so any user on this machine can read secrets with the agent's role",
-    mend: 'run each role on its own machine or pod, or use `--socket`',
+    fix: 'run each role on its own machine or pod, or use `--socket`',
   },
   'agent-outage': {
     happened:
       'Vault is unavailable, so the agent serves cached responses and rejects requests that are not in its cache',
-    mend: 'make Vault available again before the cached responses are older than `agent.outage`',
+    fix: 'make Vault available again before the cached responses are older than `agent.outage`',
   },
   'agent-shut-out': {
     happened: "Vault rejected the agent's login, so the agent has cleared its cache",
-    mend: "if the role was revoked, lift the revocation. Then put valid credentials in the agent's credential folder",
+    fix: "if the role was revoked, lift the revocation. Then put valid credentials in the agent's credential folder",
   },
   'agent-store': {
     happened: 'the agent cannot open or write its cache on disk',
-    mend: 'free up disk space, or choose a writable folder with `--store`. The cache is refilled as clients read secrets',
+    fix: 'free up disk space, or choose a writable folder with `--store`. The cache is refilled as clients read secrets',
   },
 }

@@ -2,39 +2,39 @@
 export const AIRFLOW = {
   'airflow-settings': {
     happened: 'Plenum cannot generate the Airflow settings, because one of the options is invalid',
-    mend: 'fix the option in the message. The address must be a plain http or https URL, file paths must be absolute, Vault paths must be names separated by `/` without `data/`, and `role_id` and `secret_id` must not be empty',
+    fix: 'fix the option in the message. The address must be a plain http or https URL, file paths must be absolute, Vault paths must be names separated by `/` without `data/`, and `role_id` and `secret_id` must not be empty',
   },
   'airflow-version-unreadable': {
     happened: 'the version number of Airflow or its HashiCorp provider is not valid',
-    mend: 'write the version like `3.3` or `3.3.2`',
+    fix: 'write the version like `3.3` or `3.3.2`',
   },
   'airflow-version-unsupported': {
     happened:
       'this version of Airflow or its HashiCorp provider is too old to read the secrets that Plenum writes to Vault',
-    mend: 'use version 2.0.0 or later of both Airflow and the provider',
+    fix: 'use version 2.0.0 or later of both Airflow and the provider',
   },
   'airflow-uri': {
     happened: 'the connection URI is invalid, so Airflow would not be able to parse it',
-    mend: "percent-encode each part of the URI, or specify the connection's fields separately",
+    fix: "percent-encode each part of the URI, or specify the connection's fields separately",
   },
   'airflow-json': {
     happened: "the connection's JSON is invalid, so Airflow would not be able to parse it",
-    mend: 'use a JSON object with the connection fields `conn_type`, `host`, `login`, `password`, `schema`, `port` and `extra`',
+    fix: 'use a JSON object with the connection fields `conn_type`, `host`, `login`, `password`, `schema`, `port` and `extra`',
   },
   'airflow-extra': {
     happened: 'the `extra` field of a connection is not a JSON object',
-    mend: 'write `extra` as a JSON object, such as `{"key": "value"}`',
+    fix: 'write `extra` as a JSON object, such as `{"key": "value"}`',
   },
   'airflow-uri-inexpressible': {
     happened: 'the connection cannot be represented as a URI',
-    mend: 'write the connection as JSON or as separate fields',
+    fix: 'write the connection as JSON or as separate fields',
   },
   'airflow-fernet-key': {
     happened: 'the value is not a valid Fernet key',
-    mend: "use a 32-byte key in base64url, as in Airflow's `[core] fernet_key`. Separate multiple keys with commas",
+    fix: "use a 32-byte key in base64url, as in Airflow's `[core] fernet_key`. Separate multiple keys with commas",
   },
   'airflow-fernet-token': {
     happened: 'a value cannot be decrypted, because it is not Fernet-encrypted or was encrypted with a different key',
-    mend: 'provide the Fernet key that the value was encrypted with',
+    fix: 'provide the Fernet key that the value was encrypted with',
   },
 }

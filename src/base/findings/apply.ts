@@ -3,101 +3,101 @@ export const APPLY = {
   'plan-drifted': {
     happened:
       'the entry was changed in Vault outside Plenum, or applying it would revert a field to an earlier value, so `plenum apply` skips it',
-    mend: 'update `plenum.yaml` or the source of the value to match Vault, or run `plenum apply --overwrite`',
+    fix: 'update `plenum.yaml` or the source of the value to match Vault, or run `plenum apply --overwrite`',
   },
   'plan-sample-value': {
     happened:
       'warning: a new secret or changed setting comes from a sample file such as `.env.example`, and the environment does not use the embedded server',
-    mend: 'set the real value as an environment variable, or in a file that is listed before the sample file in `env_files`',
+    fix: 'set the real value as an environment variable, or in a file that is listed before the sample file in `env_files`',
   },
   'revoked-values-unchecked': {
     happened:
       "warning: the token is not allowed to read the digests of revoked values, so the new value was checked only against the entry's own history",
-    mend: 'run `plenum apply` with the `operator` role. If you use a custom token, grant it `read` on `plenum/<hub>/revoked/`',
+    fix: 'run `plenum apply` with the `operator` role. If you use a custom token, grant it `read` on `plenum/<hub>/revoked/`',
   },
   'revoked-values-unreadable': {
     happened:
       'a record of revoked values under `plenum/<hub>/revoked/` is damaged or has a newer format, so Plenum does not write any secrets',
-    mend: 'upgrade Plenum, or restore the previous version of the record with `vault kv rollback`',
+    fix: 'upgrade Plenum, or restore the previous version of the record with `vault kv rollback`',
   },
   'plan-blocked': {
     happened: '`plenum apply` cannot make a change until you fix the problem that blocks it',
-    mend: 'follow the hint for the blocked change, then run `plenum plan` again',
+    fix: 'follow the hint for the blocked change, then run `plenum plan` again',
   },
   'plan-missing': {
     happened: 'an entry is declared as `external`, but does not exist in Vault',
-    mend: "ask the value's owner to write it to Vault, or import it",
+    fix: "ask the value's owner to write it to Vault, or import it",
   },
   'plan-reference-contested': {
     happened:
       "a project's own file has a new reference to an environment variable, file or Vault path that another project already uses, and the project has no `allow` list",
-    mend: "use a different name, or add the name to the project's `allow` list in `plenum.yaml` (see [teams.md](teams.md#references-in-a-teams-file))",
+    fix: "use a different name, or add the name to the project's `allow` list in `plenum.yaml` (see [teams.md](teams.md#references-in-a-teams-file))",
   },
   'plan-reference-denied': {
     happened: 'the token is not allowed to read the secret that a `vault` reference points to',
-    mend: "run `plenum apply` once with a token that can read the secret. This also adds its path to the policies of the hub's roles",
+    fix: "run `plenum apply` once with a token that can read the secret. This also adds its path to the policies of the hub's roles",
   },
   'plan-reference-unlisted': {
     happened:
       'warning: teams are isolated, but a project with its own file has no `allow` list, so it can refer to any environment variable or file that no other project uses yet',
-    mend: 'add an `allow` list for the project in `plenum.yaml` (see [teams.md](teams.md#references-in-a-teams-file))',
+    fix: 'add an `allow` list for the project in `plenum.yaml` (see [teams.md](teams.md#references-in-a-teams-file))',
   },
   'plan-shadowed': {
     happened:
       'warning: the entry is also defined in an environment variable, and Airflow falls back to that value if the Vault lookup fails',
-    mend: 'remove the environment variable',
+    fix: 'remove the environment variable',
   },
   'verify-lookup': {
     happened:
       "Airflow's lookup of an entry would fail. This is only a warning if the lookup would fail with a different provider version, or could not be tested from this machine",
-    mend: 'run `plenum plan` to see how Vault differs from `plenum.yaml`',
+    fix: 'run `plenum plan` to see how Vault differs from `plenum.yaml`',
   },
   'verify-role': {
     happened:
       'a role cannot log in, or has more or fewer permissions than expected. This is only a warning if the role could not be tested from this machine',
-    mend: 'run `plenum up` to fix the roles and issue new credentials',
+    fix: 'run `plenum up` to fix the roles and issue new credentials',
   },
   'verify-backend': {
     happened:
       'the Airflow installation specified with `--airflow` gets a different lookup result than Plenum does with the same role',
-    mend: 'start Airflow with the settings from `plenum airflow config`, and remove the settings listed in the message',
+    fix: 'start Airflow with the settings from `plenum airflow config`, and remove the settings listed in the message',
   },
   'apply-left-to-operator': {
     happened:
       'warning: the token is not allowed to write the Vault configuration that the web UI and its users need. All other changes are still applied',
-    mend: "ask the hub's operator to run `plenum apply` once. In a confined hub, send the output of `plenum admin` to the Vault administrator",
+    fix: "ask the hub's operator to run `plenum apply` once. In a confined hub, send the output of `plenum admin` to the Vault administrator",
   },
   'administrator-needed': {
     happened: 'the environment is confined, so only the Vault administrator can make this change',
-    mend: 'send the printed commands, or the output of `plenum admin`, to the Vault administrator (see [your-own-vault.md](your-own-vault.md#a-confined-hub))',
+    fix: 'send the printed commands, or the output of `plenum admin`, to the Vault administrator (see [your-own-vault.md](your-own-vault.md#a-confined-hub))',
   },
   'apply-no-prompt': {
     happened: 'Plenum needs to prompt for a value, but is not running in a terminal',
-    mend: 'run `plenum apply` in a terminal, or pipe each value to `plenum set ID FIELD --yes`',
+    fix: 'run `plenum apply` in a terminal, or pipe each value to `plenum set ID FIELD --yes`',
     hint: 'run `plenum apply` in a terminal to enter the value, or pipe it to `plenum set ID FIELD --yes`',
   },
   'apply-empty-answer': {
     happened: 'you entered an empty value at a prompt, and Plenum does not write empty secrets',
-    mend: 'run the command again and enter a value',
+    fix: 'run the command again and enter a value',
   },
   'value-malformed': {
     happened: 'a key file, PEM data, the Fernet key or a `conn_type` is malformed, or a `prompt` field has no value',
-    mend: "fix the value at its source. To store a file's entire contents, run `plenum set ID FIELD --from-file PATH`",
+    fix: "fix the value at its source. To store a file's entire contents, run `plenum set ID FIELD --from-file PATH`",
   },
   'apply-no-source': {
     happened: 'a `vault` reference points to an entry or field that does not exist, so there is no value to write',
-    mend: 'write the referenced entry first, then run `plenum apply` again',
+    fix: 'write the referenced entry first, then run `plenum apply` again',
   },
   'apply-source-type': {
     happened: 'a `vault` reference points to a value of the wrong type: the field requires a string or a port number',
-    mend: 'fix the value in Vault, or refer to a different value',
+    fix: 'fix the value in Vault, or refer to a different value',
   },
   'apply-other-hub': {
     happened: 'the plan contains something that the hub does not declare',
-    mend: 'apply the plan to the same hub that it was created for',
+    fix: 'apply the plan to the same hub that it was created for',
   },
   'apply-alphabet': {
     happened: 'the alphabet of a `generate` reference has fewer than 2 or more than 256 distinct characters',
-    mend: 'use an alphabet with 2 to 256 distinct characters',
+    fix: 'use an alphabet with 2 to 256 distinct characters',
   },
 }

@@ -33,25 +33,25 @@ import { TESTING } from './testing.ts'
 import { VAULT } from './vault.ts'
 
 /**
- * The documentation for one error code. `happened` and `mend` are Markdown for `docs/errors.md`. `hint` is plain text
+ * The documentation for one error code. `happened` and `fix` are Markdown for `docs/errors.md`. `hint` is plain text
  * for the CLI.
  */
 export interface Explanation {
   /** The HTTP status that the embedded server returns for this error. */
   readonly status?: number
   readonly happened: string
-  readonly mend: string
+  readonly fix: string
   /**
-   * The default hint, which the CLI prints under an error that has no hint of its own. It may be shorter than `mend`,
+   * The default hint, which the CLI prints under an error that has no hint of its own. It may be shorter than `fix`,
    * because the error message can already contain part of that advice.
    */
   readonly hint?: string
 }
 
 /**
- * An explanation as written in the files of this folder. `mend` can be omitted, in which case it defaults to `hint`.
+ * An explanation as written in the files of this folder. `fix` can be omitted, in which case it defaults to `hint`.
  */
-type Entry = Omit<Explanation, 'mend'> & ({ readonly mend: string } | { readonly hint: string })
+type Entry = Omit<Explanation, 'fix'> & ({ readonly fix: string } | { readonly hint: string })
 
 interface Group {
   /** The heading in `docs/errors.md`. */
@@ -143,5 +143,5 @@ function group(title: string, codes: Readonly<Record<string, Entry>>): Group {
 }
 
 function explanationOf(entry: Entry): Explanation {
-  return 'mend' in entry ? entry : { ...entry, mend: entry.hint.replaceAll('\n', '; ') }
+  return 'fix' in entry ? entry : { ...entry, fix: entry.hint.replaceAll('\n', '; ') }
 }

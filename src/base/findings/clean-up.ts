@@ -3,34 +3,34 @@ export const CLEANING = {
   'finish-row-changed': {
     happened:
       "a row in Airflow's database has changed since Plenum read it, or a new row has the same id or name. Nothing was changed",
-    mend: 'run the import again, then the clean-up. If you are restoring a row, first rename or delete the new row that conflicts with it',
+    fix: 'run the import again, then the clean-up. If you are restoring a row, first rename or delete the new row that conflicts with it',
   },
   'finish-file-changed': {
     happened: 'a file was edited while Plenum was cleaning it up, so Plenum did not change it',
-    mend: 'run the command again',
+    fix: 'run the command again',
   },
   'finish-other-database': {
     happened: 'the rows in the undo record came from a different database than the one you specified',
-    mend: 'specify the database shown in the message. If it is the same database and has since been moved or restored, pass `--restored`',
+    fix: 'specify the database shown in the message. If it is the same database and has since been moved or restored, pass `--restored`',
   },
   'finish-no-database': {
     happened: 'the undo record contains database rows, but you did not specify a database',
-    mend: 'specify the database, with a user that has write access',
+    fix: 'specify the database, with a user that has write access',
   },
   'finish-undo-taken': {
     happened: 'an undo record with the same id already exists',
-    mend: 'run the command again to generate a new id',
+    fix: 'run the command again to generate a new id',
   },
   'finish-undo-unknown': {
     happened: 'no undo record with the specified id was found',
-    mend: 'list the undo records with `plenum import undo list`',
+    fix: 'list the undo records with `plenum import undo list`',
   },
   'finish-undo-broken': {
     happened: 'the undo record is incomplete, or was written by a newer version of Plenum',
-    mend: "restore earlier versions of the record's parts if Vault still has them, or use the version of Plenum that wrote the record",
+    fix: "restore earlier versions of the record's parts if Vault still has them, or use the version of Plenum that wrote the record",
   },
   'finish-busy': {
     happened: 'another Plenum process is using this undo record',
-    mend: 'wait for the other process to finish, then run the command again',
+    fix: 'wait for the other process to finish, then run the command again',
   },
 }

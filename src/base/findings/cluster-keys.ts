@@ -3,82 +3,82 @@ export const CLUSTER_KEYS = {
   'cluster-node-unreachable': {
     happened:
       'a node is not responding. In this case `plenum cluster init` changes nothing, and `plenum cluster unseal` continues with the other nodes',
-    mend: 'start the node, or check its log and disk, then run the command again',
+    fix: 'start the node, or check its log and disk, then run the command again',
   },
   'cluster-node-certificate': {
     happened:
       "a node's certificate has expired, is for a different host, or is not trusted. This is only a warning if the certificate expires soon or the node has none",
-    mend: 'run `plenum cluster renew`, or fix the address and `ca_cert` in plenum.yaml',
+    fix: 'run `plenum cluster renew`, or fix the address and `ca_cert` in plenum.yaml',
   },
   'cluster-old-ca': {
     happened:
       'a node still serves a certificate from a CA that has been replaced, so `plenum cluster status` did not send a token',
-    mend: "copy each node's folder to its machine, then restart the nodes one at a time, ending with the leader",
+    fix: "copy each node's folder to its machine, then restart the nodes one at a time, ending with the leader",
   },
-  'cluster-uninitialised': { happened: 'no node has been initialised', mend: 'run `plenum cluster init`' },
+  'cluster-uninitialised': { happened: 'no node has been initialised', fix: 'run `plenum cluster init`' },
   'cluster-initialised': {
     happened: 'the cluster is already initialised. Nothing was changed',
-    mend: 'if `plenum cluster init` was interrupted, run `plenum cluster unseal` to finish it',
+    fix: 'if `plenum cluster init` was interrupted, run `plenum cluster unseal` to finish it',
   },
   'cluster-keys-present': {
     happened: 'the key folder already contains key shares from an earlier cluster. Nothing was changed',
-    mend: "keep the old shares, which you need to restore that cluster's backups, and choose another folder with `--keys`",
+    fix: "keep the old shares, which you need to restore that cluster's backups, and choose another folder with `--keys`",
   },
   'cluster-keys-unwritten': {
     happened:
       'a key share or the root token could not be written to its file, so it was printed instead, encrypted for its holder',
-    mend: 'save the printed message under the intended file name. It is the only copy',
+    fix: 'save the printed message under the intended file name. It is the only copy',
   },
   'cluster-keys-lost': {
     happened:
       'during initialisation, the response that contains the keys was lost, or the node failed while generating them',
-    mend: 'run `plenum cluster init` again. If the cluster turns out to be initialised already, create a new cluster and promote any existing entries to it. A partly initialised node needs an empty data folder',
+    fix: 'run `plenum cluster init` again. If the cluster turns out to be initialised already, create a new cluster and promote any existing entries to it. A partly initialised node needs an empty data folder',
   },
   'cluster-keys-closed': {
     happened: 'none of the specified private keys can decrypt the key share or root token',
-    mend: "pass the holder's private key with `--identity`, and the key folder with `--keys`",
+    fix: "pass the holder's private key with `--identity`, and the key folder with `--keys`",
   },
   'cluster-sealed': {
     happened: 'a node is still sealed, because it has not received enough key shares or its auto-unseal failed',
-    mend: "ask more key holders to run `plenum cluster unseal`. For auto-unseal, check the node's log",
+    fix: "ask more key holders to run `plenum cluster unseal`. For auto-unseal, check the node's log",
   },
   'cluster-leader': {
     happened: 'the cluster has no leader, or more than one',
-    mend: 'start and unseal a majority of the nodes. If two leaders persist, the nodes have formed two separate clusters',
+    fix: 'start and unseal a majority of the nodes. If two leaders persist, the nodes have formed two separate clusters',
   },
   'cluster-member': {
     happened: 'a node has not joined the cluster, is not a voter, is lagging behind, or was removed',
-    mend: "check the node's log and disk, and that its `cluster_addr` is reachable. To join an empty node, run `plenum cluster unseal`",
+    fix: "check the node's log and disk, and that its `cluster_addr` is reachable. To join an empty node, run `plenum cluster unseal`",
   },
   'cluster-no-recovery-keys': {
     happened:
       'the cluster initialised itself without recovery keys, so no one has the key shares needed to generate a root token',
-    mend: 'run `plenum login --admin`, then `plenum cluster init`',
+    fix: 'run `plenum login --admin`, then `plenum cluster init`',
   },
   'cluster-audit-devices': {
     happened:
       'the cluster has no audit device, and `plenum cluster harden` requires one. This is only a warning if the cluster has a single audit device',
-    mend: 'declare the same two audit devices in the configuration file of every OpenBao node, or run `vault audit enable`',
+    fix: 'declare the same two audit devices in the configuration file of every OpenBao node, or run `vault audit enable`',
   },
   'cluster-not-hardened': {
     happened: 'a step of `plenum cluster harden` failed, so the root token was not revoked',
-    mend: 'fix the problem in the message, then run the command again',
+    fix: 'fix the problem in the message, then run the command again',
   },
   'cluster-sign-in': {
     happened: "a password, a login session or a scheduled job's credentials are missing, or the cluster rejected them",
-    mend: 'run `plenum login --admin`. If the password is lost, see [cluster-keys.md](cluster-keys.md#the-way-back)',
+    fix: 'run `plenum login --admin`. If the password is lost, see [cluster-keys.md](cluster-keys.md#the-way-back)',
   },
   'cluster-root-alive': {
     happened: 'warning: a root token is still valid',
-    mend: 'run `plenum cluster harden` with that root token',
+    fix: 'run `plenum cluster harden` with that root token',
   },
   'cluster-root-refused': {
     happened:
       'the initial root token is no longer valid, or the cluster allows only a logged-in administrator to generate a new one',
-    mend: 'run `plenum login --admin`. If no one can log in, see [cluster-keys.md](cluster-keys.md#the-way-back)',
+    fix: 'run `plenum login --admin`. If no one can log in, see [cluster-keys.md](cluster-keys.md#the-way-back)',
   },
   'cluster-backup': {
     happened: 'a restore test failed. This is only a warning if backups are missing, old or untested',
-    mend: 'run `plenum backup --prove`',
+    fix: 'run `plenum backup --prove`',
   },
 }

@@ -3,177 +3,177 @@ export const COMMAND = {
   'call-wrong': {
     happened:
       'the command line has an unknown command or option, or a missing or invalid argument. Nothing was changed',
-    mend: 'run the command with `--help` to see its usage',
+    fix: 'run the command with `--help` to see its usage',
   },
   'hub-not-found': {
     happened: 'no `plenum.yaml` was found in the current folder or its parents, or at the path passed to `--hub`',
-    mend: "change to your hub's folder or pass it with `--hub`. To create a hub, run `plenum init` or `plenum adopt`",
+    fix: "change to your hub's folder or pass it with `--hub`. To create a hub, run `plenum init` or `plenum adopt`",
   },
   'hub-unreadable': {
     happened: '`plenum.yaml` exists, but Plenum cannot read it',
-    mend: 'make sure that you have permission to read the file. If `plenum.yaml` is a folder, rename it',
+    fix: 'make sure that you have permission to read the file. If `plenum.yaml` is a folder, rename it',
   },
   'address-untrusted': {
     happened:
       'files in this folder specify a Vault or database address that you have not yet trusted for this folder, so no credentials were sent to it',
-    mend: 'if you [trust the folder](trust.md), confirm the prompt in a terminal or pass `--trust`',
+    fix: 'if you [trust the folder](trust.md), confirm the prompt in a terminal or pass `--trust`',
   },
   'teams-interruption': {
     happened:
       'running tasks would lose access to their secrets, because the plan skips the `teams: moving` step, renames a team, removes a team that shares entries, or requires new settings on the workers. Nothing was changed',
-    mend: 'follow the steps in the hint (see [teams.md](teams.md)), or pass `--at-once` to apply the plan anyway',
+    fix: 'follow the steps in the hint (see [teams.md](teams.md)), or pass `--at-once` to apply the plan anyway',
   },
   'teams-older-versions': {
     happened:
       "warning: an earlier release of Plenum allowed this team's pipeline to read the original of a shared entry, including versions from before the entry was shared",
-    mend: "ask the hub's operator to run `plenum apply` without `--project`",
+    fix: "ask the hub's operator to run `plenum apply` without `--project`",
   },
   'teams-same-id': {
     happened:
       "warning: a new entry has the same id as an entry in another team's folder, so each team will have a separate entry with that id",
-    mend: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [teams.md](teams.md#who-owns-an-id))",
+    fix: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [teams.md](teams.md#who-owns-an-id))",
   },
   'teams-whole-hub-first': {
     happened:
       'the team isolation in Vault does not match `plenum.yaml` yet, so imports, sync and commands with `--project` cannot run. Nothing was changed',
-    mend: "ask the hub's operator to run `plenum apply` without `--project`",
+    fix: "ask the hub's operator to run `plenum apply` without `--project`",
   },
   'environment-unknown': {
     happened: 'the specified environment is not declared in `plenum.yaml`',
-    mend: 'choose another environment with `-e`, or declare it under `environments`',
+    fix: 'choose another environment with `-e`, or declare it under `environments`',
   },
   'environment-undeclared': {
     happened:
       'warning: `dev` is not listed under `environments`, and works only because its embedded store still exists on this machine',
-    mend: 'add `dev: { vault: embedded }` under `environments`',
+    fix: 'add `dev: { vault: embedded }` under `environments`',
   },
   'project-unknown': {
     happened: 'the project specified with `--project` is not declared in `plenum.yaml`',
-    mend: 'choose one of the projects listed in the message',
+    fix: 'choose one of the projects listed in the message',
   },
   'embedded-not-running': {
     happened: 'the embedded server for this environment is not running, so secrets cannot be read or written',
-    mend: 'run `plenum up` in another terminal or with `--detach`, or choose another environment with `-e`',
+    fix: 'run `plenum up` in another terminal or with `--detach`, or choose another environment with `-e`',
   },
   'stores-unreadable': {
     happened:
       "`.plenum/stores.json`, which records each environment's store, is damaged or was written by a newer version of Plenum",
-    mend: 'restore the file from a backup, or use the version of Plenum that wrote it',
+    fix: 'restore the file from a backup, or use the version of Plenum that wrote it',
   },
   'environment-auth': {
     happened:
       "the environment's `auth` setting refers to an environment variable that is not set, or to a file that cannot be read",
-    mend: 'set the environment variable, fix the file, or run `plenum login`',
+    fix: 'set the environment variable, fix the file, or run `plenum login`',
   },
   'token-missing': {
     happened: 'Plenum has no token for this Vault',
-    mend: 'run `plenum login`, set `VAULT_TOKEN`, or declare `auth` for the environment',
+    fix: 'run `plenum login`, set `VAULT_TOKEN`, or declare `auth` for the environment',
   },
   'login-refused': {
     happened: 'Vault or the identity provider rejected the login, or the login could not be completed',
-    mend: 'check the username, password and environment. Five failed attempts lock the user out for 15 minutes (see [people.md](people.md#log-in))',
+    fix: 'check the username, password and environment. Five failed attempts lock the user out for 15 minutes (see [people.md](people.md#log-in))',
   },
   'own-login': {
     happened:
       'this machine has no credential folder for the project, so `plenum exec` or `plenum env` uses your personal login',
-    mend: 'no action is needed on your own computer. For a deployed service, set up its [credential folder](services.md)',
+    fix: 'no action is needed on your own computer. For a deployed service, set up its [credential folder](services.md)',
   },
   'login-expired': {
     happened: 'your login has expired or was revoked',
-    mend: 'run `plenum login`',
+    fix: 'run `plenum login`',
   },
   'invite-unusable': {
     happened: 'the invite link has expired, was already used or replaced, or is for a different Vault',
-    mend: "ask the hub's operator for a new link (`plenum people link NAME`)",
+    fix: "ask the hub's operator for a new link (`plenum people link NAME`)",
   },
   'login-not-revoked': {
     happened: 'the login was removed from this machine, but Vault did not revoke its token',
-    mend: "wait for the token to expire, or ask the hub's operator to run `plenum people link NAME`, which revokes your sessions",
+    fix: "wait for the token to expire, or ask the hub's operator to run `plenum people link NAME`, which revokes your sessions",
   },
   'operator-credentials-missing': {
     happened:
       'the operator credentials that Plenum uses to administer this embedded store are missing from the configuration folder',
-    mend: 'run `plenum down`, then `plenum up` to issue new credentials. Alternatively, set `VAULT_TOKEN`',
+    fix: 'run `plenum down`, then `plenum up` to issue new credentials. Alternatively, set `VAULT_TOKEN`',
   },
   'credentials-missing': {
     happened: "a role's credentials were not found on this machine",
-    mend: 'run `plenum up -e <environment>` to issue new credentials. If `VAULT_ADDR` points to a server other than the embedded server, unset it',
+    fix: 'run `plenum up -e <environment>` to issue new credentials. If `VAULT_ADDR` points to a server other than the embedded server, unset it',
   },
   'platform-token-missing': {
     happened:
       "a role logs in with a token from its platform, such as a pod's service account token, but the token file does not exist on this machine",
-    mend: 'run the command where Airflow runs, for example in a pod with its service account',
+    fix: 'run the command where Airflow runs, for example in a pod with its service account',
   },
   'role-missing': {
     happened: 'Plenum needs to issue credentials for a role that does not exist in Vault',
-    mend: 'run `plenum apply` to create the role. If the role is still missing, run `plenum plan` to see why',
+    fix: 'run `plenum apply` to create the role. If the role is still missing, run `plenum plan` to see why',
   },
   'apply-unconfirmed': {
     happened: 'the changes require confirmation, but Plenum is not running in a terminal. Nothing was changed',
-    mend: 'review the changes with `plenum plan`, then pass `--yes`',
+    fix: 'review the changes with `plenum plan`, then pass `--yes`',
   },
   interrupted: {
     happened: 'the command was interrupted by Ctrl-C or a signal, or was cancelled at a prompt',
-    mend: 'run the command again to continue where it stopped',
+    fix: 'run the command again to continue where it stopped',
   },
   'server-storage': {
     happened: '`plenum server` was started with no storage location, or with more than one',
-    mend: 'specify exactly one of `--data`, `--dev`, or `storage` in the configuration file',
+    fix: 'specify exactly one of `--data`, `--dev`, or `storage` in the configuration file',
   },
   'server-dev-tls': {
     happened:
       'the output folder for `plenum server --dev-tls` already contains certificate files, and Plenum does not overwrite them',
-    mend: 'delete the existing files, or choose another folder with `--dev-tls-cert-dir`',
+    fix: 'delete the existing files, or choose another folder with `--dev-tls-cert-dir`',
   },
   'server-listeners': {
     happened: 'the listen address of `plenum server` is invalid, or was specified twice',
-    mend: 'specify the address once, as `HOST:PORT`, either in the configuration file or as an option',
+    fix: 'specify the address once, as `HOST:PORT`, either in the configuration file or as an option',
   },
   'server-pid-file': {
     happened: 'the folder for `pid_file` does not exist',
-    mend: 'create the folder and make it writable by the user that the server runs as, or choose another path',
+    fix: 'create the folder and make it writable by the user that the server runs as, or choose another path',
   },
   'server-config': {
     happened: '`plenum server` cannot start, because its configuration file has a syntax error or an unsupported key',
-    mend: 'fix the file at the line and column in the message. See [server.md](server.md) for an example',
+    fix: 'fix the file at the line and column in the message. See [server.md](server.md) for an example',
   },
   'up-detached-failed': {
     happened: 'the background process exited before the server was ready',
-    mend: 'find the cause in `.plenum/server.log`, fix it, and run `plenum up` again',
+    fix: 'find the cause in `.plenum/server.log`, fix it, and run `plenum up` again',
   },
   'down-timeout': {
     happened: 'the server did not stop within 15 s',
-    mend: 'check `.plenum/server.log` for the cause. You can stop the server with `kill -9` without losing any acknowledged writes',
+    fix: 'check `.plenum/server.log` for the cause. You can stop the server with `kill -9` without losing any acknowledged writes',
   },
   'python-not-started': {
     happened: 'the Python interpreter passed to `plenum verify --airflow` cannot be started',
-    mend: 'pass the interpreter that Airflow runs with, for example `--airflow ~/airflow/venv/bin/python`',
+    fix: 'pass the interpreter that Airflow runs with, for example `--airflow ~/airflow/venv/bin/python`',
   },
   'python-backend-broken': {
     happened:
       "the Airflow installation passed to `plenum verify --airflow` cannot create its secrets backend, so it would not read anything from Vault. The message shows which setting provides the backend's keyword arguments",
-    mend: 'pass a Python interpreter that has Airflow and the HashiCorp provider installed, and make sure that the setting in the message is a valid JSON object',
+    fix: 'pass a Python interpreter that has Airflow and the HashiCorp provider installed, and make sure that the setting in the message is a valid JSON object',
   },
   'file-not-regular': {
     happened: 'a file that Plenum wrote has been replaced by a pipe or device',
-    mend: 'delete the pipe or device, or restore the file',
+    fix: 'delete the pipe or device, or restore the file',
   },
   'file-too-large': {
     happened: 'a file exceeds the size limit for its type, so Plenum did not read it',
-    mend: 'check that you specified the right file. If the file is damaged, restore it',
+    fix: 'check that you specified the right file. If the file is damaged, restore it',
   },
   'file-unwritable': {
     happened: 'Plenum cannot write the `pid_file`, or a file in `.plenum` or the configuration folder',
-    mend: 'free up disk space, or make sure that you have permission to write to the folder',
+    fix: 'free up disk space, or make sure that you have permission to write to the folder',
   },
   system: {
     happened: 'the operating system denied access to a file, folder or socket',
-    mend: 'check the owner, permissions and free disk space of the path in the message',
+    fix: 'check the owner, permissions and free disk space of the path in the message',
   },
   internal: {
     happened:
       'Plenum encountered a bug. If a server returns this code, a request failed and the reason is withheld from the client',
-    mend: "report the bug and include the output of `--debug`. For a failed request, check the server's log for the reason",
+    fix: "report the bug and include the output of `--debug`. For a failed request, check the server's log for the reason",
     hint: 'this is a bug in Plenum: please report it and include the output of --debug',
   },
 }

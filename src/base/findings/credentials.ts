@@ -2,37 +2,37 @@
 export const CREDENTIALS = {
   'credentials-ending': {
     happened: 'a secret ID or certificate has expired or expires soon, or the token is not allowed to replace it',
-    mend: 'run `plenum credentials renew` or `plenum cluster renew`. You may need to run `plenum login --admin` first',
+    fix: 'run `plenum credentials renew` or `plenum cluster renew`. You may need to run `plenum login --admin` first',
   },
   'credentials-replaced': {
     happened:
       'warning: a replaced secret ID is still valid, because Plenum cannot confirm that all clients have switched to the new one',
-    mend: 'restart the clients with the new secret ID, then run `plenum credentials retire ROLE`',
+    fix: 'restart the clients with the new secret ID, then run `plenum credentials retire ROLE`',
   },
   'settings-changed-for-service': {
     happened:
       'warning: the secret ID or another setting has changed since the settings file for a managed Airflow service was generated',
-    mend: 'run `plenum airflow config astro`, `mwaa` or `composer` again, then load the new file with the printed commands',
+    fix: 'run `plenum airflow config astro`, `mwaa` or `composer` again, then load the new file with the printed commands',
   },
   'credentials-remaining': {
     happened: 'warning: the role has other secret IDs that were not replaced from this machine and are still valid',
-    mend: 'revoke each secret ID that is no longer needed with `plenum credentials retire --accessor ACCESSOR`',
+    fix: 'revoke each secret ID that is no longer needed with `plenum credentials retire --accessor ACCESSOR`',
   },
   'credentials-locked': {
     happened: 'Vault has temporarily locked a role after several logins with a wrong or retired secret ID',
-    mend: 'restart the clients that still use the old secret ID, then [unlock the role](credentials.md#lockout)',
+    fix: 'restart the clients that still use the old secret ID, then [unlock the role](credentials.md#lockout)',
   },
   'credentials-lockout-on': {
     happened: 'warning: Plenum enabled the AppRole auth method, but could not disable its lockout after failed logins',
-    mend: 'ask a Vault administrator to [disable the lockout](credentials.md#lockout)',
+    fix: 'ask a Vault administrator to [disable the lockout](credentials.md#lockout)',
   },
   'credentials-unknown': {
     happened:
       "none of the hub's secret IDs matches the specified accessor, issuer or machine. The secret ID may already be retired",
-    mend: 'run `plenum credentials` to list the secret IDs',
+    fix: 'run `plenum credentials` to list the secret IDs',
   },
   'credentials-record': {
     happened: "`issued.json` in a role's credential folder is damaged, or was written by a newer version of Plenum",
-    mend: 'delete the file. Any replaced secret IDs that it listed are then treated as issued on another machine',
+    fix: 'delete the file. Any replaced secret IDs that it listed are then treated as issued on another machine',
   },
 }

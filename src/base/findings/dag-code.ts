@@ -3,55 +3,55 @@ export const DAG_CODE = {
   'secret-stored-in-dag-record': {
     happened:
       'a secret is read at parse time and passed to a templated argument, so Airflow stores it in plaintext in the `serialized_dag` table',
-    mend: 'use `{{ var.value.KEY }}` or `{{ conn.ID.password }}` in the argument, or a Kubernetes `Secret` for a pod. Then rotate the secret',
+    fix: 'use `{{ var.value.KEY }}` or `{{ conn.ID.password }}` in the argument, or a Kubernetes `Secret` for a pod. Then rotate the secret',
   },
   'task-returns-secret': {
     happened: 'a task returns or pushes a secret, so it appears in plaintext in the `xcom` table and on the XCom page',
-    mend: 'fetch the secret in the task that uses it, and delete the stored XComs',
+    fix: 'fetch the secret in the task that uses it, and delete the stored XComs',
   },
   'secret-written-to-log': {
     happened:
       'DAG code prints or logs a secret. Airflow does not mask unrecognised keys in `extra`, or a password that is encoded in a URL',
-    mend: 'delete the line, and rotate the secret if it appears in existing logs',
+    fix: 'delete the line, and rotate the secret if it appears in existing logs',
   },
   'dag-replaces-connection-in-environment': {
     happened:
       'a DAG file writes a connection, variable or secret to `os.environ`. Once the same id exists in Vault, every DAG that does this uses the value from Vault instead of its own',
-    mend: 'specify the connection in `default_args` instead',
+    fix: 'specify the connection in `default_args` instead',
   },
   'dag-reads-variable-at-parse-time': {
     happened:
       "the variable is fetched from the secrets backend each time the DAG file is parsed (every 30 s by default). If it is missing, all of the file's DAGs disappear from Airflow",
-    mend: "read the variable inside the task, or use `{{ var.value.KEY }}` in a templated argument. Put values that determine the DAG's structure in a file or a plain setting",
+    fix: "read the variable inside the task, or use `{{ var.value.KEY }}` in a templated argument. Put values that determine the DAG's structure in a file or a plain setting",
   },
   'dag-reads-connection-at-parse-time': {
     happened:
       "the connection is fetched from the secrets backend each time the DAG file is parsed. If it is missing, all of the file's DAGs disappear from Airflow",
-    mend: 'read the connection inside the task, or use `{{ conn.ID.host }}` in a templated argument',
+    fix: 'read the connection inside the task, or use `{{ conn.ID.host }}` in a templated argument',
   },
   'secret-variable-shown-in-clear': {
     happened:
       'Airflow does not mask a secret variable in logs or on the Variables page, because its key contains none of the words that Airflow treats as sensitive',
-    mend: 'add `_secret` to the key, or add a word from the key to `[core] sensitive_var_conn_names`',
+    fix: 'add `_secret` to the key, or add a word from the key to `[core] sensitive_var_conn_names`',
   },
   'connection-used-but-not-defined': {
     happened:
       "DAG code uses a connection that is not defined in any project file. The task fails unless the connection exists in Airflow's database",
-    mend: 'define the connection, or fix the id. Run `plenum uses ID` to see everywhere it is used',
+    fix: 'define the connection, or fix the id. Run `plenum uses ID` to see everywhere it is used',
   },
   'secret-read-from-environment': {
     happened:
       'DAG code reads a secret from an environment variable, so the secret is not masked in logs and changing it requires a restart',
-    mend: 'read an Airflow variable or connection inside the task instead. `plenum adopt` moves the value and updates the code where it is safe to do so',
+    fix: 'read an Airflow variable or connection inside the task instead. `plenum adopt` moves the value and updates the code where it is safe to do so',
   },
   'connection-kept-as-loose-values': {
     happened:
       'the host, user and password are stored as separate values instead of one connection. A task may read a mix of old and new values, each value needs its own request, and hooks cannot use them',
-    mend: 'if the values belong together, combine them into one connection. `plenum adopt` does this when a single call in a task reads all of them',
+    fix: 'if the values belong together, combine them into one connection. `plenum adopt` does this when a single call in a task reads all of them',
   },
   'own-secret-client': {
     happened:
       'DAG code queries a secret store directly, with its own login, caching and error handling. If it does so at parse time, its DAGs disappear while the store is unavailable',
-    mend: 'read an Airflow connection or variable instead, so that the secrets backend queries the store',
+    fix: 'read an Airflow connection or variable instead, so that the secrets backend queries the store',
   },
 }

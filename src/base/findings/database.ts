@@ -2,113 +2,113 @@
 export const DATABASE = {
   'import-dsn': {
     happened: 'the database URL is invalid, so Airflow would not be able to use it',
-    mend: 'use the SQLAlchemy format, `postgresql://user:password@host:5432/airflow`, and percent-encode the password',
+    fix: 'use the SQLAlchemy format, `postgresql://user:password@host:5432/airflow`, and percent-encode the password',
   },
   'import-airflow-cfg': {
     happened: 'a value in `airflow.cfg` contains an unescaped `%`, so Airflow would not be able to read it',
-    mend: 'write each `%` as `%%`, or specify the database with `--dsn`',
+    fix: 'write each `%` as `%%`, or specify the database with `--dsn`',
   },
   'import-airflow-secret-setting': {
     happened: 'Airflow gets its database URL from its secrets backend, and Plenum does not look it up there',
-    mend: 'specify the database with `--dsn`, and the Fernet keys with `--fernet-key-file`',
+    fix: 'specify the database with `--dsn`, and the Fernet keys with `--fernet-key-file`',
   },
   'import-command': {
     happened: 'a command in an Airflow `…_CMD` setting failed, or `plenum adopt` was not allowed to run it',
-    mend: 'run the command manually as the user that runs Plenum, and fix any errors that it reports',
+    fix: 'run the command manually as the user that runs Plenum, and fix any errors that it reports',
   },
   'import-fernet-key': {
     happened: 'one of the Fernet keys is invalid. The message shows which one',
-    mend: 'pass the exact value of `[core] fernet_key`, with all keys separated by commas',
+    fix: 'pass the exact value of `[core] fernet_key`, with all keys separated by commas',
   },
   'import-database-host': {
     happened: "the database's host name cannot be resolved",
-    mend: "check the URL. Compose and Kubernetes service names resolve only inside their own network, so from outside, use the database's external address",
+    fix: "check the URL. Compose and Kubernetes service names resolve only inside their own network, so from outside, use the database's external address",
   },
   'import-database-refused': {
     happened: 'the connection was refused, because no server is listening at the database address',
-    mend: 'start the database, or fix the port. With Compose, make sure that the port is published',
+    fix: 'start the database, or fix the port. With Compose, make sure that the port is published',
   },
   'import-database-timeout': {
     happened: 'the database did not respond in time',
-    mend: 'check whether a firewall is dropping the traffic, or the tables are locked',
+    fix: 'check whether a firewall is dropping the traffic, or the tables are locked',
   },
   'import-database-login': {
     happened: 'the database rejected the login',
-    mend: 'check the user and password in the URL (both must be percent-encoded), and that the server allows this user to connect from this machine',
+    fix: 'check the user and password in the URL (both must be percent-encoded), and that the server allows this user to connect from this machine',
   },
   'import-database-unknown': {
     happened: 'the specified database does not exist on the database server',
-    mend: 'fix the database name, which follows the last `/` in the URL',
+    fix: 'fix the database name, which follows the last `/` in the URL',
   },
   'import-database-tls': {
     happened:
       "the TLS connection to the database failed, because the URL's TLS settings do not match the server's or a certificate cannot be used",
-    mend: 'fix `sslmode` and `sslrootcert` in the URL (`ssl_mode` and `ssl_ca` for MySQL)',
+    fix: 'fix `sslmode` and `sslrootcert` in the URL (`ssl_mode` and `ssl_ca` for MySQL)',
   },
   'import-database-permission': {
     happened: "the database user does not have permission to read or change Airflow's tables",
-    mend: 'run the `GRANT` statement from the hint as the owner of the tables. For SQLite, run Plenum as the same user as Airflow',
+    fix: 'run the `GRANT` statement from the hint as the owner of the tables. For SQLite, run Plenum as the same user as Airflow',
   },
   'import-database-read-only': {
     happened: 'the database does not accept writes, because it is a replica or is set to read-only',
-    mend: 'connect to the primary server. For a clean-up, pass it with `--write-dsn`',
+    fix: 'connect to the primary server. For a clean-up, pass it with `--write-dsn`',
   },
   'import-database-tables': {
     happened: "the database does not contain Airflow's tables",
-    mend: "specify Airflow's database, and pass its schema with `--schema`. If the tables do not exist yet, run `airflow db migrate`",
+    fix: "specify Airflow's database, and pass its schema with `--schema`. If the tables do not exist yet, run `airflow db migrate`",
   },
   'import-database-columns': {
     happened: 'the tables are missing a column that exists in every version of Airflow',
-    mend: 'if an Airflow migration is running, wait for it to finish. Otherwise, check that you specified the right database',
+    fix: 'if an Airflow migration is running, wait for it to finish. Otherwise, check that you specified the right database',
   },
   'import-database-file': {
     happened: 'the database file is not an SQLite database, or cannot be read',
-    mend: "use the file's path on this machine, not its path inside a container",
+    fix: "use the file's path on this machine, not its path inside a container",
   },
   'import-database-busy': {
     happened: 'the database has no free connections, or is locked',
-    mend: 'try again in a moment. With SQLite, stop the Airflow scheduler first',
+    fix: 'try again in a moment. With SQLite, stop the Airflow scheduler first',
   },
   'import-database-python': {
     happened:
       "Plenum needs `python3` with the `sqlite3` module to change an SQLite database while respecting Airflow's locks. Nothing was changed",
-    mend: 'install python3, or run the command where Airflow runs',
+    fix: 'install python3, or run the command where Airflow runs',
   },
   'import-database-lost': {
     happened: 'the connection to the database was lost',
-    mend: 'check that the database is running, and try again',
+    fix: 'check that the database is running, and try again',
   },
   'import-database-failed': {
     happened:
       "the database returned an error that Plenum does not recognise. The message includes the database's error code",
-    mend: "search the database's log for the error code, and check that its disk has free space",
+    fix: "search the database's log for the error code, and check that its disk has free space",
   },
   'import-row-encrypted': {
     happened: 'a row was not imported, because it is encrypted and no Fernet key was provided',
-    mend: "pass the value of Airflow's `[core] fernet_key` with `--fernet-key-file`",
+    fix: "pass the value of Airflow's `[core] fernet_key` with `--fernet-key-file`",
   },
   'import-row-key-lost': {
     happened: 'none of the Fernet keys can decrypt a row, so Airflow cannot read it either',
-    mend: 'add the old key to the list of Fernet keys, or enter the value again in Airflow',
+    fix: 'add the old key to the list of Fernet keys, or enter the value again in Airflow',
   },
   'import-row-extra': {
     happened: 'the `extra` field of a connection is not a JSON object, or is nested more than 64 levels deep',
-    mend: "fix the connection's `extra` field in Airflow",
+    fix: "fix the connection's `extra` field in Airflow",
   },
   'import-row-port': {
     happened: 'the port of a connection is not an integer',
-    mend: "fix the connection's port in Airflow",
+    fix: "fix the connection's port in Airflow",
   },
   'import-row-id': {
     happened: 'a row has no id, so it cannot be looked up',
-    mend: 'set an id for the row, or delete it',
+    fix: 'set an id for the row, or delete it',
   },
   'import-row-empty': {
     happened: 'a variable has no value, so Airflow treats it as missing',
-    mend: 'set a value for the variable in Airflow, or delete it',
+    fix: 'set a value for the variable in Airflow, or delete it',
   },
   'import-row-bytes': {
     happened: 'a column contains binary data instead of text',
-    mend: 'enter the value again in Airflow',
+    fix: 'enter the value again in Airflow',
   },
 }

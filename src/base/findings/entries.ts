@@ -2,96 +2,96 @@
 export const ENTRIES = {
   'entry-unknown': {
     happened: 'no entry with this id exists in the hub, or the token is not allowed to see it',
-    mend: 'run `plenum list` to see the available ids',
+    fix: 'run `plenum list` to see the available ids',
   },
   'entry-missing': {
     happened: 'the entry is known to the hub, but its value is missing from Vault or was deleted',
-    mend: 'write the value with `plenum apply` or `plenum add`, or restore it with `plenum restore`',
+    fix: 'write the value with `plenum apply` or `plenum add`, or restore it with `plenum restore`',
   },
   'entry-exists': {
     happened: 'an entry with the new id already exists',
-    mend: 'choose another id, or change the existing entry with `plenum edit`',
+    fix: 'choose another id, or change the existing entry with `plenum edit`',
   },
   'checkout-outdated': {
     happened:
       'the `teams` setting in your plenum.yaml differs from the one applied to Vault, so the entries are stored at different paths than your file expects',
-    mend: "pull the latest plenum.yaml. If you changed `teams` yourself, ask the hub's operator to run `plenum apply`",
+    fix: "pull the latest plenum.yaml. If you changed `teams` yourself, ask the hub's operator to run `plenum apply`",
   },
   'entry-denied': {
     happened: 'the token is not allowed to see, read or change the entry, or is no longer valid',
-    mend: "log in again, or ask the project's owner for access",
+    fix: "log in again, or ask the project's owner for access",
   },
   'entry-field': {
     happened: 'the field does not exist in the entry, or is not valid for this kind of entry',
-    mend: 'run `plenum show` to list the fields. To refer to a key in `extra`, use `extra.KEY`',
+    fix: 'run `plenum show` to list the fields. To refer to a key in `extra`, use `extra.KEY`',
   },
   'entry-value': {
     happened: 'the value that you entered cannot be parsed, or Airflow would not be able to use it',
-    mend: 'fix the value and try again. Nothing was written',
+    fix: 'fix the value and try again. Nothing was written',
   },
   'value-whitespace': {
     happened: 'the value that you entered has trailing whitespace, which is stored as part of the value',
-    mend: 'if the whitespace is unintended, enter the value again. Plenum removes only a single trailing newline',
+    fix: 'if the whitespace is unintended, enter the value again. Plenum removes only a single trailing newline',
   },
   'entry-version': {
     happened: 'the requested version does not exist in Vault, or no longer exists',
-    mend: 'run `plenum history` to list the versions',
+    fix: 'run `plenum history` to list the versions',
   },
   'entry-race': {
     happened:
       'another user changed the entry or its file at the same time. Their change was kept, and yours was not saved',
-    mend: 'review the entry with `plenum show`, then run the command again',
+    fix: 'review the entry with `plenum show`, then run the command again',
   },
   'entry-ambiguous': {
     happened:
       'two teams each have an entry with this id, and your login can change both, so the id is ambiguous. Nothing was changed',
-    mend: "use the web UI or the team's own login, or rename one of the entries (see [teams.md](teams.md#who-owns-an-id))",
+    fix: "use the web UI or the team's own login, or rename one of the entries (see [teams.md](teams.md#who-owns-an-id))",
   },
   'entry-decided-elsewhere': {
     happened:
       "the change cannot be made with this command, because the value comes from an environment variable, a separate file, another entry, another hub or Airflow's database",
-    mend: 'make the change at the source of the value',
+    fix: 'make the change at the source of the value',
   },
   'entry-no-env-file': {
     happened:
       'there is no suitable env file for the value: Plenum does not write values to a sample file, or secrets to a file that git tracks',
-    mend: 'add a git-ignored file as the first item in `env_files`',
+    fix: 'add a git-ignored file as the first item in `env_files`',
   },
   'entry-not-editable': {
     happened:
       'Plenum cannot edit this part of the file without affecting other parts, for example because of a YAML anchor',
-    mend: 'edit the file manually, then run `plenum apply`',
+    fix: 'edit the file manually, then run `plenum apply`',
   },
   'entry-in-use': {
     happened: 'the entry is in use: other entries copy a value from it, or Airflow reads an option from it',
-    mend: 'first update the `vault` references or `airflow.options` that point to the entry',
+    fix: 'first update the `vault` references or `airflow.options` that point to the entry',
   },
   'entry-unfinished': {
     happened: "the change was saved, but Plenum's metadata, a copy of the entry or the catalog was not updated",
-    mend: 'run `plenum apply`',
+    fix: 'run `plenum apply`',
   },
   'entry-history-lost': {
     happened:
       'an entry was copied or moved without some of its older versions or settings, usually because the token is not allowed to set `max_versions`, `cas_required` or `delete_version_after`',
-    mend: 'the current value was transferred. Apply the missing settings with `vault kv metadata put`. Older versions remain at the original path (soft-deleted after a move). To avoid this, use the `operator` role for such entries',
+    fix: 'the current value was transferred. Apply the missing settings with `vault kv metadata put`. Older versions remain at the original path (soft-deleted after a move). To avoid this, use the `operator` role for such entries',
   },
   'export-incomplete': {
     happened:
       '`plenum export` skipped an entry, because your login cannot read it, it is missing from Vault, Airflow cannot parse it, or the format cannot represent it. All other entries were exported',
-    mend: 'follow the hint for each skipped entry, or limit the export to specific ids or a `--project`',
+    fix: 'follow the hint for each skipped entry, or limit the export to specific ids or a `--project`',
   },
   'export-partial-view': {
     happened:
       'your login cannot see everything in a Vault folder that several projects share, so `plenum export --project` may have missed entries that are not declared in plenum.yaml',
-    mend: 'pass the ids of the missing entries, or export with a login that has access to the whole hub',
+    fix: 'pass the ids of the missing entries, or export with a login that has access to the whole hub',
   },
   'export-refused': {
     happened:
       'the export destination is a terminal, an existing file, a symbolic link, or a file that git tracks or does not ignore. Nothing was written',
-    mend: 'choose another destination, or pass `--reveal`, `--overwrite` or `--allow-tracked`',
+    fix: 'choose another destination, or pass `--reveal`, `--overwrite` or `--allow-tracked`',
   },
   'entry-editor': {
     happened: 'the editor could not be started, or exited with an error',
-    mend: 'set `VISUAL` or `EDITOR` to a command that waits until the file is closed',
+    fix: 'set `VISUAL` or `EDITOR` to a command that waits until the file is closed',
   },
 }

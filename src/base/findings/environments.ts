@@ -3,16 +3,16 @@ export const ENVIRONMENTS = {
   'environment-token-unclear': {
     happened:
       'the command uses several Vaults, and Plenum cannot tell which one the token in `VAULT_TOKEN` or `~/.vault-token` belongs to, so the token was not sent',
-    mend: "set `VAULT_ADDR` to the token's server, and configure `auth` for the other environments (see [environments.md](environments.md#tokens))",
+    fix: "set `VAULT_ADDR` to the token's server, and configure `auth` for the other environments (see [environments.md](environments.md#tokens))",
   },
   'promotion-held': {
     happened:
       'some entries were not promoted, because the target environment has its own value or is missing something that their declarations need',
-    mend: 'pass `--overwrite`, override the field in the target environment, or provide what the plan reports as missing',
+    fix: 'pass `--overwrite`, override the field in the target environment, or provide what the plan reports as missing',
   },
   'promotion-unfinished': {
     happened:
       'some entries were not written and verified. If an entry was interrupted midway, its latest version in the target environment may be an old value',
-    mend: 'fix the problem in the message, then run the same command again',
+    fix: 'fix the problem in the message, then run the same command again',
   },
 }

@@ -5,102 +5,102 @@
 export const FILES = {
   'import-bad-line': {
     happened: 'a line is not in the form `KEY=value`, or is not valid UTF-8. All other lines were read',
-    mend: 'fix the line shown in the message',
+    fix: 'fix the line shown in the message',
   },
   'import-compose-variable': {
     happened:
       'a value in a compose or env file refers to an environment variable that is unset or empty, or contains a `${…}` expression that Compose does not support',
-    mend: 'set the variable in the environment or in `.env`. For a literal dollar sign, write `$$`, or use single quotes in an env file',
+    fix: 'set the variable in the environment or in `.env`. For a literal dollar sign, write `$$`, or use single quotes in an env file',
   },
   'import-compose-shape': {
     happened: 'part of the compose file is invalid. Plenum read the rest of the file',
-    mend: 'fix the part shown in the message. `docker compose config` reports the same error',
+    fix: 'fix the part shown in the message. `docker compose config` reports the same error',
   },
   'import-compose-file': {
     happened:
       'a file that the compose file refers to cannot be read. This is only a warning if the file belongs to a Compose `config`, which is not imported',
-    mend: 'make the file available and import again. If a `config` contains a secret, write the secret to Vault manually',
+    fix: 'make the file available and import again. If a `config` contains a secret, write the secret to Vault manually',
   },
   'import-compose-external': {
     happened: 'a Compose secret or config is stored outside the compose file, where Plenum cannot read it',
-    mend: 'write the value to Vault manually',
+    fix: 'write the value to Vault manually',
   },
   'import-compose-extends': {
     happened:
       "a service's `extends` refers to a service that does not exist, or is circular. Plenum read the service without the inherited settings",
-    mend: "fix the service's `extends` setting",
+    fix: "fix the service's `extends` setting",
   },
   'import-compose-include': {
     happened: "a compose file's `include` refers to a file that does not exist, or is circular",
-    mend: 'fix the path, or list the files on the command line',
+    fix: 'fix the path, or list the files on the command line',
   },
   'import-compose-documents': {
     happened: 'a compose file contains several YAML documents, and older versions of Compose read only the first',
-    mend: 'merge the YAML documents into one',
+    fix: 'merge the YAML documents into one',
   },
   'import-compose-differs': {
     happened: 'several services set the same variable to different values',
-    mend: "no action is needed for a variable that only the service's own program uses, because each service keeps its value. For an Airflow connection or variable, use the same value everywhere, or a separate id for each value",
+    fix: "no action is needed for a variable that only the service's own program uses, because each service keeps its value. For an Airflow connection or variable, use the same value everywhere, or a separate id for each value",
   },
   'import-compose-command': {
     happened: 'a service runs a command that adds connections or variables to Airflow',
-    mend: "import Airflow's database after the command has run, then remove the command",
+    fix: "import Airflow's database after the command has run, then remove the command",
   },
   'import-dockerfile-value': {
     happened:
       'an `ENV` or `ARG` value was not imported, because it is known only at build time or Plenum cannot parse it',
-    mend: 'if the value contains a dollar sign, wrap it in single quotes. If it is a secret, write it to Vault manually',
+    fix: 'if the value contains a dollar sign, wrap it in single quotes. If it is a secret, write it to Vault manually',
   },
   'import-devcontainer-variable': {
     happened:
       'a value in devcontainer.json was not imported, because only the editor can resolve it or it refers to an environment variable that is not set',
-    mend: 'set the environment variable and import again, or write the value to Vault manually',
+    fix: 'set the environment variable and import again, or write the value to Vault manually',
   },
   'import-export-shape': {
     happened: 'the file is not an Airflow export',
-    mend: 'pass a file written by `airflow connections export` or `airflow variables export`',
+    fix: 'pass a file written by `airflow connections export` or `airflow variables export`',
   },
   'import-export-unclear': {
     happened: 'Plenum cannot tell whether the file contains connections or variables',
-    mend: 'pass `--what connections` or `--what variables`',
+    fix: 'pass `--what connections` or `--what variables`',
   },
   'import-export-null': {
     happened:
       'a variable was not imported, because it is null in the export. Either Airflow could not decrypt it, or its value is the string `null`',
-    mend: 'check the variable in Airflow, and write it to Vault manually',
+    fix: 'check the variable in Airflow, and write it to Vault manually',
   },
   'import-settings-shape': {
     happened:
       '`airflow_settings.yaml` or one of its entries is not in the format that the Astro CLI expects. Plenum read any valid entries',
-    mend: 'use the format shown in the hint',
+    fix: 'use the format shown in the hint',
   },
   'import-helm-shape': {
     happened: 'some of the Helm values are not in the format that the chart expects. Plenum read the other values',
-    mend: 'use the format shown in the hint',
+    fix: 'use the format shown in the hint',
   },
   'import-helm-template': {
     happened: 'a value contains a Helm template, and Plenum does not render templates',
-    mend: 'import the output of `helm template`, or store the value with `plenum add`',
+    fix: 'import the output of `helm template`, or store the value with `plenum add`',
   },
   'import-helm-reference': {
     happened: 'the value is stored in a Kubernetes Secret or ConfigMap, not in the imported file',
-    mend: 'pipe `kubectl get secret NAME -o yaml` into `plenum import helm FILE -`',
+    fix: 'pipe `kubectl get secret NAME -o yaml` into `plenum import helm FILE -`',
   },
   'import-helm-base64': {
     happened: 'a value under `data` is not valid base64, or decodes to binary data',
-    mend: 'encode the value as base64, or move it to `stringData`',
+    fix: 'encode the value as base64, or move it to `stringData`',
   },
   'import-helm-unused-key': {
     happened:
       'a key of a Kubernetes Secret was not imported, because no container in the input uses it and its name does not look like an environment variable',
-    mend: 'also pass the Helm values or workload manifests, so that Plenum can see which environment variable the key is used for',
+    fix: 'also pass the Helm values or workload manifests, so that Plenum can see which environment variable the key is used for',
   },
   'import-helm-replaced': {
     happened: 'a value in one values file was skipped, because a later values file overrides or removes it',
-    mend: 'remove the value from the earlier file. If you still need it, add it to the later file',
+    fix: 'remove the value from the earlier file. If you still need it, add it to the later file',
   },
   'import-helm-differs': {
     happened: 'the Helm values set the same name to different values in different places',
-    mend: 'if you need both values, rename one of them',
+    fix: 'if you need both values, rename one of them',
   },
 }

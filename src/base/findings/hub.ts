@@ -3,204 +3,204 @@ export const HUB = {
   'hub-address': {
     happened:
       'a Vault address is not an http or https URL, `listen` is not an IPv4 address with a port or is set for a server that Plenum does not run, or `airflow_credentials_dir` is not an absolute path',
-    mend: 'write the address like `https://host:8200` (without `/v1`, a query or a fragment), `listen` like `172.17.0.1:8200`, and `airflow_credentials_dir` like `/etc/plenum`',
+    fix: 'write the address like `https://host:8200` (without `/v1`, a query or a fragment), `listen` like `172.17.0.1:8200`, and `airflow_credentials_dir` like `/etc/plenum`',
   },
   'hub-agent': {
     happened:
       'the `agent` setting has an invalid duration, uses the same port twice, or assigns a port to a name that is not a read-only role',
-    mend: 'see [agent.md](agent.md) for the format of `agent`',
+    fix: 'see [agent.md](agent.md) for the format of `agent`',
   },
   'hub-airflow-auth': {
     happened:
       '`airflow_auth` or an item in `team_auth` is invalid. It must set exactly one of `kubernetes` and `jwt`, the declared provider version must support that login method, and it must not allow everyone, no one or another team to log in',
-    mend: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#airflow-without-a-stored-credential))',
+    fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#airflow-without-a-stored-credential))',
   },
   'hub-auth': {
     happened: '`auth` sets both `token` and `approle`, or neither',
-    mend: 'set exactly one of `token` and `approle`, or remove `auth` to use `VAULT_TOKEN`',
+    fix: 'set exactly one of `token` and `approle`, or remove `auth` to use `VAULT_TOKEN`',
   },
   'hub-case': {
     happened:
       'two ids differ only in letter case, so Airflow maps both to the same environment variable. This is allowed only if both entries are external',
-    mend: 'rename one of the entries, or declare both with `external: true`',
+    fix: 'rename one of the entries, or declare both with `external: true`',
   },
   'hub-clear-secret': {
     happened:
       'a secret is written in plaintext in the file: a password, a value with a name that suggests a secret, a URL with a password, or a private key. This is only a warning if the value merely looks like a secret, such as a GitHub token',
-    mend: 'replace the value with a reference, such as `{ env: … }`. If the value is not a secret, use `{ literal: … }`',
+    fix: 'replace the value with a reference, such as `{ env: … }`. If the value is not a secret, use `{ literal: … }`',
   },
   'hub-conn-type': {
     happened:
       "warning: Airflow uses a different name for this connection type, so Plenum stores Airflow's name instead",
-    mend: 'use the connection type shown in the hint',
+    fix: 'use the connection type shown in the hint',
   },
   'hub-duplicate-key': {
     happened: 'a key appears twice in the same mapping',
-    mend: 'remove one of the duplicate keys',
+    fix: 'remove one of the duplicate keys',
   },
   'hub-empty-project': {
     happened: 'warning: a project declares no entries',
-    mend: 'add connections, variables or secrets to the project, or remove it',
+    fix: 'add connections, variables or secrets to the project, or remove it',
   },
   'hub-empty-value': {
     happened:
       'warning: the environment variable or file that provides a secret is empty, so Airflow would get an empty string',
-    mend: 'set the value in the `.env` file or in the referenced file',
+    fix: 'set the value in the `.env` file or in the referenced file',
   },
   'hub-env-file': {
     happened:
       'an env file cannot be read, and it may define an environment variable that is missing. This is only a warning if a line in the file is ignored because it is not an assignment',
-    mend: 'fix the path, which is relative to the folder that contains `plenum.yaml`. Write each line as `NAME=value`',
+    fix: 'fix the path, which is relative to the folder that contains `plenum.yaml`. Write each line as `NAME=value`',
   },
   'hub-external': {
     happened:
       'an external entry declares fields even though Plenum never writes it, or `external` is set to something other than `true`',
-    mend: 'remove the fields, or remove `external`',
+    fix: 'remove the fields, or remove `external`',
   },
   'hub-file-unreadable': {
     happened: 'the file in a `file` reference cannot be read',
-    mend: 'fix the path, which is relative to the folder that contains `plenum.yaml`, or make sure that you have permission to read the file',
+    fix: 'fix the path, which is relative to the folder that contains `plenum.yaml`, or make sure that you have permission to read the file',
   },
   'hub-id': {
     happened:
       "an id would not work everywhere in Airflow because of its characters, length or format. A `/` in a variable's key is only a warning",
-    mend: 'use at most 200 characters, and only letters, digits, `_`, `.` and `-`',
+    fix: 'use at most 200 characters, and only letters, digits, `_`, `.` and `-`',
   },
   'hub-missing-key': {
     happened: 'a required key is missing',
-    mend: 'add the key shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for where each key belongs',
+    fix: 'add the key shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for where each key belongs',
   },
   'hub-name': {
     happened: 'a hub, project, environment or owner name is invalid',
-    mend: 'use lower-case letters, digits, `_`, `.` and `-`. A hub name must not contain `-project`, a project name must not end with `.` or `-`, and an owner must be a single line',
+    fix: 'use lower-case letters, digits, `_`, `.` and `-`. A hub name must not contain `-project`, a project name must not end with `.` or `-`, and an owner must be a single line',
   },
   'hub-no-owner': {
     happened:
       'warning: a project with its own file has no `owner`, so it is unclear who should review changes to the file',
-    mend: "add an owner to the project's file, such as `owner: trading@example.com`",
+    fix: "add an owner to the project's file, such as `owner: trading@example.com`",
   },
   'hub-no-projects': {
     happened: 'warning: the hub declares no projects',
-    mend: 'run `plenum add`, or declare a project under `projects`',
+    fix: 'run `plenum add`, or declare a project under `projects`',
   },
   'hub-not-text': {
     happened:
       '`plenum.yaml`, or a file or environment variable that it refers to, is not valid text. Plenum accepts UTF-8, UTF-16 with a byte order mark, or the specified `encoding`. This is only a warning if a line in an env file is ignored because it is not UTF-8',
-    mend: 'save the file as UTF-8. For a binary file such as a keytab, use `{ file: …, encoding: base64 }`',
+    fix: 'save the file as UTF-8. For a binary file such as a keytab, use `{ file: …, encoding: base64 }`',
   },
   'hub-number': {
     happened:
       'a number has too many digits or is infinite, so Airflow would get a different value. This is only a warning if just the formatting would change, such as `007` to `7`',
-    mend: 'put the number in quotes',
+    fix: 'put the number in quotes',
   },
   'hub-option': {
     happened:
       'an item under `airflow.options` is not an Airflow option, is needed before Airflow can reach Vault, or refers to a secret that does not exist or has no `value` field. Also reported if `airflow.ui_url` is invalid or includes a path. This is only a warning if Airflow might not read the option from Vault',
-    mend: 'map the option to a secret that has a `value` field. For example, set `core.fernet_key: platform/fernet_key` and declare the secret `fernet_key: { value: { env: … } }` in project `platform`',
+    fix: 'map the option to a secret that has a `value` field. For example, set `core.fernet_key: platform/fernet_key` and declare the secret `fernet_key: { value: { env: … } }` in project `platform`',
   },
   'hub-path-below': {
     happened:
       "one entry's Vault path would be nested under another entry's path, but a path cannot be both an entry and a folder",
-    mend: "use `_` instead of `/` in the nested entry's id",
+    fix: "use `_` instead of `/` in the nested entry's id",
   },
   'hub-paths-overlap': {
     happened: 'two of the Vault folders for `connections`, `variables` and `projects` overlap',
-    mend: 'use separate folders for `connections`, `variables` and `projects`',
+    fix: 'use separate folders for `connections`, `variables` and `projects`',
   },
   'hub-plain-http': {
     happened:
       'warning: the connection to a remote Vault does not use TLS, so others on the network can read the secrets',
-    mend: 'use an https address',
+    fix: 'use an https address',
   },
   'hub-pipeline': {
     happened:
       'a pipeline does not specify exactly one repository, branch and JWT auth method, or belongs to a team that is unknown or not isolated',
-    mend: 'see [pipelines.md](pipelines.md#who-is-admitted) for the format of `pipeline`',
+    fix: 'see [pipelines.md](pipelines.md#who-is-admitted) for the format of `pipeline`',
   },
   'hub-reference-credential': {
     happened:
       "a project's own file refers to an environment variable, file or Vault path that contains credentials for Plenum, Vault or the CI runner",
-    mend: 'store a separate value for the project under a different name, and refer to that instead',
+    fix: 'store a separate value for the project under a different name, and refer to that instead',
   },
   'hub-reference-not-allowed': {
     happened:
       "a reference points to an environment variable, file or Vault path that is not on its project's `allow` list",
-    mend: "use a name from the `allow` list, or ask the hub's owner to add this name to the list in `plenum.yaml`",
+    fix: "use a name from the `allow` list, or ask the hub's owner to add this name to the list in `plenum.yaml`",
   },
   'hub-rotate': {
     happened:
       "a `rotate` rule is incomplete, applies to a value that is managed elsewhere, or sets `command` or `admin` in a project's own file, where they are not allowed",
-    mend: 'fix the `rotate` rule as described in the hint',
+    fix: 'fix the `rotate` rule as described in the hint',
   },
   'hub-port': {
     happened: 'a port is not an integer from 1 to 65535',
-    mend: 'use a port number, for example `port: 5432`',
+    fix: 'use a port number, for example `port: 5432`',
   },
   'hub-override': {
     happened:
       "an environment's overrides refer to an unknown project, use a key other than `connections`, `variables` and `secrets`, or are in a file that cannot be read. This is only a warning if `null` removes something that is not declared",
-    mend: 'see [environments.md](environments.md#overrides) for the format of overrides',
+    fix: 'see [environments.md](environments.md#overrides) for the format of overrides',
   },
   'hub-project-file': {
     happened:
       "a project's file cannot be read, is a folder, is also used by another project, or contains keys that belong in `plenum.yaml`. Also reported if the project has unsupported keys next to `file`",
-    mend: 'declare the project like `trading: { file: projects/trading.yaml }`, and move everything that would go under `trading:` into that file (see [plenum-yaml.md](plenum-yaml.md#a-file-for-each-project))',
+    fix: 'declare the project like `trading: { file: projects/trading.yaml }`, and move everything that would go under `trading:` into that file (see [plenum-yaml.md](plenum-yaml.md#a-file-for-each-project))',
   },
   'hub-reference': {
     happened:
       'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. This is only a warning if a value looks like a file reference with an encoding but is not treated as one, or contains `${NAME}`, which Plenum does not expand',
-    mend: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#where-a-value-comes-from)). If the value is not a reference, use `{ literal: … }`',
+    fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#where-a-value-comes-from)). If the value is not a reference, use `{ literal: … }`',
   },
   'hub-same-path': {
     happened: 'two entries have the same path in Vault, so one would overwrite the other',
-    mend: 'rename one of the entries, or remove the duplicate declaration',
+    fix: 'rename one of the entries, or remove the duplicate declaration',
   },
   'hub-share': {
     happened:
       '`shared` or `share_with` is malformed or refers to an unknown project, or a `vault` reference points to a value that is not shared with its project. This is only a warning if sharing has no effect because the hub does not set `teams`',
-    mend: 'see [teams.md](teams.md#sharing) for how to share entries',
+    fix: 'see [teams.md](teams.md#sharing) for how to share entries',
   },
   'hub-teams': {
     happened:
       "`teams` has an invalid value, or a project name or variable key conflicts with another team's Vault folder or the `shared` folder",
-    mend: 'set `teams` to `together`, `moving` or `apart`, or rename the conflicting project or variable',
+    fix: 'set `teams` to `together`, `moving` or `apart`, or rename the conflicting project or variable',
   },
   'hub-too-large': {
     happened:
       "`plenum.yaml` is larger than 16 MB, or a file that it refers to is larger than 64 MB. This is only a warning if a value is larger than 1 MB, which is Vault's usual limit",
-    mend: 'check that the path points to the right file. Store very large values elsewhere, and put only their location in Vault',
+    fix: 'check that the path points to the right file. Store very large values elsewhere, and put only their location in Vault',
   },
   'hub-type': {
     happened: 'a value has the wrong type, such as a string instead of a mapping',
-    mend: 'use the type shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for an example of every key',
+    fix: 'use the type shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for an example of every key',
   },
   'hub-unknown-key': {
     happened: 'a key is not valid in this position. It may be misspelled or incorrectly indented',
-    mend: 'use the key suggested in the hint, move the key to the right level, or remove it',
+    fix: 'use the key suggested in the hint, move the key to the right level, or remove it',
   },
   'hub-unresolved': {
     happened:
       "an environment variable that `plenum.yaml` refers to is not set, or a reference in an environment's credentials has no value",
-    mend: 'set the environment variable, or add it to one of the files in `env_files`',
+    fix: 'set the environment variable, or add it to one of the files in `env_files`',
   },
   'hub-uri': {
     happened:
       "a connection's `uri`, or the value that `uri` refers to, is not a valid Airflow connection URI. Also reported if the connection sets other fields in addition to `uri`",
-    mend: 'use the format `type://login:password@host:port/schema?key=value` with each part percent-encoded, and remove all other fields except `description`',
+    fix: 'use the format `type://login:password@host:port/schema?key=value` with each part percent-encoded, and remove all other fields except `description`',
   },
   'hub-vault-path': {
     happened:
       'a Vault mount or path is invalid. This is only a warning if a path starts with the mount name or `data/`, which should be omitted',
-    mend: 'use names that consist of letters, digits, `_`, `.` and `-`, separated by single slashes',
+    fix: 'use names that consist of letters, digits, `_`, `.` and `-`, separated by single slashes',
   },
   'hub-version': {
     happened:
       'a version is malformed or too old. This is only a warning if Plenum does not recognise the version of Airflow or its provider, and treats it as the closest known version',
-    mend: 'set `version: 1` for the file format. For Airflow and its provider, specify 2.0 or later in quotes, such as `"3.3"`',
+    fix: 'set `version: 1` for the file format. For Airflow and its provider, specify 2.0 or later in quotes, such as `"3.3"`',
   },
   'hub-yaml': {
     happened: '`plenum.yaml` is not valid YAML',
-    mend: 'fix the syntax at the line and column in the message. Inside `{ }`, a string that contains a comma must be quoted',
+    fix: 'fix the syntax at the line and column in the message. Inside `{ }`, a string that contains a comma must be quoted',
   },
 }
 

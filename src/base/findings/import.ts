@@ -2,107 +2,107 @@
 export const IMPORTING = {
   'import-nothing-found': {
     happened: 'the folder contains no files that Plenum can import',
-    mend: 'specify another folder, or specify a source type and its files',
+    fix: 'specify another folder, or specify a source type and its files',
   },
   'import-unreadable': {
     happened: 'Plenum cannot read a file or folder that you specified',
-    mend: 'fix the path, or make sure that you have permission to read it',
+    fix: 'fix the path, or make sure that you have permission to read it',
   },
   'import-other-team': {
     happened:
       "teams are isolated, and an import rule assigns an entry to one project, but another project's own file already declares the same id",
-    mend: "remove the other project's declaration, or change the rule",
+    fix: "remove the other project's declaration, or change the rule",
   },
   'import-team-opened': {
     happened:
       "warning: some entries are restricted to one team in Airflow (`[core] multi_team`), but every team's tasks can read them in Vault. `plenum sync` also reports this warning",
-    mend: 'pass `--open-teams` to confirm that this is intended, or skip the entries with `--except`',
+    fix: 'pass `--open-teams` to confirm that this is intended, or skip the entries with `--except`',
   },
   'import-too-large': {
     happened: 'a value is larger than 1,000,000 bytes, which Vault would reject, or a file is larger than 64 MB',
-    mend: 'store the value elsewhere, and skip it with `--except`',
+    fix: 'store the value elsewhere, and skip it with `--except`',
   },
   'import-not-text': {
     happened: 'a file, or one of its lines, is not valid UTF-8',
-    mend: 'save the file as UTF-8',
+    fix: 'save the file as UTF-8',
   },
   'import-json': {
     happened: 'a file is not valid JSON',
-    mend: 'export the file again, or fix it at the position shown in the message',
+    fix: 'export the file again, or fix it at the position shown in the message',
   },
   'import-yaml': {
     happened: 'a file is not valid YAML',
-    mend: 'fix the file at the position shown in the message',
+    fix: 'fix the file at the position shown in the message',
   },
   'import-yaml-size': {
     happened: 'a YAML file is nested too deeply, or becomes too large when its aliases are expanded',
-    mend: 'check that you specified the right file. Ordinary configuration files do not reach these limits',
+    fix: 'check that you specified the right file. Ordinary configuration files do not reach these limits',
   },
   'import-duplicate-key': {
     happened: 'a key appears twice in the same mapping, and Plenum used the last value',
-    mend: 'remove one of the duplicate keys',
+    fix: 'remove one of the duplicate keys',
   },
   'import-setting-backend': {
     happened:
       'warning: a `…_SECRET` setting makes Airflow read one of its options from the secrets backend, but the import does not write that option to Vault',
-    mend: 'declare a secret with the value, and map the option to it under [`airflow.options`](plenum-yaml.md#airflows-own-options)',
+    fix: 'declare a secret with the value, and map the option to it under [`airflow.options`](plenum-yaml.md#airflows-own-options)',
   },
   'import-setting-secret': {
     happened:
       "an Airflow setting contains a secret, or an environment variable such as `FERNET_KEY` contains Airflow's Fernet key. The import does not write this value to Vault",
-    mend: 'store the value where only the deployment can read it, or use the matching `…_CMD` setting with a command that prints it',
+    fix: 'store the value where only the deployment can read it, or use the matching `…_CMD` setting with a command that prints it',
   },
   'import-hub-changed': {
     happened:
       "`plenum.yaml` or a project's own file was edited during the import. The values were written to Vault, but their declarations were not added to the file",
-    mend: 'run the import again to add the declarations. Values that are already in Vault are not written again',
+    fix: 'run the import again to add the declarations. Values that are already in Vault are not written again',
   },
   'import-id': {
     happened: 'an entry was not imported, because its id is not valid in Vault or Airflow',
-    mend: 'rename the entry in the source, or skip it with `--except`',
+    fix: 'rename the entry in the source, or skip it with `--except`',
   },
   'import-collision': {
     happened: 'the sources have different values for the same id',
-    mend: 'choose which source to use with `--prefer SOURCE`',
+    fix: 'choose which source to use with `--prefer SOURCE`',
   },
   'import-case-twins': {
     happened:
       'some ids differ only in letter case and have different values, but Airflow maps all of them to the same environment variable',
-    mend: 'rename all but one of the ids, or skip them with `--except`',
+    fix: 'rename all but one of the ids, or skip them with `--except`',
   },
   'import-path-below': {
     happened: "one entry's Vault path would be nested under another entry's path",
-    mend: 'use `_` instead of `/` in the id',
+    fix: 'use `_` instead of `/` in the id',
   },
   'import-project-name': {
     happened: 'a project name is invalid',
-    mend: 'use lower-case letters, digits, `_`, `.` and `-`, and do not end the name with `.` or `-`',
+    fix: 'use lower-case letters, digits, `_`, `.` and `-`, and do not end the name with `.` or `-`',
   },
   'import-project-map': {
     happened: 'Plenum cannot read the map file that assigns ids to projects',
-    mend: 'use YAML, JSON or CSV, with one id or pattern and its project on each line',
+    fix: 'use YAML, JSON or CSV, with one id or pattern and its project on each line',
   },
   'import-bad-connection': {
     happened: 'a connection was not imported, because Airflow would not be able to parse it',
-    mend: 'percent-encode each part of the URI, or write the connection as JSON',
+    fix: 'percent-encode each part of the URI, or write the connection as JSON',
   },
   'import-sops': {
     happened:
       'nothing was imported, because a file is encrypted with SOPS and `sops` is not on PATH or could not decrypt it. This is only a warning if a line has a different value with `sops exec-env` than in the decrypted .env file',
-    mend: 'install sops and give it access to a key that can decrypt the file. Run `sops decrypt FILE` to see the error',
+    fix: 'install sops and give it access to a key that can decrypt the file. Run `sops decrypt FILE` to see the error',
   },
   'import-not-a-value': {
     happened:
       'a value was not imported, because it is encrypted (SOPS, dotenvx, Ansible Vault) or is a placeholder that another tool resolves (Argo CD, vals, Bank-Vaults, 1Password, envsubst, a template)',
-    mend: 'import a decrypted or resolved copy of the file, or store the real value with `plenum add`',
+    fix: 'import a decrypted or resolved copy of the file, or store the real value with `plenum add`',
   },
   'import-bad-variable': {
     happened: 'a variable has no name or no value, or its value is not a string',
-    mend: 'fix or remove the variable in the source',
+    fix: 'fix or remove the variable in the source',
   },
   'hub-not-editable': {
     happened:
       'Plenum cannot add declarations to `plenum.yaml` because of the way the file is formatted. The file was not changed',
-    mend: 'write the declarations to another file with `--out FILE`, then copy them into `plenum.yaml` manually',
+    fix: 'write the declarations to another file with `--out FILE`, then copy them into `plenum.yaml` manually',
   },
 }

@@ -2,46 +2,46 @@
 export const OTHER_VAULT = {
   'import-no-vault': {
     happened: 'no source Vault was specified for the import',
-    mend: "pass the source Vault's address with `--from-address`, and a token with `--from-token-file`",
+    fix: "pass the source Vault's address with `--from-address`, and a token with `--from-token-file`",
   },
   'import-vault-mount': {
     happened: 'no KV secrets engine was found at the specified mount',
-    mend: 'check `--mount`. Run `vault secrets list` to see all mounts',
+    fix: 'check `--mount`. Run `vault secrets list` to see all mounts',
   },
   'import-vault-version': {
     happened: "the mount's KV version does not match `--kv-version`",
-    mend: 'set `--kv-version` to the version shown in the message',
+    fix: 'set `--kv-version` to the version shown in the message',
   },
   'import-vault-denied': {
     happened: 'the token is not allowed to list or read the secrets in the source Vault',
-    mend: 'use a token whose policies allow `list` and `read` on the source path',
+    fix: 'use a token whose policies allow `list` and `read` on the source path',
   },
   'import-vault-folder': {
     happened: 'a folder in the source Vault could not be listed. Plenum read the other folders',
-    mend: 'import this folder separately with `--prefix`, or use another token',
+    fix: 'import this folder separately with `--prefix`, or use another token',
   },
   'import-vault-empty': {
     happened: 'no secrets were found under the specified folder',
-    mend: 'check `--prefix` and `--mount`',
+    fix: 'check `--prefix` and `--mount`',
   },
   'import-vault-gone': {
     happened: 'warning: a secret was deleted from the source Vault during the import',
-    mend: 'no action is needed. If the secret is restored later, run the import again',
+    fix: 'no action is needed. If the secret is restored later, run the import again',
   },
   'import-vault-deleted': {
     happened: 'warning: a secret was not imported, because its latest version is deleted',
-    mend: 'to import the secret, first restore it with `vault kv undelete`',
+    fix: 'to import the secret, first restore it with `vault kv undelete`',
   },
   'import-vault-shape': {
     happened: 'the response for a secret is not a valid Vault response, or is too large to read',
-    mend: 'check that the address points to Vault and that a proxy is not responding instead. If the secret is too large, split it',
+    fix: 'check that the address points to Vault and that a proxy is not responding instead. If the secret is too large, split it',
   },
   'import-vault-path': {
     happened: 'a secret was not imported, because its path cannot be used in a request',
-    mend: 'rename the secret in the source Vault',
+    fix: 'rename the secret in the source Vault',
   },
   'import-vault-form': {
     happened: 'a secret was not imported, because it is not in a format that Airflow can read',
-    mend: 'store the secret with connection fields, or with a single `value` field for a variable',
+    fix: 'store the secret with connection fields, or with a single `value` field for a variable',
   },
 }

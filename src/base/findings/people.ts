@@ -2,50 +2,50 @@
 export const PEOPLE = {
   'ui-needs-tls': {
     happened: 'the web UI would be served to other machines over plain HTTP, or a link to it would use plain HTTP',
-    mend: 'serve the web UI with `--tls-cert`, `--tls-key` and an https `--url` (see [people.md](people.md))',
+    fix: 'serve the web UI with `--tls-cert`, `--tls-key` and an https `--url` (see [people.md](people.md))',
   },
   'ui-hub-changed': {
     happened: 'the Vault, hub or mount in plenum.yaml has changed since `plenum ui` started',
-    mend: 'restart `plenum ui`',
+    fix: 'restart `plenum ui`',
   },
   'ui-not-built': {
     happened: 'the web UI files are missing from this installation',
-    mend: 'if you run Plenum from a git clone, run `npm run build`. Otherwise, reinstall Plenum',
+    fix: 'if you run Plenum from a git clone, run `npm run build`. Otherwise, reinstall Plenum',
   },
   'people-unknown': {
     happened: 'no person or group with this name has access to the environment',
-    mend: 'run `plenum people` to list the names. For a group, pass `--group`',
+    fix: 'run `plenum people` to list the names. For a group, pass `--group`',
   },
   'people-policy-missing': {
     happened: 'the policy for this role does not exist in Vault yet. Nothing was changed',
-    mend: "ask the hub's operator to run `plenum apply`",
+    fix: "ask the hub's operator to run `plenum apply`",
   },
   'people-name-taken': {
     happened:
       'Plenum needs to create a policy, auth method, role or group, but one with the same name already exists and belongs to someone else. Nothing was changed',
-    mend: 'ask its owner to rename or remove it, then run `plenum apply`',
+    fix: 'ask its owner to rename or remove it, then run `plenum apply`',
   },
   'people-project-too-large': {
     happened:
       "warning: the project's policies would need to list more than 500 individual paths, so those paths are omitted",
-    mend: 'grant the role with `--all-projects`, or [isolate the teams](teams.md)',
+    fix: 'grant the role with `--all-projects`, or [isolate the teams](teams.md)',
   },
   'people-changed-meanwhile': {
     happened: 'another user changed this person or group after Plenum showed the planned steps. Their change was kept',
-    mend: 'check the current state with `plenum people`, then run the command again',
+    fix: 'check the current state with `plenum people`, then run the command again',
   },
   'people-sessions-left': {
     happened:
       "the change was made, but your token is not allowed to revoke the person's existing tokens. Each token expires at most 8 hours after login",
-    mend: 'ask a Vault administrator to run `vault lease revoke -prefix auth/plenum-HUB/login`',
+    fix: 'ask a Vault administrator to run `vault lease revoke -prefix auth/plenum-HUB/login`',
   },
   'people-no-oidc': {
     happened: '`--group` requires a configured `oidc` auth method, and this Vault has none',
-    mend: 'ask the Vault administrator to configure OIDC, or add people individually',
+    fix: 'ask the Vault administrator to configure OIDC, or add people individually',
   },
   'people-needs-administrator': {
     happened:
       "the token is not allowed to list the cluster's administrators, or to change the OIDC role or identity groups. The `operator` role does not have these permissions",
-    mend: "run the command with an administrator's token in `VAULT_TOKEN` (see [people.md](people.md#groups-of-oidc))",
+    fix: "run the command with an administrator's token in `VAULT_TOKEN` (see [people.md](people.md#groups-of-oidc))",
   },
 }

@@ -2,41 +2,41 @@
 export const PIPELINES = {
   'pipeline-api': {
     happened: "GitHub or GitLab did not issue the job's token, or rejected the comment that Plenum posted",
-    mend: "check the job's permissions and `PLENUM_COMMENT_TOKEN`, then run the job again",
+    fix: "check the job's permissions and `PLENUM_COMMENT_TOKEN`, then run the job again",
   },
   'pipeline-file': {
     happened:
       'a `file` reference points to a file that git ignores or does not track, so the file would be missing in the `apply` job',
-    mend: 'commit the file, or use an `env` reference. If a step or the runner provides the file, mention its path in the pipeline file',
+    fix: 'commit the file, or use an `env` reference. If a step or the runner provides the file, mention its path in the pipeline file',
   },
   'pipeline-fork': {
     happened: 'a job for a pull request from a fork tried to log in to Vault',
-    mend: 'read the plan in the log of the `check` job instead',
+    fix: 'read the plan in the log of the `check` job instead',
   },
   'pipeline-git': {
     happened: 'git is not installed, or cannot find the repository, commit or branch',
-    mend: 'run the command in a clone that contains the `--base` commit and can reach `origin`',
+    fix: 'run the command in a clone that contains the `--base` commit and can reach `origin`',
   },
   'pipeline-limit': {
     happened: 'GitHub or GitLab cannot store, mask or isolate something that the pipeline needs',
-    mend: 'follow the hint. See [pipelines.md](pipelines.md#limits-of-github-and-gitlab) for the limits',
+    fix: 'follow the hint. See [pipelines.md](pipelines.md#limits-of-github-and-gitlab) for the limits',
   },
   'pipeline-outdated': {
     happened: 'the branch has a newer commit than the one that this job is running on, so nothing was applied',
-    mend: 'make sure that the pipeline runs for the latest commit',
+    fix: 'make sure that the pipeline runs for the latest commit',
   },
   'pipeline-refused': {
     happened:
       "Vault rejected the job's login, because its token is for a different repository, branch or event, or the role does not exist in Vault yet",
-    mend: "compare `pipeline` in plenum.yaml with the claims in the message (they are case-sensitive), then ask the hub's operator to run `plenum apply`",
+    fix: "compare `pipeline` in plenum.yaml with the claims in the message (they are case-sensitive), then ask the hub's operator to run `plenum apply`",
   },
   'pipeline-setup': {
     happened:
       'the hub or its repository is missing something that the pipeline needs, or an existing pipeline file would be overwritten',
-    mend: 'follow the hint. See [pipelines.md](pipelines.md#set-it-up) for all setup steps',
+    fix: 'follow the hint. See [pipelines.md](pipelines.md#set-it-up) for all setup steps',
   },
   'pipeline-variable': {
     happened: 'a variable that the job needs is empty or unset, or the workflow does not pass it to the job',
-    mend: "set the variable in the pipeline's CI environment. On GitHub, regenerate the workflow after you add an `env` reference",
+    fix: "set the variable in the pipeline's CI environment. On GitHub, regenerate the workflow after you add an `env` reference",
   },
 }

@@ -2,74 +2,74 @@
 export const RECORDS = {
   'password-policy': {
     happened: 'a password policy is invalid, or no password can satisfy it. The server responds with 400',
-    mend: 'fix the policy at the position shown in the message. It needs a `length` and at least one `rule "charset"`',
+    fix: 'fix the policy at the position shown in the message. It needs a `length` and at least one `rule "charset"`',
   },
   'hcl-syntax': {
     happened:
       'a policy or configuration file is not valid HCL or JSON. Plenum reports this as `policy-syntax` or `server-config`',
-    mend: 'fix the syntax at the line shown in the message',
+    fix: 'fix the syntax at the line shown in the message',
   },
   'policy-syntax': {
     happened: 'a policy cannot be parsed. The server responds with 400 `failed to parse policy: …` and the line number',
-    mend: 'fix the line shown in the message, then write the policy again',
+    fix: 'fix the line shown in the message, then write the policy again',
   },
   'path-pattern': {
     happened: 'a path in a policy contains `+*` or is malformed. The server responds with 400',
-    mend: 'use `+` only as a whole path segment, and `*` only at the end of the path',
+    fix: 'use `+` only as a whole path segment, and `*` only at the end of the path',
   },
   'path-template': {
     happened: 'a templated path in a policy has unbalanced braces. The server responds with 400',
-    mend: 'close each `{{` with `}}`',
+    fix: 'close each `{{` with `}}`',
   },
   'policy-root-not-alone': {
     happened: 'a token was requested with the `root` policy in combination with other policies',
-    mend: 'request either the `root` policy alone, or only the other policies',
+    fix: 'request either the `root` policy alone, or only the other policies',
   },
   'stored-policy': {
     happened: 'a stored policy cannot be read, so requests that depend on it fail',
-    mend: 'write the policy again',
+    fix: 'write the policy again',
   },
   'mount-table': {
     happened:
       'the stored mount table has an unsupported version or contains an unsupported mount, so the server stays sealed',
-    mend: 'use the version of Plenum that wrote the store',
+    fix: 'use the version of Plenum that wrote the store',
   },
   'json-syntax': {
     happened: 'the request body is not valid JSON. The server responds with 400 `error parsing JSON`',
-    mend: 'send a JSON object',
+    fix: 'send a JSON object',
   },
   'json-limit': {
     happened:
       'the request body is nested too deeply, contains a string that is too long, or has too many values. The server responds with 400',
-    mend: 'split the request into smaller ones',
+    fix: 'split the request into smaller ones',
   },
   'token-record': {
     happened: 'a stored token cannot be read',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'token-role-record': {
     happened: 'a stored token role cannot be read',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'approle-record': {
     happened: 'a stored AppRole role or secret ID cannot be read, so it cannot be used to log in',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'identity-record': {
     happened: 'the stored identity for a login name cannot be read',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'userpass-record': {
     happened: 'a stored `userpass` user cannot be read, so that user cannot log in',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'kv-storage': {
     happened: 'a stored secret cannot be read',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'marked-entry': {
     happened:
       'a KV version 1 or cubbyhole secret cannot be read. The server stores it as two records, and one of them was lost or replaced with an older version',
-    mend: 'restore the store from a backup, write the secret again, or delete the secret',
+    fix: 'restore the store from a backup, write the secret again, or delete the secret',
   },
 }

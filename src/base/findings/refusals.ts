@@ -3,41 +3,41 @@ export const REFUSALS = {
   'invalid-request': {
     status: 400,
     happened: 'the request is invalid. The message shows which part is wrong',
-    mend: 'fix the request. For `unseal failed, invalid key`, use the unseal key that belongs to this store',
+    fix: 'fix the request. For `unseal failed, invalid key`, use the unseal key that belongs to this store',
   },
   'invalid-credentials': {
     status: 400,
     happened: 'the username, password, `role_id` or `secret_id` in a login request is invalid',
-    mend: 'log in with valid credentials. Five failed attempts lock the user or role for 15 minutes',
+    fix: 'log in with valid credentials. Five failed attempts lock the user or role for 15 minutes',
   },
   'permission-denied': {
     status: 403,
     happened: 'the token is invalid, or its policies do not allow the request',
-    mend: 'use a valid token whose policies allow the request',
+    fix: 'use a valid token whose policies allow the request',
   },
   'unsupported-path': {
     status: 404,
     happened: 'the server does not support the requested path',
-    mend: 'use one of the paths in [server-api.md](server-api.md)',
+    fix: 'use one of the paths in [server-api.md](server-api.md)',
   },
   'unsupported-operation': {
     status: 405,
     happened: 'the path does not support this HTTP method',
-    mend: 'use a method that [server-api.md](server-api.md) lists for the path',
+    fix: 'use a method that [server-api.md](server-api.md) lists for the path',
   },
   'too-large': {
     status: 413,
     happened: "the request body exceeds the server's size limit",
-    mend: 'send less data in each request',
+    fix: 'send less data in each request',
   },
   'too-many-requests': {
     status: 429,
     happened: 'a rate limit quota was exceeded',
-    mend: 'wait, or raise the quota',
+    fix: 'wait, or raise the quota',
   },
   sealed: {
     status: 503,
     happened: 'the server is sealed, so it cannot read its data',
-    mend: 'unseal the server',
+    fix: 'unseal the server',
   },
 }

@@ -2,31 +2,31 @@
 export const ROTATION = {
   'rotation-no-rule': {
     happened: 'the entry has no `rotate` rule',
-    mend: 'add the lines shown in the error to the entry (see [rotation.md](rotation.md))',
+    fix: 'add the lines shown in the error to the entry (see [rotation.md](rotation.md))',
   },
   'rotation-provider': {
     happened:
       'the database or rotation command rejected a step of the rotation, did not respond, or does not match the `rotate` rule',
-    mend: 'fix the problem in the message and run the command again, or cancel the rotation with `--abandon`',
+    fix: 'fix the problem in the message and run the command again, or cancel the rotation with `--abandon`',
   },
   'rotation-stale': {
     happened: 'a restored value no longer works: its provider (the database or service that it logs in to) rejects it',
-    mend: 'restore a version that works, or rotate the entry',
+    fix: 'restore a version that works, or rotate the entry',
   },
   'rotation-busy': {
     happened: 'another process is rotating this entry',
-    mend: 'wait for the other process to finish. If it crashed on another machine, its lock expires after ten minutes',
+    fix: 'wait for the other process to finish. If it crashed on another machine, its lock expires after ten minutes',
   },
   'rotation-unfinished': {
     happened: 'an entry cannot be renamed or removed while it has an unfinished rotation',
-    mend: 'finish the rotation, or cancel it with `--abandon`',
+    fix: 'finish the rotation, or cancel it with `--abandon`',
   },
   'rotation-changed': {
     happened: "the entry's value or `rotate` rule was changed during a rotation",
-    mend: 'undo the change, or keep it and cancel the rotation with `--abandon`',
+    fix: 'undo the change, or keep it and cancel the rotation with `--abandon`',
   },
   'rotation-record': {
     happened: 'the rotation record in Vault is damaged, or was written by a newer version of Plenum',
-    mend: 'upgrade Plenum, or restore the last version of the record that Plenum wrote',
+    fix: 'upgrade Plenum, or restore the last version of the record that Plenum wrote',
   },
 }

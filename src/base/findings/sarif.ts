@@ -36,6 +36,6 @@ export function sarifLog(findings: readonly Result[], version: string, uriOf: (f
 function ruleOf(id: string): object {
   const explanation = explain(id)
   if (explanation === undefined) return { id }
-  const { happened, mend } = explanation
-  return { id, shortDescription: { text: happened }, help: { text: mend, markdown: mend } }
+  const { happened, fix } = explanation
+  return { id, shortDescription: { text: happened }, help: { text: fix, markdown: fix } }
 }

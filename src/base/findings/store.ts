@@ -6,109 +6,109 @@ export const STORE = {
   },
   'listen-refused': {
     happened: 'the operating system does not allow the server to listen on this address',
-    mend: 'choose another address, or use port 1024 or higher',
+    fix: 'choose another address, or use port 1024 or higher',
     hint: 'ports below 1024 often require root; try the default, `--port 8200`',
   },
   'listen-tls': {
     happened: 'the server cannot start, because its TLS certificate or private key is unusable',
-    mend: 'provide a matching certificate and key as PEM files. The key must not have a passphrase',
+    fix: 'provide a matching certificate and key as PEM files. The key must not have a passphrase',
   },
   'store-missing': {
     happened:
       'a root token cannot be generated, because the folder contains no store or the store was never initialised',
-    mend: "specify the store's folder with `--data`, the server's configuration file with `--config`, or the hub with `--hub`",
+    fix: "specify the store's folder with `--data`, the server's configuration file with `--config`, or the hub with `--hub`",
   },
   'store-vanished': {
     happened:
       "the environment's embedded store has disappeared from this machine. This is an error if the store is set with `store` and contained values that are not in any file. Otherwise it is a warning",
-    mend: '[restore a backup](backup.md#a-hub-that-runs-with-plenum-up), or accept the loss with `plenum init --new-store`',
+    fix: '[restore a backup](backup.md#a-hub-that-runs-with-plenum-up), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
     happened:
       '`XDG_DATA_HOME` or the `store` setting in `plenum.yaml` has changed, but the data is still in the old location',
-    mend: 'undo the change, or [move the files](store.md#change-or-remove-the-key). To start with an empty store, run `plenum init --new-store`',
+    fix: 'undo the change, or [move the files](store.md#change-or-remove-the-key). To start with an empty store, run `plenum init --new-store`',
   },
   'store-untrusted': {
     happened:
       'the `store` setting in `plenum.yaml` refers to a store that was created from a different folder, so Plenum did not open it',
-    mend: 'if both folders contain the same hub, run `plenum init` to [share the store](store.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name',
+    fix: 'if both folders contain the same hub, run `plenum init` to [share the store](store.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name',
   },
   'store-unmoved': {
     happened:
       'warning: `plenum.yaml` sets `store`, but the data has not been moved yet, so Plenum still uses it from `.plenum`',
-    mend: 'stop the server, then run `plenum init` to move the data',
+    fix: 'stop the server, then run `plenum init` to move the data',
   },
   'store-foreign': {
     happened: 'the data folder contains files that do not belong to a store. Plenum did not change them',
-    mend: 'choose an empty or new folder',
+    fix: 'choose an empty or new folder',
   },
   'store-version': {
     happened: 'the store was written by a newer version of Plenum',
-    mend: 'upgrade Plenum to the version that wrote the store, or later',
+    fix: 'upgrade Plenum to the version that wrote the store, or later',
   },
   'store-locked': {
     happened: 'the store is in use by another process',
-    mend: 'stop the other server, or choose another folder',
+    fix: 'stop the other server, or choose another folder',
   },
   'store-corrupt': {
     happened: 'the server cannot start, because the store is damaged. The message shows which file is affected',
-    mend: 'restore the folder from a backup. If you have no backup, see [reliability.md](reliability.md#a-damaged-store)',
+    fix: 'restore the folder from a backup. If you have no backup, see [reliability.md](reliability.md#a-damaged-store)',
   },
   'store-unreadable': {
     happened: 'the server cannot read or write its store because of an operating system error',
-    mend: 'check that the folder exists and is owned by the user that the server runs as, and that the disk is working',
+    fix: 'check that the folder exists and is owned by the user that the server runs as, and that the disk is working',
   },
   'store-full': {
     happened: 'the disk is full, so nothing was written',
-    mend: 'free up disk space, then try again',
+    fix: 'free up disk space, then try again',
   },
   'store-replaced': {
     happened: 'the store was closed or replaced by a snapshot while a request was in progress',
-    mend: 'unseal the server and try again',
+    fix: 'unseal the server and try again',
   },
   'snapshot-damaged': {
     happened:
       'the snapshot is incomplete or was modified, or the file is not a snapshot. The server responds with 400 and changes nothing',
-    mend: 'use another copy of the snapshot. To verify a copy, see [snapshots.md](snapshots.md#check)',
+    fix: 'use another copy of the snapshot. To verify a copy, see [snapshots.md](snapshots.md#check)',
   },
   'snapshot-foreign': {
     happened:
       'the snapshot comes from a Vault or OpenBao cluster, or from a store without a seal, so the embedded server cannot restore it. Nothing was changed',
-    mend: 'to copy secrets from a cluster, use `plenum import vault`',
+    fix: 'to copy secrets from a cluster, use `plenum import vault`',
   },
   'snapshot-version': {
     happened: 'the snapshot was written by a newer version of Plenum. Nothing was changed',
-    mend: 'upgrade Plenum to the version that wrote the snapshot, or later',
+    fix: 'upgrade Plenum to the version that wrote the snapshot, or later',
   },
   'snapshot-too-large': {
     happened: 'the store exceeds the snapshot size limit of 8 GiB',
-    mend: 'stop the server and copy its data folder instead',
+    fix: 'stop the server and copy its data folder instead',
   },
   'snapshot-other-seal': {
     happened: 'the snapshot was taken with different unseal keys, or was modified by someone without the keys',
-    mend: 'restore the snapshot with `snapshot-force`, then unseal with the keys that were valid when it was taken',
+    fix: 'restore the snapshot with `snapshot-force`, then unseal with the keys that were valid when it was taken',
   },
   'storage-closed': {
     happened: 'the store was used after it was closed, which is a bug in Plenum',
-    mend: 'report the bug and include the output of `--debug`',
+    fix: 'report the bug and include the output of `--debug`',
   },
   'storage-key': {
     happened: 'a path is too long or has a format that the store does not support. The server responds with 400',
-    mend: 'choose a shorter path',
+    fix: 'choose a shorter path',
   },
   'key-file-missing': {
     happened:
       "the store's unseal key is missing from the configuration folder, and the store cannot be opened without it",
-    mend: 'for `plenum backup restore`, pass your copy of the key with `--seal`. If `.plenum` was copied from another machine, copy the key from that machine too, or delete `.plenum` to start over and lose its secrets',
+    fix: 'for `plenum backup restore`, pass your copy of the key with `--seal`. If `.plenum` was copied from another machine, copy the key from that machine too, or delete `.plenum` to start over and lose its secrets',
     hint: 'if `.plenum` was copied from another machine, copy the key from that machine too, or delete `.plenum` to start over and lose its secrets',
   },
   'key-file-wrong-store': {
     happened: 'the key file belongs to another store',
-    mend: "specify this store's key file, or move the wrong file out of the way",
+    fix: "specify this store's key file, or move the wrong file out of the way",
   },
   'key-file-unsafe': {
     happened: 'the key file is readable by other users, or is owned by another user',
-    mend: 'take ownership of the file with `chown`, and restrict access with `chmod 600`',
+    fix: 'take ownership of the file with `chown`, and restrict access with `chmod 600`',
   },
   'key-file-corrupt': {
     happened: 'the key file is damaged',
@@ -125,36 +125,36 @@ export const STORE = {
   'unseal-shares': {
     happened:
       'there are too few unseal shares, some shares are invalid or do not belong to this store, or the key file predates the last rekey',
-    mend: 'provide the shares from the most recent rekey, one per line',
+    fix: 'provide the shares from the most recent rekey, one per line',
   },
   'seal-version': {
     happened: "the store's seal was written by a newer version of Plenum",
-    mend: 'upgrade Plenum to the version that wrote the seal, or later',
+    fix: 'upgrade Plenum to the version that wrote the seal, or later',
   },
   'seal-corrupt': {
     happened: 'the data that is needed to unseal the store is damaged or missing',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'barrier-sealed': {
     happened: 'the server is sealed, so it cannot decrypt its data',
-    mend: 'unseal the server first',
+    fix: 'unseal the server first',
   },
   'barrier-wrong-key': {
     happened: 'the key cannot unseal the store, because it belongs to a different store or the store was modified',
-    mend: 'use the key that belongs to this store. If the key is correct, restore the store from a backup',
+    fix: 'use the key that belongs to this store. If the key is correct, restore the store from a backup',
   },
   'barrier-version': {
     happened: "the store's encryption keys were written by a newer version of Plenum",
-    mend: 'upgrade Plenum to the version that wrote the keys, or later',
+    fix: 'upgrade Plenum to the version that wrote the keys, or later',
   },
   'barrier-corrupt': {
     happened: 'a record in the store was modified, moved or damaged, so the server does not return it',
-    mend: 'restore the store from a backup',
+    fix: 'restore the store from a backup',
   },
   'barrier-exhausted': {
     happened:
       'the encryption key has reached its safe usage limit, and the server could not store a new key. Reads still work, but writes fail',
-    mend: 'check that the disk has free space, then restart the server',
+    fix: 'check that the disk has free space, then restart the server',
   },
   'audit-write': {
     happened: 'an audit device cannot be opened or written to',

@@ -32,6 +32,6 @@ function tableOf(codes: ReadonlyMap<string, Explanation>): string {
   return [
     row('code', 'status', 'what happened', 'what to do'),
     `|${'---|'.repeat(hasStatus ? 4 : 3)}`,
-    ...[...codes].map(([code, { status, happened, mend }]) => row(`\`${code}\``, `${status ?? ''}`, happened, mend)),
+    ...[...codes].map(([code, { status, happened, fix }]) => row(`\`${code}\``, `${status ?? ''}`, happened, fix)),
   ].join('\n')
 }

@@ -2,7 +2,7 @@
 export const VAULT = {
   'vault-unreachable': {
     happened: 'Vault cannot be reached, or the connection was lost',
-    mend: 'start the server, or fix the address. Plenum uses `VAULT_ADDR` if it is set, and otherwise the address in `plenum.yaml` for the environment selected with `-e`',
+    fix: 'start the server, or fix the address. Plenum uses `VAULT_ADDR` if it is set, and otherwise the address in `plenum.yaml` for the environment selected with `-e`',
     hint: 'check that the server is running, and that a firewall or VPN is not blocking it',
   },
   'vault-timeout': {
@@ -11,7 +11,7 @@ export const VAULT = {
   },
   'vault-tls': {
     happened: 'the TLS handshake failed, or only one of the client and the server uses TLS',
-    mend: "specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`. If the cause is a host name, validity period or client certificate instead, the message says so",
+    fix: "specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`. If the cause is a host name, validity period or client certificate instead, the message says so",
     hint: "check the environment's `address`, `ca_cert`, `client_cert` and `client_key` in plenum.yaml; VAULT_ADDR, VAULT_CACERT and similar variables take precedence",
   },
   'vault-sealed': {
@@ -30,72 +30,72 @@ export const VAULT = {
   'vault-bad-request': {
     happened:
       'Vault responded with 400: the request was rejected, for example because of an invalid parameter, a mount that already exists, or invalid login credentials',
-    mend: "fix the problem described in Vault's error, which is at the end of the message",
+    fix: "fix the problem described in Vault's error, which is at the end of the message",
   },
   'vault-not-found': {
     happened: 'Vault responded with 404: the mount or path does not exist',
-    mend: 'check the mount and path. Run `plenum apply` to create the mount that is declared in `plenum.yaml`',
+    fix: 'check the mount and path. Run `plenum apply` to create the mount that is declared in `plenum.yaml`',
     hint: 'run `plenum apply` to create the KV version 2 mount that is declared in plenum.yaml',
   },
   'vault-no-field': {
     happened:
       'a program requested a secret that does not exist or was deleted, or a field that is missing or is not a string',
-    mend: 'write the secret or field shown in the message, or fix the name in the program',
+    fix: 'write the secret or field shown in the message, or fix the name in the program',
   },
   'vault-cas-mismatch': {
     happened: 'someone else changed the entry after Plenum read it, so it was not overwritten',
-    mend: 'run the command again to use the latest version of the entry',
+    fix: 'run the command again to use the latest version of the entry',
   },
   'vault-unsupported': {
     happened: 'Vault responded with 405: the secrets engine does not support the operation',
-    mend: 'run `vault secrets list -detailed` to check that the mount is KV version 2',
+    fix: 'run `vault secrets list -detailed` to check that the mount is KV version 2',
   },
   'vault-no-namespace': {
     happened: 'the specified namespace does not exist on the server',
-    mend: "fix `VAULT_NAMESPACE`, or the environment's `namespace` in `plenum.yaml`",
+    fix: "fix `VAULT_NAMESPACE`, or the environment's `namespace` in `plenum.yaml`",
   },
   'vault-namespace-ignored': {
     happened:
       'a namespace is set, but the community edition of HashiCorp Vault ignores namespaces. This is only a warning if the hub already exists in the root namespace',
-    mend: "unset `VAULT_NAMESPACE`, and remove the environment's `namespace` from `plenum.yaml`",
+    fix: "unset `VAULT_NAMESPACE`, and remove the environment's `namespace` from `plenum.yaml`",
   },
   'vault-versions-expire': {
     happened:
       '`delete_version_after` is set on the mount or on an entry, so Vault will delete entries or has already deleted them',
-    mend: "set `delete_version_after` to `0s`, then undelete the latest version of each entry, which also clears the version's deletion time",
+    fix: "set `delete_version_after` to `0s`, then undelete the latest version of each entry, which also clears the version's deletion time",
   },
   'vault-too-large': {
     happened: 'the request or response exceeds a size limit. The message shows the size and the limit',
-    mend: 'make the value smaller, or raise the limit',
+    fix: 'make the value smaller, or raise the limit',
   },
   'vault-rate-limited': {
     happened: 'Vault responded with 429: it is rate limiting requests, and the retries also failed',
-    mend: 'wait, or raise the quota',
+    fix: 'wait, or raise the quota',
   },
   'vault-server': {
     happened:
       'Vault kept responding with a 5xx status after retries, its cluster had no active node for 30 s, or a node is lagging behind the cluster',
-    mend: "check the server's log for the cause. In a cluster, a majority of the nodes must be running",
+    fix: "check the server's log for the cause. In a cluster, a majority of the nodes must be running",
     hint: 'for the embedded server, check .plenum/server.log or the terminal where `plenum up` is running; for a cluster, run `plenum cluster status` and check for a full disk',
   },
   'vault-malformed-answer': {
     happened: 'the server at this address did not return a valid Vault response',
-    mend: "fix the address. Plenum uses `VAULT_ADDR` if it is set, and otherwise the environment's address in `plenum.yaml`",
+    fix: "fix the address. Plenum uses `VAULT_ADDR` if it is set, and otherwise the environment's address in `plenum.yaml`",
     hint: "check VAULT_ADDR or, if it is unset, the environment's address in plenum.yaml (select the environment with -e)",
   },
   'vault-setting': {
     happened:
       'a Vault client setting is invalid, such as a `VAULT_*` variable, an address, a certificate file or a token file',
-    mend: 'fix or unset the setting shown in the message. An address must be an http or https URL, a certificate must be a PEM file, and a token must be a single line',
+    fix: 'fix or unset the setting shown in the message. An address must be an http or https URL, a certificate must be a PEM file, and a token must be a single line',
   },
   'vault-credentials': {
     happened:
       'a program created a `VaultClient` with no credentials, with only one of `roleId` and `secretId`, or with two kinds of credentials',
-    mend: 'pass exactly one of `token`, `tokens`, or both `roleId` and `secretId`. Check that the variables that provide these values are set',
+    fix: 'pass exactly one of `token`, `tokens`, or both `roleId` and `secretId`. Check that the variables that provide these values are set',
   },
   'vault-path': {
     happened:
       'a path or name cannot be used in a request, because it is empty, starts or ends with `/`, or contains `//` or a `.` or `..` segment',
-    mend: 'use names separated by single slashes',
+    fix: 'use names separated by single slashes',
   },
 }

@@ -49,11 +49,11 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
   const results = new Map<Change, ChangeResult>()
   const gate = new Gate({ access: options.access, hub: options.hub, sources, plan, signal })
   const answers = await askForAnswers(plan.changes, resolved, options, signal)
-  const carryOut = executor(options, resolved, answers)
+  const execute = executor(options, resolved, answers)
   for (const stage of stagesOf(options.hub, plan.changes, sources)) {
     await mapBounded(stage, concurrency, async (change) => {
       const closed = gate.reasonToSkip(change)
-      const outcome: Outcome = closed === undefined ? await carryOut(change) : { status: 'skipped', reason: closed }
+      const outcome: Outcome = closed === undefined ? await execute(change) : { status: 'skipped', reason: closed }
       gate.note(change, outcome)
       const result = { kind: change.kind, address: change.address, action: change.action, ...outcome }
       results.set(change, result)

@@ -20,7 +20,7 @@ export interface PromptOptions {
    * Called for an answer that looks malformed but may still work. An answer that is certainly invalid fails its entry
    * instead.
    */
-  readonly onDoubtfulAnswer?: ((entry: DeclaredEntry, problem: ValueProblem) => void) | undefined
+  readonly onSuspectValue?: ((entry: DeclaredEntry, problem: ValueProblem) => void) | undefined
 }
 
 /** The answers for one entry, or the error that prevented getting them. */
@@ -65,7 +65,7 @@ function questionsOf(change: Change, resolved: ResolvedEntry): Question[] {
 async function ask(
   resolved: ResolvedEntry,
   questions: readonly Question[],
-  { prompt, onDoubtfulAnswer }: PromptOptions,
+  { prompt, onSuspectValue }: PromptOptions,
 ): Promise<Answers> {
   const byField = new Map<string, Sensitive<string>>()
   try {
@@ -83,7 +83,7 @@ async function ask(
     }
     for (const problem of problemsOfResolved(resolved, byField)) {
       if (problem.severity === 'error') throw new CommandError('entry-value', problem.text, { hint: problem.hint })
-      onDoubtfulAnswer?.(resolved.entry, problem)
+      onSuspectValue?.(resolved.entry, problem)
     }
     return { kind: 'answers', byField }
   } catch (error) {

@@ -5,7 +5,7 @@
  * Invariant: a version that the plan did not see is never overwritten.
  */
 import {
-  carryLoginMark,
+  copyLoginMark,
   type CustomMetadata,
   flattenData,
   type Hub,
@@ -76,7 +76,7 @@ async function mark(
   const { version } = seen
   const marks = entryMarks(hub, resolved)
   const kept = (present: CustomMetadata): CustomMetadata =>
-    changed === undefined ? present : carryLoginMark(present, resolved.entry.rotate, changed, version)
+    changed === undefined ? present : copyLoginMark(present, resolved.entry.rotate, changed, version)
   await writeMarks(kv, seen, (present) => mergeMarks(isCopy(present) ? {} : kept(present), marks, version))
   return { status: 'applied', version }
 }

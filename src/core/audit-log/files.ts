@@ -9,7 +9,7 @@ export interface AuditLog {
   /** The log's files, oldest first. */
   readonly files: readonly string[]
   /** True if there is a gap in the numbering of the rotated files. */
-  readonly hasHole: boolean
+  readonly hasGap: boolean
 }
 
 const ROTATED = /(?:\.(\d{1,4})|[-.]\d{4}[-\d_T]{4,})?(?:\.(?:gz|bz2|xz|zst))?$/
@@ -37,7 +37,7 @@ export function findLogs(given: string): AuditLog[] {
     return {
       name: join(folder, log),
       files: own.map(({ name }) => join(folder, name)),
-      hasHole: [...numbers].some((number) => number > 1 && !numbers.has(number - 1)),
+      hasGap: [...numbers].some((number) => number > 1 && !numbers.has(number - 1)),
     }
   })
 }

@@ -185,7 +185,7 @@ class Lines {
 /** Describes each missing or unreadable part of these logs, since it may have contained requests. */
 export function lossesOf(logs: readonly AuditLog[], damaged: AuditReading['damaged']): string[] {
   return [
-    ...logs.filter(({ hasHole }) => hasHole).map(({ name }) => `a rotated file of ${name} is missing`),
+    ...logs.filter(({ hasGap }) => hasGap).map(({ name }) => `a rotated file of ${name} is missing`),
     ...damaged.map(({ file, lines }) => `${file} has unreadable lines: ${lines}`),
   ]
 }

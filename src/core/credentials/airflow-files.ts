@@ -121,14 +121,14 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
   const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
   // A platform login has no credential files, so the folder is only needed if it contains certificates.
-  const needsFolder = platform === undefined || caCert === files.authority || clientCert !== undefined
+  const needsFolder = platform === undefined || caCert === files.caFile || clientCert !== undefined
   return {
     settings: secretsSettings({ ...options, kwargsFile: listens ? files.containerKwargs : files.kwargs }),
     // Only this user may read the mounted files.
     user: airflowCredentialsDir(hub) === undefined ? process.getuid?.() : 'unknown',
     mounts: [
       ...(needsFolder ? [files.folder] : []),
-      ...(caCert === undefined || caCert === files.authority ? [] : [caCert]),
+      ...(caCert === undefined || caCert === files.caFile ? [] : [caCert]),
       // Mount the token's folder rather than the file, because a refreshed token replaces the file.
       ...(platform === undefined ? [] : [dirname(platform.tokenFile)]),
     ],
@@ -185,7 +185,7 @@ function writeContainerFiles(
   credentials: Pick<KwargsOptions, 'roleId' | 'secretId'>,
 ): void {
   const files = airflowCredentialFiles(hub, role)
-  const endpoint = { address, namespace: undefined, caCertFile: files.authority, connection: {} }
+  const endpoint = { address, namespace: undefined, caCertFile: files.caFile, connection: {} }
   const kwargs = backendKwargs({ ...settingsOptions(hub, role, endpoint), ...credentials })
   writePrivateFile(files.containerKwargs, kwargs.reveal())
 }
@@ -205,7 +205,7 @@ function writeMountedFiles(
   // A server started for a single command does not listen for containers. In that case `plenum up` writes the files
   // later.
   if (endpoint.containers !== undefined)
-    writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.authority })
+    writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.caFile })
 }
 
 /** Returns the settings for containers that mount the folder described in `core/runtime/container-folder.ts`. */
@@ -243,7 +243,7 @@ export function kwargsOnThisMachine(hub: OpenHub, role: HubRole): ReturnType<typ
   const [here, there] = [airflowCredentialFiles(hub, role), filesOnAirflow(hub, role)]
   return writtenKwargs(hub, role).map((kwargs) => ({
     ...kwargs,
-    ...(kwargs['verify'] === there.authority ? { verify: here.authority } : {}),
+    ...(kwargs['verify'] === there.caFile ? { verify: here.caFile } : {}),
     ...(kwargs['cert'] === there.certificate ? { cert: here.certificate } : {}),
   }))
 }
@@ -332,17 +332,10 @@ export function writeClientCertificate(files: CredentialFiles, { connection }: A
  * When running as root, sets the owner of Airflow's files to the owner of the folder, which may be the user of
  * Airflow's containers.
  */
-function chownToFolderOwner({
-  folder,
-  settings,
-  kwargs,
-  containerKwargs,
-  authority,
-  certificate,
-}: CredentialFiles): void {
+function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile, certificate }: CredentialFiles): void {
   const { uid, gid } = statSync(folder)
   if (process.getuid?.() !== 0 || uid === 0) return
-  for (const file of [settings, kwargs, containerKwargs, authority, certificate])
+  for (const file of [settings, kwargs, containerKwargs, caFile, certificate])
     if (existsSync(file)) lchownSync(file, uid, gid)
 }
 
@@ -368,7 +361,7 @@ export function settingsOptions(
   files: CredentialFiles = filesOnAirflow(hub, role),
 ): SettingsOptions {
   const { airflow, vault } = hub.hub
-  const copy = (caCertFile ?? connection.caCert) === undefined ? undefined : files.authority
+  const copy = (caCertFile ?? connection.caCert) === undefined ? undefined : files.caFile
   const caCert = usesOriginalCaFile(hub, role, caCertFile) ? caCertFile : copy
   return {
     airflowVersion: airflow.version,

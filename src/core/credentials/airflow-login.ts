@@ -95,7 +95,7 @@ export async function withAirflowSettings<T>(
     writePageLogin(hub, role, files.folder)
     const local = withReadableFolders(hub, {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
-      caCert: endpoint.connection.caCert === undefined ? undefined : files.authority,
+      caCert: endpoint.connection.caCert === undefined ? undefined : files.caFile,
       // An unsupported version is passed through, so that generating the settings reports the error.
       airflowVersion: supportedRelease(airflow, 'airflow') ?? airflow,
       providerVersion: supportedRelease(provider, 'provider') ?? provider,

@@ -20,10 +20,10 @@ function withoutKeys(pem: string): string {
   return pem.replaceAll(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?-----END [A-Z ]*PRIVATE KEY-----\r?\n?/g, '')
 }
 
-export function writeCaCopy({ folder, authority }: CredentialFiles, pem: string | undefined): void {
+export function writeCaCopy({ folder, caFile }: CredentialFiles, pem: string | undefined): void {
   if (pem === undefined) return
   makePrivateFolder(folder)
-  writePrivateFile(authority, withoutKeys(pem))
+  writePrivateFile(caFile, withoutKeys(pem))
 }
 
 /**
@@ -34,8 +34,8 @@ export function addCaToCopies(hubFolder: string, environment: string, previous: 
   const parent = join(runPath(hubFolder), 'credentials', environment)
   const roles = existsSync(parent) ? readdirSync(parent).sort() : []
   return roles.filter((role) => {
-    const { authority, mounted } = credentialFiles(join(parent, role))
-    const outdated = [authority, credentialFiles(mounted).authority].flatMap((file) => {
+    const { caFile, mounted } = credentialFiles(join(parent, role))
+    const outdated = [caFile, credentialFiles(mounted).caFile].flatMap((file) => {
       const text = existsSync(file) ? readStoredFile(file).toString() : ''
       return text.includes(previous.trim()) && !text.includes(next.trim()) ? { file, text } : []
     })
@@ -53,10 +53,10 @@ export function addCaToCopies(hubFolder: string, environment: string, previous: 
  * Checks whether a client that uses this folder's CA copy would reject the server certificate that Plenum accepts. Only
  * TLS handshakes are performed.
  */
-export async function isCaCopyOutdated({ authority }: CredentialFiles, { connection }: Endpoint): Promise<boolean> {
+export async function isCaCopyOutdated({ caFile }: CredentialFiles, { connection }: Endpoint): Promise<boolean> {
   const { caCert, address, otherAddresses = [] } = connection
-  if (caCert === undefined || !existsSync(authority)) return false
-  const copy = readStoredFile(authority).toString()
+  if (caCert === undefined || !existsSync(caFile)) return false
+  const copy = readStoredFile(caFile).toString()
   if (copy.includes(withoutKeys(caCert).trim())) return false
   for (const node of [address, ...otherAddresses])
     if ((await acceptedCertificate(connection, node)) !== undefined)

@@ -28,7 +28,7 @@ export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): Folde
   const pem = containers?.authority ?? connection.caCert
   makePrivateFolder(files.folder)
   writeCaCopy(files, pem)
-  return { addresses, namespace, authority: pem && basename(files.authority) }
+  return { addresses, namespace, authority: pem && basename(files.caFile) }
 }
 
 /**

@@ -6,7 +6,7 @@ import { normalizeConnType } from '../../airflow/index.ts'
 import { entryData, entryFoldersOf, withReadableSources } from '../apply/index.ts'
 import {
   assembleData,
-  carryLoginMark,
+  copyLoginMark,
   type DeclaredEntry,
   flattenData,
   mergeMarks,
@@ -114,7 +114,7 @@ export async function changeFields(
     declared === undefined
       ? { ...present, ...firstMarks(session, entry) }
       : withPendingSet(
-          mergeMarks(carryLoginMark(present, declared.rotate, changed, version), firstMarks(session, entry), version),
+          mergeMarks(copyLoginMark(present, declared.rotate, changed, version), firstMarks(session, entry), version),
           inFiles,
           checkoutId(session.hub),
         )

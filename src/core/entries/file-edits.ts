@@ -88,7 +88,7 @@ export class FileEdits {
   }
 
   /** Undoes `write`, skipping files that have changed on disk since then. */
-  takeBack(): void {
+  revert(): void {
     for (const path of this.#written.splice(0).filter((one) => isEqual(onDisk(one), this.#after.get(one)))) {
       const before = this.#before.get(path)
       if (before === undefined) rmSync(path)

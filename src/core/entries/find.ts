@@ -44,7 +44,7 @@ export function inSession<T>(
     observer,
     signal,
     needsStore: NEEDS_STORE[purpose],
-    isLook: purpose === 'look' || isDryRun === true,
+    readOnly: purpose === 'look' || isDryRun === true,
     // Airflow does not use this server, so pick any free port and leave the default port available.
     port: 0,
     prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal),

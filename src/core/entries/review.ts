@@ -180,7 +180,7 @@ async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Pro
     return await save()
   } catch (error) {
     if (!isLostAnswer(error)) {
-      edits.takeBack()
+      edits.revert()
       throw error
     }
     const files =

@@ -32,7 +32,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       concurrency: client.pace,
       random: randomBytes,
       prompt: observer.person?.askSecret,
-      onDoubtfulAnswer: (entry, problem) => warnOfValue(observer, entry, problem),
+      onSuspectValue: (entry, problem) => warnOfValue(observer, entry, problem),
       onProgress,
       signal,
     })

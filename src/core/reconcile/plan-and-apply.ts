@@ -54,7 +54,7 @@ export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<P
     observer,
     signal,
     needsStore: 'unless-new',
-    isLook: true,
+    readOnly: true,
     async work({ storeId }, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
       await warnOfExpiringCredentials(hub, wanted.access, storeId, observer)

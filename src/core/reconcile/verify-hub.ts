@@ -91,7 +91,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     observer,
     signal,
     // The real backend connects over HTTP, so it cannot use the in-memory server of a read-only run.
-    isLook: python === undefined,
+    readOnly: python === undefined,
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),
     async work(endpoint) {

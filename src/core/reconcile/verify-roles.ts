@@ -113,7 +113,7 @@ export async function rolesWithOutdatedCa(
     const hint = `run \`${commandLineFor('up', hub)}\`, then copy the folder to the machines that use it`
     outdated.set(
       role.name,
-      new Elsewhere(`${shown(files.authority)} does not contain the CA that signed Vault's certificate`, hint),
+      new Elsewhere(`${shown(files.caFile)} does not contain the CA that signed Vault's certificate`, hint),
     )
   }
   return outdated

@@ -23,7 +23,7 @@ export interface CredentialFiles {
   /** The files of the role's Kubernetes Secret. Written by `plenum airflow config helm` or `patch`. */
   readonly pod: string
   /** The CA certificates for verifying Vault, combined into the single PEM file that Python needs. */
-  readonly authority: string
+  readonly caFile: string
   /** Airflow's client certificate and key in one PEM file, if Vault requires a client certificate. */
   readonly certificate: string
 }
@@ -43,7 +43,7 @@ export function credentialFiles(folder: string): CredentialFiles {
     containerKwargs: join(folder, 'container_kwargs.json'),
     mounted: join(folder, 'container'),
     pod: join(folder, 'pod'),
-    authority: join(folder, 'ca.pem'),
+    caFile: join(folder, 'ca.pem'),
     certificate: join(folder, 'client.pem'),
   }
 }

@@ -33,7 +33,7 @@ export interface VaultWork<T> {
    */
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
-  readonly isLook?: boolean | undefined
+  readonly readOnly?: boolean | undefined
   /** Runs before the work, if the embedded server was started for it. */
   readonly prepare?: ((client: VaultClient) => Promise<void>) | undefined
   /** The role to log in as if the server is already running. Default: the operator. */
@@ -46,14 +46,14 @@ export interface VaultWork<T> {
 }
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, observer, env, isLook = false } = options
+  const { hub, observer, env, readOnly = false } = options
   // Never start a server on another user's behalf, because the work would then run as root.
   if (hub.onlyToken !== undefined) return onRunning(options)
   // Do not use a server that runs while another command holds the lock, because it may stop at any moment.
   const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
   if (isServed) return onRunning(options)
   if (!isOthersTurn(hub)) requireStore(options)
-  if (isLook) return onStarted(options)
+  if (readOnly) return onStarted(options)
   // Check for a missing store now, because taking the lock creates new folders in its place.
   if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
   return inTurn(hub, options, async () => ((await mustStart(options)) ? onStarted(options) : onRunning(options)))
@@ -131,9 +131,9 @@ export async function checkServing(hub: OpenHub, observer: Observer): Promise<vo
   )
 }
 
-async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unknown>, 'work'>) {
+async function start({ hub, port, observer, readOnly = false }: Omit<VaultWork<unknown>, 'work'>) {
   const { serveInMemoryCopy, startEmbedded } = await import('./embedded.ts')
-  if (isLook) return serveInMemoryCopy(hub, observer)
+  if (readOnly) return serveInMemoryCopy(hub, observer)
   const usual = await settlePort(hub, undefined, observer)
   const startAt = async (at: number) => asTemporary(hub, await startEmbedded(hub, at, observer))
   const embedded = await (port === undefined ? atAnyPort(usual, startAt) : startAt(port))

@@ -72,7 +72,7 @@ export function amendHub(options: ChartOptions): (text: string, isNew: boolean) 
 export function validateChartOptions(
   { draft, deployment }: Project,
   { hub, target, environment }: OpenHub,
-  { doubts }: ImportHub,
+  { warnings }: ImportHub,
   options: ChartOptions,
 ): void {
   chartValues(draft, deployment)
@@ -98,9 +98,9 @@ export function validateChartOptions(
       `--login approle conflicts with airflow_auth for environment ${environment} in ${HUB_FILE}`,
       'remove airflow_auth, or omit --login',
     )
-  if (target.kind === 'embedded' && (doubts.length > 0 || chartFlags(options).length > 0))
+  if (target.kind === 'embedded' && (warnings.length > 0 || chartFlags(options).length > 0))
     throw usageError(NO_EMBEDDED, `specify your Vault: \`${WITH_VAULT}\``)
-  if (doubts.length > 0 && deployment.chart?.isOfficial === true && options.airflowVersion === undefined)
+  if (warnings.length > 0 && deployment.chart?.isOfficial === true && options.airflowVersion === undefined)
     throw usageError(
       "cannot determine the Airflow version from the chart values, and the chart's service accounts depend on it",
       'pass --airflow-version',

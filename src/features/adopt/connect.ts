@@ -261,7 +261,7 @@ function isUsed(project: Project, { examination, facts, code }: Survey, server: 
 }
 
 function knownProvider({ hub, early }: Survey): string | undefined {
-  return hub.doubts.length === 0 ? early.hub.airflow.provider : undefined
+  return hub.warnings.length === 0 ? early.hub.airflow.provider : undefined
 }
 
 function installProvider({ installed }: Survey, version: string | undefined): string[] {

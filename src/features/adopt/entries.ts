@@ -61,7 +61,7 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
   const edits = input.editsCode
     ? await editDagCode(input.code, {
         // Use Airflow 2 imports if the version is uncertain, because they work on both Airflow 2 and 3.
-        airflow: versions.some((one) => one?.startsWith('2')) || hub.doubts.length > 0 ? 2 : 3,
+        airflow: versions.some((one) => one?.startsWith('2')) || hub.warnings.length > 0 ? 2 : 3,
         ...(moves ? values.names() : {}),
         stays: (read) => isAcceptedRead(examination.silenced, read),
         readers: readingCode(input.code),

@@ -218,7 +218,7 @@ async function draftWiring(
     project,
     examination.findings.filter(({ at }) => at !== undefined && own.has(at.file)),
     {
-      airflow: hub.doubts.length === 0 ? early.hub.airflow.version : undefined,
+      airflow: hub.warnings.length === 0 ? early.hub.airflow.version : undefined,
       code,
       uses: facts.dags.uses,
       allows: () => false,

@@ -240,7 +240,7 @@ async function readStored(
     hub,
     port: 0,
     observer,
-    isLook: true,
+    readOnly: true,
     work: (_, client) =>
       mapBounded(entries, client.pace, async ({ kind, id, path }) => {
         const secret = await readEntryOrNothing(client, vault.mount, path, signal)

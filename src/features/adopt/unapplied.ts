@@ -24,7 +24,7 @@ export async function unappliedIds(
   const lacking = await withVault({
     hub,
     observer,
-    isLook: true,
+    readOnly: true,
     work: (_, client) =>
       mapBounded(copies, client.pace, async ({ id, path }) =>
         (await readEntryOrNothing(client, hub.hub.vault.mount, path, signal))?.kind === 'found' ? [] : [id],

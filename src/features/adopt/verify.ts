@@ -71,7 +71,7 @@ export async function verifyAdoption(
     hub,
     port: 0,
     observer,
-    isLook: airflow === undefined,
+    readOnly: airflow === undefined,
     async work(endpoint) {
       const access = accessOf(hub.hub, hub.target)
       const report = await verifyWithCredentials(hub, { access, endpoint, observer, signal })

@@ -79,7 +79,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     withVault({
       hub,
       observer,
-      isLook: true,
+      readOnly: true,
       work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
     })
   const { restore, digests } = await beginRestore(hub, backup, options, aside === undefined ? undefined : withReplaced)

@@ -39,7 +39,7 @@ export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions)
   return queryVault(signal, async () => {
     if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'the store does not exist' }
     const id = isEmbedded(hub)
-      ? await withVault({ hub, observer, isLook: true, work: async ({ storeId }) => storeId })
+      ? await withVault({ hub, observer, readOnly: true, work: async ({ storeId }) => storeId })
       : await clusterIdOf(hub, signal)
     return id === undefined ? { unknown: 'Vault is sealed or not initialised' } : { value: id }
   })
@@ -54,7 +54,7 @@ export function readRecordOfBackups(
       hub,
       observer,
       as: 'backup',
-      isLook: true,
+      readOnly: true,
       work: (_, client) => readBackupState(client, hub.hub, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)])),
     }),
   }))

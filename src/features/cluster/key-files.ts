@@ -46,13 +46,13 @@ export async function keyFiles(
     )
   }
   const { newCa = false, newSealKey = false } = given
-  let authority: CertificateAuthority | undefined
+  let ca: CertificateAuthority | undefined
   if (cluster.tls === 'own') {
     const { issueCa, newKey } = await import('../../base/system/issue-certificate.ts')
     const take = newCa ? put : keep
     const key = take('ca.key', newKey())
     const order = { commonName: 'Plenum cluster CA', key, days: 3650, now: Date.now(), random: randomBytes }
-    authority = { key, certificate: take(cluster.caFile, (await issueCa(order)).certificate) }
+    ca = { key, certificate: take(cluster.caFile, (await issueCa(order)).certificate) }
   }
   const { seal } = cluster
   const onAll = seal.kind === 'transit' ? transitFiles(path, cluster, given, seal.hasCa) : new Map<string, string>()
@@ -64,8 +64,7 @@ export async function keyFiles(
   }
   for (const node of cluster.nodes) {
     const home = join(path, node.name)
-    const tls =
-      authority === undefined ? givenTls(home, node, given) : await ownTls(home, cluster, node, authority, newCa)
+    const tls = ca === undefined ? givenTls(home, node, given) : await ownTls(home, cluster, node, ca, newCa)
     requireUsable(cluster, node, tls)
     files.set(cluster.caFile, tls.ca)
     const own = Object.entries({ 'ca.pem': tls.ca, 'node.key': tls.key, 'node.pem': tls.certificate })

@@ -120,7 +120,7 @@ function choose({ path, nodes, platform }: ClusterFolder, { node: names }: Local
       'cluster-not-local',
       `the nodes in ${shown(path)} must be started and stopped with ${platform}`,
       {
-        hint: 'use a separate environment for a local test cluster, such as -e rehearsal',
+        hint: 'use a separate environment for a local test cluster, such as -e local',
       },
     )
   const unknown = names?.find((name) => !nodes.some((node) => node.name === name))

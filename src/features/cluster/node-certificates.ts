@@ -7,14 +7,14 @@ import type { CertificateAuthority } from '../../base/system/issue-certificate.t
 export async function issueForNode(
   cluster: ClusterDescription,
   node: ClusterNode,
-  authority: CertificateAuthority,
+  ca: CertificateAuthority,
   key: string,
 ): Promise<string> {
   const { issueCertificate } = await import('../../base/system/issue-certificate.ts')
   // Include 127.0.0.1, so that the `bao` command works on the node's own machine without setting an address.
   const names = [...new Set([...namesOf(cluster, node), '127.0.0.1'])]
   const order = { names, commonName: node.name, key, days: 365, now: Date.now(), random: randomBytes }
-  return issueCertificate(authority, order)
+  return issueCertificate(ca, order)
 }
 
 /** A node's TLS files, in PEM format. `certificate` may be followed by intermediate CA certificates. */

@@ -85,7 +85,7 @@ export async function listCredentials(hub: OpenHub, options: ListCredentialsOpti
     hub,
     observer,
     signal,
-    isLook: true,
+    readOnly: true,
     as: 'renew',
     async work(endpoint, client) {
       const list = await credentialsIn(hub, endpoint, client, options, uses)

@@ -46,7 +46,7 @@ export type CleanUpEvent =
 
 export type CleanUpQuestion =
   | { readonly kind: 'continue'; readonly id: string }
-  | { readonly kind: 'carry-out'; readonly plan: FinishPlan }
+  | { readonly kind: 'execute'; readonly plan: FinishPlan }
 
 export interface CleanUpOptions extends OperationOptions {
   readonly source: ImportSource
@@ -83,7 +83,7 @@ export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpO
     hub,
     port: options.port,
     observer,
-    isLook: options.dryRun,
+    readOnly: options.dryRun,
     async work(endpoint, client) {
       const continued = await resumeInterruptedCleanUps(asked, hub, client)
       if (continued === 'not-now') return { plan: undefined, continued: [], outcome: undefined, isApproved: false }
@@ -158,7 +158,7 @@ async function cleanUpNow(
         : await finishPlan(hub, opened, { equal, readers: { ...readers, changes }, database }, options)
     tell({ kind: 'planned', plan, services: readers.services })
     if (plan.rows.length === 0 && plan.files.length === 0) return { plan, outcome: undefined, isApproved: true }
-    if (options.dryRun === true || !(await approve({ kind: 'carry-out', plan })))
+    if (options.dryRun === true || !(await approve({ kind: 'execute', plan })))
       return { plan, outcome: undefined, isApproved: false }
     const outcome = await executeFinish(plan, {
       id: newUndoId(Date.now(), randomBytes(4)),

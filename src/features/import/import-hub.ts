@@ -29,7 +29,7 @@ export interface ImportHub {
   /** The hub before the import, or undefined if plenum.yaml does not exist yet. */
   readonly current: OpenHub | undefined
   /** Warnings about versions that had to be guessed for a new plenum.yaml. */
-  readonly doubts: ChosenVersions['doubts']
+  readonly warnings: ChosenVersions['warnings']
   /**
    * Returns the changed files and the resulting hub after declaring `additions`. With `trial`, no warnings are
    * reported. `projects` are declared even if they have no entries.
@@ -77,14 +77,14 @@ export function openImportHub(
   const overridden = new Set(
     current?.hub.entries.flatMap(({ kind, id, override }) => (override === undefined ? [] : `${kind}:${id}`)),
   )
-  const { airflow, provider, doubts } = versionsOf(options, detected)
+  const { airflow, provider, warnings } = versionsOf(options, detected)
   const name = options.name ?? hubNameOf(basename(found.folder))
-  const settings = { file: found.file, hub: { name, airflow, provider, isGuess: doubts.length > 0 } }
+  const settings = { file: found.file, hub: { name, airflow, provider, isGuess: warnings.length > 0 } }
   return {
     found,
     text,
     current,
-    doubts: text === undefined ? doubts : [],
+    warnings: text === undefined ? warnings : [],
     declaring(additions, how, projects = []) {
       if (current !== undefined)
         for (const one of additions) requireNotExcluded(current, one, ', or skip it with --except ID')

@@ -45,7 +45,7 @@ export async function importEntries(
   opened: OpenedImport,
   options: ImportRunOptions,
 ): Promise<ImportOutcome | undefined> {
-  for (const { text, hint } of opened.hub.doubts) warn(options.observer, text, hint)
+  for (const { text, hint } of opened.hub.warnings) warn(options.observer, text, hint)
   const { signal, approve, port, dryRun = false } = options
   const observer = withOneExpiryWarning(options.observer)
   const { entries } = opened.selection
@@ -57,7 +57,7 @@ export async function importEntries(
     port,
     observer,
     signal,
-    isLook: dryRun,
+    readOnly: dryRun,
     async work(endpoint, client) {
       const planning = { client, history: opened.history, overwrite: options.overwrite === true, observer, signal }
       const planned = await planImport(hub, entries, planning)
@@ -109,7 +109,7 @@ export async function checkImport(
     port,
     observer,
     signal,
-    isLook: true,
+    readOnly: true,
     work: (endpoint) => verifyImport(hub, entries, { endpoint, kubectl, observer, signal }),
   })
   return { applied: NOTHING_DONE, leftAlone: [], proof }

@@ -253,7 +253,7 @@ async function readOtherVault(
     hub: current,
     port,
     observer,
-    isLook: true,
+    readOnly: true,
     work: (_, client) => readVaultSource(client, { ...read, concurrency: client.pace }),
   })
 }

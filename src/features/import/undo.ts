@@ -29,7 +29,7 @@ export interface RecordOptions extends OperationOptions {
 export function listCleanUps(hub: OpenHub, { port, observer, signal }: RecordOptions): Promise<readonly UndoListed[]> {
   const work = (_: unknown, client: VaultClient): Promise<readonly UndoListed[]> =>
     listUndo(storeOf(hub, client), signal)
-  return withVault({ hub, port, observer, isLook: true, work })
+  return withVault({ hub, port, observer, readOnly: true, work })
 }
 
 export interface UndoOptions extends RecordOptions {
@@ -47,7 +47,7 @@ export interface UndoOptions extends RecordOptions {
 export function undoCleanUp(hub: OpenHub, asked: UndoOptions): Promise<UndoOutcome | undefined> {
   const { options, observer } = asked
   const work = (_: unknown, client: VaultClient): Promise<UndoOutcome | undefined> => undo(hub, client, asked)
-  return withVault({ hub, port: options.port, observer, signal: asked.signal, isLook: options.dryRun, work })
+  return withVault({ hub, port: options.port, observer, signal: asked.signal, readOnly: options.dryRun, work })
 }
 
 async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Promise<UndoOutcome | undefined> {
@@ -111,7 +111,7 @@ export function forgetCleanUp(
     await forgetUndo(storeOf(hub, client), id, signal)
     return true
   }
-  return withVault({ hub, port, observer, signal, isLook: isDryRun, work })
+  return withVault({ hub, port, observer, signal, readOnly: isDryRun, work })
 }
 
 export interface ForgetOptions extends RecordOptions {

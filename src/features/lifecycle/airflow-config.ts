@@ -98,11 +98,11 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   }
   if (format !== 'pod' && lacksAudience(role.login)) warn(observer, DEFAULT_TOKEN_WARNING, PROJECTED_TOKEN_HINT)
   const pod = format === 'pod' ? podTemplate(hub, role, endpoint) : undefined
-  const { folder, kwargs, authority } = airflowCredentialFiles(hub, role)
+  const { folder, kwargs, caFile } = airflowCredentialFiles(hub, role)
   const there = filesOnAirflow(hub, role)
-  const namesCopy = !hasAgent && caPathOnAirflow(hub, role, endpoint) === there.authority
-  if (role.login !== undefined && namesCopy && !existsSync(authority))
-    warn(observer, `${shown(authority)} does not exist yet`, 'run `plenum up` to copy the CA certificates to that path')
+  const namesCopy = !hasAgent && caPathOnAirflow(hub, role, endpoint) === there.caFile
+  if (role.login !== undefined && namesCopy && !existsSync(caFile))
+    warn(observer, `${shown(caFile)} does not exist yet`, 'run `plenum up` to copy the CA certificates to that path')
   if (role.login === undefined && !existsSync(kwargs))
     warn(
       observer,

@@ -31,7 +31,7 @@ export async function verifyUndeclared(
       hub,
       observer: silent,
       signal,
-      isLook: true,
+      readOnly: true,
       async work(endpoint, client) {
         const all = await awaitingDeclaration({ hub: hub.hub, client, signal })
         entries = all.filter((one) => one.project !== undefined && one.project === (project ?? one.project))

@@ -88,7 +88,7 @@ export async function readStatus(
     await withVault({
       hub,
       observer: silent,
-      isLook: true,
+      readOnly: true,
       async work(endpoint, client) {
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
         const identity = hasLogin ? await identify(hub, endpoint, client, signal) : undefined

@@ -37,7 +37,7 @@ export async function compareEnvironments(
   const columns: Column[] = []
   for (const hub of all) {
     if (project !== undefined) requireProject(hub.hub, project)
-    columns.push(await withSide(hub, { ...options, all, isLook: true }, (side) => readColumn(side, project, key)))
+    columns.push(await withSide(hub, { ...options, all, readOnly: true }, (side) => readColumn(side, project, key)))
   }
   return matrixOf(columns)
 }

@@ -72,8 +72,8 @@ export async function promote(from: OpenHub, to: OpenHub, options: PromoteOption
   const { project, dryRun = false } = options
   if (project !== undefined) requireProject(to.hub, project)
   const how = { ...options, all: [from, to] }
-  return withSide(from, { ...how, isLook: true }, (source) =>
-    withSide(to, { ...how, isLook: dryRun }, (target) => promoteBetween(source, target, options)),
+  return withSide(from, { ...how, readOnly: true }, (source) =>
+    withSide(to, { ...how, readOnly: dryRun }, (target) => promoteBetween(source, target, options)),
   )
 }
 

@@ -39,11 +39,11 @@ export function withSide<T>(
   hub: OpenHub,
   {
     all,
-    isLook,
+    readOnly,
     observer,
     signal,
     env = hub.env.all(),
-  }: SideOptions & { readonly all: readonly OpenHub[]; readonly isLook: boolean },
+  }: SideOptions & { readonly all: readonly OpenHub[]; readonly readOnly: boolean },
   work: (side: Side) => Promise<T>,
 ): Promise<T> {
   const twin = all.toSpliced(all.indexOf(hub), 1).find((other) => isSameVault(hub, other))
@@ -57,7 +57,7 @@ export function withSide<T>(
     hub,
     observer,
     signal,
-    isLook,
+    readOnly,
     env: variablesFor(hub, all, env, (connection) => (saved = readSession(hub, { connection }))?.token),
     enter: (endpoint) => saved && openClient(endpoint, sessionTokens(hub, endpoint, saved)),
     async work(endpoint, client) {

@@ -156,7 +156,7 @@ export class Session {
     const { client, options } = this.#options
     return {
       database: database.target.label,
-      ...(options.bothWays === true ? { carryBack: this.#createWriteBack(key) } : {}),
+      ...(options.bothWays === true ? { copyBack: this.#createWriteBack(key) } : {}),
       readTablesDigest: (signal) => readTablesDigest(database, key, signal),
       readRowDigests: (signal) => readRowDigests(database, key, signal),
       readContent: (signal) =>
@@ -193,7 +193,7 @@ export class Session {
     return addresses
   }
 
-  #createWriteBack(key: FingerprintKey): NonNullable<SyncSides['carryBack']> {
+  #createWriteBack(key: FingerprintKey): NonNullable<SyncSides['copyBack']> {
     const { client, options, source, signal } = this.#options
     const { fernetKeys } = source
     const fernet = fernetKeys === undefined || fernetKeys.reveal().trim() === '' ? undefined : new Fernet(fernetKeys)

@@ -46,7 +46,7 @@ export async function syncOnce(
     port,
     observer,
     signal: call.signal,
-    isLook: options.dryRun,
+    readOnly: options.dryRun,
     as: 'sync',
     async work(_, client) {
       const session = openSession(hub, call, { source, client, onNotify: () => undefined })

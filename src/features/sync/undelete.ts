@@ -52,7 +52,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
     port,
     observer,
     signal,
-    isLook: isDryRun,
+    readOnly: isDryRun,
     async work(endpoint, client) {
       const vault = vaultOf(client, hub.hub.vault.mount, Date.now, signal)
       const objects = new SyncedObjects(hub.hub)

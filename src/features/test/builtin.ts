@@ -33,7 +33,7 @@ export async function testBuiltin(subject: Subject, options: BuiltinOptions): Pr
       return outcomeOf('builtin', await testRequest(plan, options.env, options))
     case 'login': {
       const verdict = await testLogin(plan.dsn, fieldOf(subject, 'password') !== '', options)
-      return outcomeOf('builtin', verdict.status === 'ok' ? (plan.doubt ?? verdict) : verdict)
+      return outcomeOf('builtin', verdict.status === 'ok' ? (plan.caveat ?? verdict) : verdict)
     }
   }
 }

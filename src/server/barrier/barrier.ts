@@ -64,7 +64,7 @@ export interface BarrierOptions {
   /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
   /** Hard limit on encryptions per key, regardless of `rotation`. Default: 3,865,470,566, as in Vault. */
-  readonly mostEncryptions?: number
+  readonly maxEncryptions?: number
   /** Number of encryptions to reserve per keyring write. Default: 65,536. */
   readonly reserveAtOnce?: number
 }
@@ -72,7 +72,7 @@ export interface BarrierOptions {
 const RESERVE_AT_ONCE = 65_536
 
 export function createBarrier(options: BarrierOptions): Barrier {
-  const { lower, random, now, mostEncryptions = MAX_ENCRYPTIONS, reserveAtOnce = RESERVE_AT_ONCE } = options
+  const { lower, random, now, maxEncryptions = MAX_ENCRYPTIONS, reserveAtOnce = RESERVE_AT_ONCE } = options
   let state: Unsealed | undefined
 
   function unsealed(): Unsealed {
@@ -91,8 +91,8 @@ export function createBarrier(options: BarrierOptions): Barrier {
         lower,
         random,
         now,
-        mostEncryptions,
-        reserveAtOnce: Math.min(reserveAtOnce, mostEncryptions),
+        maxEncryptions,
+        reserveAtOnce: Math.min(reserveAtOnce, maxEncryptions),
       })
     },
     async ready() {

@@ -80,8 +80,8 @@ export function withReserved(keyring: Keyring, reserved: number): Keyring {
 }
 
 /** Returns the maximum number of encryptions for the active key. */
-export function limitOf({ enabled, maxOperations }: Rotation, mostEncryptions: number): number {
-  return enabled ? Math.min(maxOperations, mostEncryptions) : mostEncryptions
+export function limitOf({ enabled, maxOperations }: Rotation, maxEncryptions: number): number {
+  return enabled ? Math.min(maxOperations, maxEncryptions) : maxEncryptions
 }
 
 /** Checks whether the active key has reached its age or usage limit. */

@@ -38,7 +38,7 @@ export interface UnsealedOptions {
   readonly random: (bytes: number) => Buffer
   readonly now: () => number
   /** Maximum number of encryptions per key. */
-  readonly mostEncryptions: number
+  readonly maxEncryptions: number
   /** Number of encryptions to reserve at a time. */
   readonly reserveAtOnce: number
 }
@@ -178,8 +178,8 @@ export class Unsealed {
   }
 
   #withMore(count: number): Keyring {
-    const { mostEncryptions, reserveAtOnce } = this.#options
-    const most = limitOf(this.#keyring.rotation, mostEncryptions)
+    const { maxEncryptions, reserveAtOnce } = this.#options
+    const most = limitOf(this.#keyring.rotation, maxEncryptions)
     if (count > most)
       throw new BarrierError(
         'barrier-exhausted',

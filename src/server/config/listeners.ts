@@ -4,10 +4,10 @@ import type { ForwardedFor, TcpListener, TlsSettings, UnixListener } from '../ht
 import type { Section } from './section.ts'
 
 /** TLS settings with the certificate and key file paths, as written in the configuration file. */
-export interface TlsFiles extends Omit<TlsSettings, 'certificate' | 'key' | 'clientAuthority'> {
+export interface TlsFiles extends Omit<TlsSettings, 'certificate' | 'key' | 'clientCa'> {
   readonly certificateFile: string
   readonly keyFile: string
-  readonly clientAuthorityFile: string | undefined
+  readonly clientCaFile: string | undefined
 }
 
 export type ConfiguredListener = UnixListener | (Omit<TcpListener, 'tls'> & { readonly tls: TlsFiles | undefined })
@@ -79,7 +79,7 @@ function readTls(section: Section): TlsFiles | undefined {
   const maxVersion = readVersion(section, 'tls_max_version')
   const required = section.flag('tls_require_and_verify_client_cert') ?? false
   const none = section.flag('tls_disable_client_certs') ?? false
-  const clientAuthorityFile = section.text('tls_client_ca_file')
+  const clientCaFile = section.text('tls_client_ca_file')
   // Accepted but ignored, because the cipher suite order is no longer configurable.
   section.accept('tls_prefer_server_cipher_suites')
   if (off) return undefined
@@ -94,7 +94,7 @@ function readTls(section: Section): TlsFiles | undefined {
       'tls_require_and_verify_client_cert and tls_disable_client_certs cannot both be true',
       section.placeOf('tls_disable_client_certs'),
     )
-  if (required && clientAuthorityFile === undefined)
+  if (required && clientCaFile === undefined)
     section.refuse(
       'tls_client_ca_file is required to verify client certificates',
       section.placeOf('tls_require_and_verify_client_cert'),
@@ -102,7 +102,7 @@ function readTls(section: Section): TlsFiles | undefined {
   return {
     certificateFile,
     keyFile,
-    clientAuthorityFile,
+    clientCaFile,
     minVersion,
     maxVersion,
     clientCertificate: required ? 'require' : none ? 'none' : 'ask',

@@ -223,7 +223,7 @@ export async function openSession(options: SessionOptions): Promise<Session> {
       // Stored under the token store's prefix, so that a cubbyhole is deleted in the same commit as its token.
       storage: barrier.view('sys/token/cubbyhole/'),
       now,
-      changeKept: (owner, change) => tokens.changeKept(owner, change),
+      changeIfActive: (owner, change) => tokens.changeIfActive(owner, change),
     }),
   )
   mounts.load()

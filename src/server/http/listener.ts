@@ -16,11 +16,11 @@ export interface TlsSettings {
   /**
    * Whether to request a client certificate. With `ask` (the default), clients can connect without a certificate or
    * with an untrusted one, and the certificate is only validated when it is used to log in. With `require`, the
-   * handshake fails unless `clientAuthority` signed the certificate.
+   * handshake fails unless `clientCa` signed the certificate.
    */
   readonly clientCertificate?: 'none' | 'ask' | 'require' | undefined
   /** The CA certificate for verifying client certificates, in PEM format. */
-  readonly clientAuthority?: Buffer | undefined
+  readonly clientCa?: Buffer | undefined
 }
 
 interface Limits {

@@ -69,7 +69,7 @@ function withKeyPairErrors<T>(listener: Listener, use: () => T): T {
 }
 
 function secureOptions(tls: TlsSettings) {
-  const { clientCertificate = 'ask', clientAuthority } = tls
+  const { clientCertificate = 'ask', clientCa } = tls
   return {
     ALPNProtocols: ALPN_PROTOCOLS,
     cert: tls.certificate,
@@ -78,7 +78,7 @@ function secureOptions(tls: TlsSettings) {
     ...(tls.maxVersion === undefined ? {} : { maxVersion: tls.maxVersion }),
     requestCert: clientCertificate !== 'none',
     rejectUnauthorized: clientCertificate === 'require',
-    ...(clientAuthority === undefined ? {} : { ca: clientAuthority }),
+    ...(clientCa === undefined ? {} : { ca: clientCa }),
   }
 }
 

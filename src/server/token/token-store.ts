@@ -191,7 +191,7 @@ export class TokenStore {
    * during the change, its cubbyhole is emptied again.
    * @throws {LogicalError} 403 if the token is no longer valid
    */
-  changeKept({ id }: TokenEntry, change: () => Promise<void>): Promise<void> {
+  changeIfActive({ id }: TokenEntry, change: () => Promise<void>): Promise<void> {
     // The request that consumes the last use may still write to the cubbyhole, until the token is revoked.
     const isThere = (): boolean => {
       const entry = this.#records.read(id)

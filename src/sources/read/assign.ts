@@ -78,7 +78,7 @@ export function requireProjectName(project: string): void {
   if (isProjectName(project)) return
   const lower = project.toLowerCase()
   throw new ImportError('import-project-name', `${JSON.stringify(project)} is not a valid project name`, {
-    hint: isProjectName(lower) ? `use lower case: ${lower}` : PROJECT_NAME_FORM,
+    hint: isProjectName(lower) ? `use lower case: ${lower}` : `use ${PROJECT_NAME_FORM}`,
   })
 }
 

@@ -1,6 +1,6 @@
 /**
  * Chooses the versions of Airflow and its HashiCorp provider for a new plenum.yaml, based on the versions detected in
- * the sources. If the Airflow version is uncertain or the sources conflict, a warning is added to `doubts`. Pure.
+ * the sources. If the Airflow version is uncertain or the sources conflict, a warning is added to `warnings`. Pure.
  */
 import { briefVersion, shippedProvider } from '../../airflow/index.ts'
 import type { DetectedVersion } from './found.ts'
@@ -11,7 +11,7 @@ export interface ChosenVersions {
   /** Where each version was detected. Undefined if the version was assumed or specified by the user. */
   readonly sources: Readonly<Record<DetectedVersion['of'], string | undefined>>
   /** Warnings about uncertain versions, each with a hint on how to resolve it. */
-  readonly doubts: readonly { readonly text: string; readonly hint: string }[]
+  readonly warnings: readonly { readonly text: string; readonly hint: string }[]
 }
 
 /** The Airflow version to assume if no source specifies one. */
@@ -41,7 +41,7 @@ export function chooseVersions(
   return {
     ...chosen,
     sources: { airflow: airflow.where || undefined, provider: pinned.where || undefined },
-    doubts: [
+    warnings: [
       ...(unsure === undefined ? [] : [guess]),
       ...contradiction(airflow, 'airflow', chosen.airflow),
       ...contradiction(pinned, 'provider', chosen.provider),
@@ -98,7 +98,7 @@ function contradiction(
   { versions, where, others }: Agreed,
   of: DetectedVersion['of'],
   chosen: string,
-): ChosenVersions['doubts'] {
+): ChosenVersions['warnings'] {
   if (others.length === 0) return []
   const against = others.map((one) => `${one.where} indicates ${one.versions.join(' or ')}`)
   const text = `${where} indicates ${NAMES[of]} ${versions.join(' or ')}, but ${[...new Set(against)].join(', ')} (the new plenum.yaml uses ${chosen})`

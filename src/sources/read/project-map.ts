@@ -33,7 +33,7 @@ export function parseProjectMap(file: TextFile): readonly ProjectRule[] {
   const seen = new Map<string, number>()
   for (const { pattern, project, line } of lines) {
     if (pattern === '') throw refused(file, line, 'missing id or pattern')
-    if (!isProjectName(project)) throw refused(file, line, 'invalid project name', PROJECT_NAME_FORM)
+    if (!isProjectName(project)) throw refused(file, line, 'invalid project name', `use ${PROJECT_NAME_FORM}`)
     const first = seen.get(pattern)
     if (first !== undefined) throw refused(file, line, `duplicate id or pattern (first used on line ${first})`)
     seen.set(pattern, line)

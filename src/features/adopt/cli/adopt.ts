@@ -98,7 +98,7 @@ async function undo(
     screen.say('nothing was changed')
     return dryRun === true ? 3 : 1
   }
-  for (const { where, text } of undone.left) screen.insist(visible(`x ${where}: ${text}`))
+  for (const { where, text } of undone.left) screen.sayAlways(visible(`x ${where}: ${text}`))
   screen.say(
     undone.left.length === 0
       ? 'restored the files; the values remain in Vault'

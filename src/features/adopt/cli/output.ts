@@ -58,7 +58,7 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
 
 export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): void {
   const { adopted, left, notes, next, status } = adoption
-  const { good, bad, bold } = screen.newsPaint
+  const { good, bad, bold } = screen.stderrPaint
   const list = (steps: readonly Step[], mark: (index: number) => string): string =>
     visibleLines(
       steps.flatMap(({ text, commands }, index) => [
@@ -76,7 +76,7 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
   if (adopted && adoption.isStoreInWorkTree === true) screen.say(`\n${IN_WORK_TREE}`)
   if (adopted) return
   const title = status === 'planned' ? 'Without --dry-run, these steps would remain:' : bad('Not adopted:')
-  screen.insist(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)
+  screen.sayAlways(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)
 }
 
 function visibleLines(lines: readonly string[]): string {

@@ -6,7 +6,7 @@ import { confirmOrFail } from '../../../terminal/confirm.ts'
 
 /** Prints the proposed diffs, findings and remarks. If `isData` is true, the diffs go to stdout. */
 export function showProposal({ files, remarks, findings }: Proposal, screen: Screen, isData: boolean): void {
-  const { good, bad, bold, dim } = isData ? screen.paint : screen.newsPaint
+  const { good, bad, bold, dim } = isData ? screen.paint : screen.stderrPaint
   const painted = (line: string, index: number): string =>
     (index < 2 ? bold : line.startsWith('+') ? good : line.startsWith('-') ? bad : dim)(line)
   for (const { diff } of files) screen[isData ? 'print' : 'say'](`\n${diff.split('\n').map(painted).join('\n')}`)
@@ -17,5 +17,5 @@ export function showProposal({ files, remarks, findings }: Proposal, screen: Scr
 }
 
 export function ask(question: string, yes: boolean | undefined, screen: Screen): Promise<boolean> {
-  return confirmOrFail({ question, refusal: 'changing these files needs' }, { yes }, screen)
+  return confirmOrFail({ question }, { yes }, screen)
 }

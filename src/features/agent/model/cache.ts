@@ -62,7 +62,7 @@ export interface ResponseCacheOptions {
 }
 
 export type CacheResult =
-  | { readonly said: VaultResponse; readonly ageMs: number; readonly isStale: boolean }
+  | { readonly response: VaultResponse; readonly ageMs: number; readonly isStale: boolean }
   | UpstreamFailure['trouble']
 
 type CacheSlot = Omit<CachedResponse, 'wantedAt'> & { wantedAt: number; triedAt: number }
@@ -99,8 +99,8 @@ export class ResponseCache {
     let held = this.#held.get(key)
     if (held !== undefined) held.wantedAt = time
     if (this.#trouble === undefined && (held === undefined || time - held.confirmedAt >= refreshMs)) {
-      const said = await this.#refresh(key)
-      if (said !== undefined) return { said, ageMs: 0, isStale: false }
+      const response = await this.#refresh(key)
+      if (response !== undefined) return { response, ageMs: 0, isStale: false }
       time = now()
       held = this.#held.get(key)
     }
@@ -112,7 +112,7 @@ export class ResponseCache {
     const ageMs = time - held.confirmedAt
     const isStale = this.#trouble !== undefined || ageMs >= refreshMs
     if (isStale) this.#reportOnce({ kind: 'stale', key, ageMs })
-    return { said: held, ageMs, isStale }
+    return { response: held, ageMs, isStale }
   }
 
   /** Checks whether Vault is available and accepts the role's login. */
@@ -156,20 +156,20 @@ export class ResponseCache {
   async #fetch(key: string): Promise<VaultResponse | undefined> {
     const time = this.#options.now()
     const last = this.#held.get(key)
-    const said = await this.#options.upstream.read(key, last?.status === 404 && last.wantedAt <= last.confirmedAt)
+    const response = await this.#options.upstream.read(key, last?.status === 404 && last.wantedAt <= last.confirmedAt)
     const old = this.#held.get(key)
-    if ('trouble' in said) {
+    if ('trouble' in response) {
       if (old !== undefined) old.triedAt = time
-      if (this.#trouble === undefined || said.trouble === 'shut-out') this.#backOff(said)
+      if (this.#trouble === undefined || response.trouble === 'shut-out') this.#backOff(response)
       return undefined
     }
     if (this.#trouble === 'shut-out') return undefined
     this.#steps = 0
-    if (old === undefined && !this.#makeRoom()) return said
-    this.#held.set(key, { ...said, key, confirmedAt: time, triedAt: time, wantedAt: old?.wantedAt ?? time })
+    if (old === undefined && !this.#makeRoom()) return response
+    this.#held.set(key, { ...response, key, confirmedAt: time, triedAt: time, wantedAt: old?.wantedAt ?? time })
     if (old === undefined) this.#saveAt = -Infinity
-    else if (old.digest !== said.digest) this.save()
-    return said
+    else if (old.digest !== response.digest) this.save()
+    return response
   }
 
   /**

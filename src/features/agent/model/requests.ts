@@ -63,7 +63,7 @@ function replyOf(found: CacheResult): Reply {
   // Never respond with 404 during an outage, because clients would conclude that the secret does not exist.
   if (found === 'away')
     return refusal(503, 'cannot reach Vault and has no sufficiently recent cached response for this path')
-  const { status, text } = found.said
+  const { status, text } = found.response
   const ageSeconds = Math.floor(found.ageMs / 1000)
   if (!found.isStale || status !== 200) return { status, text: text.reveal(), ageSeconds }
   const warnings = [`plenum agent cannot reach Vault: this cached response is ${ageSeconds} s old`]

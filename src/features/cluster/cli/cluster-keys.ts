@@ -50,7 +50,7 @@ function showKeys(files: readonly KeyFile[], screen: Screen): void {
     }
     const hint = `SAVE THE MESSAGE BELOW: it is the only copy, encrypted for ${holder.join(', ')}`
     screen.fail(`${shown(file)} cannot be written: ${unwritten.why}`, hint, 'cluster-keys-unwritten')
-    screen.insist(unwritten.message)
+    screen.sayAlways(unwritten.message)
   }
   screen.say('initialised; waiting for every node to be unsealed and become a voter')
 }

@@ -16,7 +16,7 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   const written = files.filter(({ change }) => change !== 'none').map(({ name }) => name)
   const replaced = files.filter(({ change }) => change === 'replaced').map(({ name }) => name)
   if (replaced.length > 0) {
-    screen.insist(
+    screen.sayAlways(
       [`these files in ${where} will be replaced (each is saved as NAME.before):`, ...replaced].join('\n  '),
     )
     if (!(await confirmOrFail({ question: 'Replace them?' }, options, screen))) return 1

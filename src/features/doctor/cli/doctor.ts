@@ -55,5 +55,5 @@ async function fix(folder: string, options: DoctorFlags, screen: Screen): Promis
  */
 function forDisplay({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
   const place = at === undefined ? where : { ...at, file: relative('.', join(folder, at.file)) }
-  return findingOf({ code, level: severity }, { at: place, id, text, hint: hint ?? explain(code)?.mend })
+  return findingOf({ code, level: severity }, { at: place, id, text, hint: hint ?? explain(code)?.fix })
 }

@@ -4,7 +4,7 @@ import { RULES } from './rules/index.ts'
 
 export function rulesPage(): string {
   const rows = RULES.map(
-    ({ code, level }) => `| \`${code}\` | ${level} | ${explain(code)?.happened} | ${explain(code)?.mend} |`,
+    ({ code, level }) => `| \`${code}\` | ${level} | ${explain(code)?.happened} | ${explain(code)?.fix} |`,
   )
   return `# Doctor rules
 

@@ -44,10 +44,10 @@ export async function why(options: WhyFlags, screen: Screen, name: string): Prom
   const found = await runReadOnly(options, screen, (hub, how) =>
     explainLookUp(hub, name, { ...how, project: options.project }),
   )
-  const lookUp = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
+  const lookup = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
   screen.print(screen.calls(lookupText(found, screen.paint)))
-  screen.document(lookUp)
-  return lookUp.outcome === 'found' && lookUp.reason === null ? 0 : 1
+  screen.document(lookup)
+  return lookup.outcome === 'found' && lookup.reason === null ? 0 : 1
 }
 
 function runReadOnly<T>(

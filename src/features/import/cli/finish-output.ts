@@ -34,12 +34,12 @@ export function reportFinishPlan({ files, rows, byHand, left }: FinishPlan, scre
   const stuck = left
     .filter(({ reason }) => reason !== 'still-read')
     .map(({ kind, id, where, text }) => [`! ${kind}`, `${id}  not removed from ${where}: ${text}`])
-  for (const line of table(stuck, { minWidths: ['! connection'.length] })) screen.insist(line)
+  for (const line of table(stuck, { minWidths: ['! connection'.length] })) screen.sayAlways(line)
   reportStillRead(
     left.filter(({ reason }) => reason === 'still-read'),
     screen,
   )
-  for (const one of byHand) screen.insist(byHandText(one))
+  for (const one of byHand) screen.sayAlways(byHandText(one))
 }
 
 const MAX_ROWS = 40
@@ -79,7 +79,7 @@ function byHandText({ where, ids, text }: ManualStep): string {
 export function reportFinishOutcome(outcome: FinishOutcome, screen: Screen): void {
   screen.say(`cleaned up: ${extentOf(outcome) || 'nothing was left to remove'}`)
   screen.say(`to undo the clean-up, run \`plenum import undo ${outcome.id}\` (the undo record is stored in Vault)`)
-  for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)
+  for (const { where, text } of outcome.left) screen.sayAlways(`x ${where}: ${text}`)
 }
 
 export function finishDocument(

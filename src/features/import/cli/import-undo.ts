@@ -80,9 +80,9 @@ export async function undoCommand(
   if (outcome === undefined) return options.dryRun === true ? 0 : 1
   for (const { shown: file, names } of outcome.files) screen.say(`restored in ${file}: ${names.join(', ')}`)
   if (outcome.rows.length > 0) screen.say(`restored ${plural(outcome.rows.length, 'row')} in the database`)
-  for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)
+  for (const { where, text } of outcome.left) screen.sayAlways(`x ${where}: ${text}`)
   if (outcome.left.length > 0)
-    screen.insist(
+    screen.sayAlways(
       'The undo record was kept. Revert the later edits at these locations and run the command again, or print a value with `plenum show ID --reveal FIELD`.',
     )
   screen.document(outcome)

@@ -113,7 +113,7 @@ async function runImport(run: Run): Promise<number> {
 
 function reportImportEvent(event: OperationEvent, rest: Observer, screen: Screen): void {
   if (event.kind === 'applied')
-    for (const line of notDoneLines(event.applied.notDone, screen.newsPaint)) screen.insist(line)
+    for (const line of notDoneLines(event.applied.notDone, screen.stderrPaint)) screen.sayAlways(line)
   else if (event.kind === 'declared') screen.say(`${event.isNew ? 'wrote' : 'declared in'} ${shown(event.file)}`)
   else rest.tell(event)
 }
@@ -123,11 +123,11 @@ function conclude(
   outcome: ImportOutcome | undefined,
   isWanted = false,
 ): number {
-  const paint = screen.newsPaint
+  const paint = screen.stderrPaint
   if (outcome !== undefined) {
     const { applied, leftAlone, proof } = outcome
-    for (const line of problemLines(leftAlone, paint.warn('!'), paint)) screen.insist(line)
-    for (const line of readBackLines(proof, paint)) screen.insist(line)
+    for (const line of problemLines(leftAlone, paint.warn('!'), paint)) screen.sayAlways(line)
+    for (const line of readBackLines(proof, paint)) screen.sayAlways(line)
     const translation = translationWarning(proof)
     if (translation !== undefined) screen.warn(translation)
     if (applied !== NOTHING_DONE) screen.say(applySummary(applied))

@@ -20,14 +20,14 @@ export function reportSelection(
   screen: Screen,
 ): ImportReport {
   const report = importReport(readings, selection)
-  if (!check) screen.say(`${renderReport(report, { paint: screen.newsPaint, all })}\n`)
+  if (!check) screen.say(`${renderReport(report, { paint: screen.stderrPaint, all })}\n`)
   const news = check
     ? report.findings.filter(({ severity }) => severity === 'error')
     : screen.quiet
       ? report.findings
       : []
   for (const { code, where, id, text } of news)
-    screen.insist(`${[where, id, text].filter((part) => part !== undefined).join(': ')}  [${code}]`)
+    screen.sayAlways(`${[where, id, text].filter((part) => part !== undefined).join(': ')}  [${code}]`)
   return report
 }
 

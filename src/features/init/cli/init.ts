@@ -78,7 +78,7 @@ async function mayShare(problem: string, { trust }: Options, screen: Screen): Pr
     throw new CommandError('store-untrusted', problem, {
       hint: 'to let this folder read and change its secrets, run `plenum init --trust`',
     })
-  screen.insist(problem)
+  screen.sayAlways(problem)
   return confirmed('Let this folder read and change the secrets in that store?', screen.io)
 }
 
@@ -100,7 +100,7 @@ async function isWanted({ outerHub, existing }: HubDraft, { yes }: Options, scre
       hint: `${advice}\nto create an empty hub here anyway, pass --yes`,
       status: 2,
     })
-  screen.insist(`${problem}\n${advice}`)
+  screen.sayAlways(`${problem}\n${advice}`)
   return confirmed('Create an empty hub here anyway?', screen.io)
 }
 

@@ -37,7 +37,7 @@ export function prepareAuthMethods(
       screen.say(
         `${intro}. If your token has the required permissions, you can pass --setup --kubectl instead.\n\n${script}\n`,
       )
-    else if (!isDone) screen.insist(`${intro}.\n\n${script}\n`)
+    else if (!isDone) screen.sayAlways(`${intro}.\n\n${script}\n`)
     return isDone
   })
 }

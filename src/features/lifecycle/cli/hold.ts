@@ -28,5 +28,5 @@ export async function holdOnDemand(
 
 export function reportStartupApply(report: UpReport, screen: Screen): void {
   if (report.apply.done.length > 0) screen.say(`plenum: ${applySummary(report.apply)}`)
-  for (const line of upProblems(report, screen.newsPaint)) screen.insist(line)
+  for (const line of upProblems(report, screen.stderrPaint)) screen.sayAlways(line)
 }

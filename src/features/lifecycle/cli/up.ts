@@ -100,7 +100,7 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
       observer: screen,
       signal,
       async approve(plan) {
-        screen.say(`${renderPlan(plan, { paint: screen.newsPaint, all: false, now: Date.now() })}\n`)
+        screen.say(`${renderPlan(plan, { paint: screen.stderrPaint, all: false, now: Date.now() })}\n`)
         return confirmApply(endpoint, plan, options, screen)
       },
     }),
@@ -115,7 +115,7 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
 }
 
 function printUpReport(report: UpReport, screen: Screen): void {
-  screen.say(renderUp(report, screen.newsPaint))
-  if (screen.quiet) for (const line of upProblems(report, screen.newsPaint)) screen.insist(line)
+  screen.say(renderUp(report, screen.stderrPaint))
+  if (screen.quiet) for (const line of upProblems(report, screen.stderrPaint)) screen.sayAlways(line)
   screen.document(upDocument(report))
 }

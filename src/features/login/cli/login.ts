@@ -65,8 +65,8 @@ async function authenticate(
     case 'oidc':
       return oidcSession(at, method, async (url) => {
         const isOpen = flags.open && (await openBrowser(url, screen.io.env))
-        screen.insist(`${isOpen ? 'Finish the login in your browser, or open' : 'Open this address in a browser'}:`)
-        screen.insist(url)
+        screen.sayAlways(`${isOpen ? 'Finish the login in your browser, or open' : 'Open this address in a browser'}:`)
+        screen.sayAlways(url)
         screen.say('Waiting for the browser (Ctrl-C to cancel)')
       })
     case 'password': {

@@ -70,8 +70,8 @@ function logChanges(screen: Screen): (alerts: readonly Firing[]) => void {
   return (alerts) => {
     const now = new Set(alerts.map(titleOf))
     const time = new Date().toISOString()
-    for (const alert of alerts) if (!before.has(titleOf(alert))) screen.insist(`${time} ${alertText(alert)}`)
-    for (const title of before) if (!now.has(title)) screen.insist(`${time} resolved ${title}`)
+    for (const alert of alerts) if (!before.has(titleOf(alert))) screen.sayAlways(`${time} ${alertText(alert)}`)
+    for (const title of before) if (!now.has(title)) screen.sayAlways(`${time} resolved ${title}`)
     before = now
   }
 }

@@ -12,7 +12,7 @@ import { join, resolve } from 'node:path'
 import { CommandError } from '../../../base/findings/failure.ts'
 
 export interface DevTls {
-  readonly authorityFile: string
+  readonly caFile: string
   readonly certificateFile: string
   readonly keyFile: string
   remove(): void
@@ -39,7 +39,7 @@ export async function createDevTls({ folder, names }: DevTlsOptions): Promise<De
   const certDir = folder === undefined ? mkdtempSync(join(tmpdir(), 'vault-tls')) : resolve(folder)
   if (folder !== undefined) mkdirSync(certDir, { recursive: true, mode: 0o700 })
   const files = {
-    authorityFile: join(certDir, 'vault-ca.pem'),
+    caFile: join(certDir, 'vault-ca.pem'),
     certificateFile: join(certDir, 'vault-cert.pem'),
     keyFile: join(certDir, 'vault-key.pem'),
   }
@@ -53,7 +53,7 @@ export async function createDevTls({ folder, names }: DevTlsOptions): Promise<De
     if (folder === undefined) rmdirSync(certDir)
   }
   try {
-    write(files.authorityFile, pair.authority, 0o644)
+    write(files.caFile, pair.authority, 0o644)
     write(files.certificateFile, pair.certificate, 0o644)
     write(files.keyFile, pair.key, 0o600)
   } catch (error) {

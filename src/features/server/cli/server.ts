@@ -113,8 +113,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
     const { initialized, sealed } = started.core
     early.tell({ kind: 'started', version, initialized, sealed })
     if (token === undefined) reportSealedServer(started, screen, say)
-    else
-      reportDevServer(started, { unsealKey: key, rootToken: token, authorityFile: devTls?.authorityFile }, screen, say)
+    else reportDevServer(started, { unsealKey: key, rootToken: token, caFile: devTls?.caFile }, screen, say)
     early.release()
     await interruption.arrived
     log.tell({ kind: 'stopping' })
@@ -174,9 +173,9 @@ function reportDevServer(
   say: (text: string) => void,
 ): void {
   // Printing the secrets is intentional in `--dev` mode.
-  const { unsealKey, rootToken, authorityFile } = secrets
+  const { unsealKey, rootToken, caFile } = secrets
   screen.print(devBanner(address, secrets))
-  const caCert = authorityFile === undefined ? {} : { ca_cert: authorityFile }
+  const caCert = caFile === undefined ? {} : { ca_cert: caFile }
   screen.document({ address, addresses, ...caCert, unseal_key: unsealKey, root_token: rootToken.reveal(), dev: true })
   say(
     'dev mode: NOT SAFE for production (in memory, unsealed, root token printed). Press Ctrl-C to stop the server and discard all data.',

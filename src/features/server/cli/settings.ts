@@ -171,7 +171,7 @@ function resolveListeners(
   const tls =
     devTls === undefined
       ? undefined
-      : { certificateFile: devTls.certificateFile, keyFile: devTls.keyFile, clientAuthorityFile: undefined }
+      : { certificateFile: devTls.certificateFile, keyFile: devTls.keyFile, clientCaFile: undefined }
   const first = { kind: 'tcp', host: '127.0.0.1', port: port ?? DEFAULT_PORT, ...place, tls } as const
   return [...(own ? [first] : []), ...listeners].map(withFiles)
 }
@@ -184,14 +184,14 @@ function withFiles(listener: ConfiguredListener): Listener {
   if (listener.kind === 'unix') return { ...listener, path: resolve(listener.path) }
   const { tls, ...rest } = listener
   if (tls === undefined) return rest
-  const { certificateFile, keyFile, clientAuthorityFile, ...how } = tls
+  const { certificateFile, keyFile, clientCaFile, ...how } = tls
   return {
     ...rest,
     tls: {
       ...how,
       certificate: readWithinLimit(certificateFile),
       key: readWithinLimit(keyFile),
-      clientAuthority: clientAuthorityFile === undefined ? undefined : readWithinLimit(clientAuthorityFile),
+      clientCa: clientCaFile === undefined ? undefined : readWithinLimit(clientCaFile),
     },
   }
 }

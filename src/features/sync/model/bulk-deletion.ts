@@ -18,11 +18,11 @@ export const MAX_UNCONFIRMED_DELETIONS = 5
 
 /**
  * Returns whether the deletions need confirmation: there are more than `MAX_UNCONFIRMED_DELETIONS`, or at least two that make up over three
- * quarters of all entries. `inStep` is the number of rows that match Vault, which is evidence that the database is
+ * quarters of all entries. `inSync` is the number of rows that match Vault, which is evidence that the database is
  * still the same one.
  */
-export function isBulkDeletion(gone: number, inStep: number): boolean {
-  return gone > MAX_UNCONFIRMED_DELETIONS || (gone > 1 && gone > 3 * inStep)
+export function isBulkDeletion(gone: number, inSync: number): boolean {
+  return gone > MAX_UNCONFIRMED_DELETIONS || (gone > 1 && gone > 3 * inSync)
 }
 
 /** The user's decision about one specific set of deletions (`--delete-gone` or `--keep-gone`). */
@@ -48,13 +48,13 @@ export function checkBulkDeletion(
   answer: BulkDeletionChoice | undefined,
 ): BulkDeletionCheck {
   const gone = steps.filter(({ decision }) => decision.kind === 'delete')
-  const inStep = untouched + steps.filter(isInSync).length
-  if (!gone.some(isHeld) && !isBulkDeletion(gone.length, inStep)) return { kind: 'go', steps }
+  const inSync = untouched + steps.filter(isInSync).length
+  if (!gone.some(isHeld) && !isBulkDeletion(gone.length, inSync)) return { kind: 'go', steps }
   const set = setOf(gone)
   if (answer?.set === set)
     return { kind: 'go', steps: answer.meant === 'delete' ? steps : steps.map(keepInsteadOfDelete) }
   const changed = steps.filter(({ decision }) => decision.kind === 'write').length
-  return { kind: 'stop', gone, followed: gone.length + inStep + changed, set }
+  return { kind: 'stop', gone, followed: gone.length + inSync + changed, set }
 }
 
 function isInSync({ subject, decision: { kind } }: Step): boolean {

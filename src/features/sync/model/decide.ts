@@ -119,22 +119,22 @@ function withRow(row: PresentRow, object: Present, situation: Situation): Decisi
   const isRowChanged = base.kind === 'none' || base.digest !== row.digest
   const isVaultChanged = base.kind === 'none' || base.version !== object.version
   if (object.isDeleted) return decideForDeleted(row, object, base, situation)
-  const inStep = { kind: 'record', digest: row.digest, version: object.version, conflict: undefined } as const
+  const inSync = { kind: 'record', digest: row.digest, version: object.version, conflict: undefined } as const
   if (!isVaultChanged) {
     if (base.digest === GONE) {
       // The entry was kept in Vault after its row was deleted. The row has now reappeared, probably with the same
       // value.
       const kept = digestOfVersion(object.version, situation)
       if (kept.kind === 'look') return kept
-      if (kept.digest === row.digest) return inStep
+      if (kept.digest === row.digest) return inSync
     }
     if (isRowChanged) return { kind: 'write', over: object.version, conflict: undefined }
-    if (!base.isSettled || object.record.held !== undefined) return inStep
+    if (!base.isSettled || object.record.held !== undefined) return inSync
     return isRowMetadataInSync(row, object) ? NOTHING : { kind: 'describe' }
   }
   const now = digestOfVersion(object.version, situation)
   if (now.kind === 'look') return now
-  if (now.digest === row.digest) return inStep
+  if (now.digest === row.digest) return inSync
   if (!isRowChanged) return { kind: 'leave', why: 'vault-ahead' }
   return byRule(base.kind === 'none' ? 'never-in-step' : 'both-changed', situation.rule, {
     airflow: (conflict) => ({ kind: 'write', over: object.version, conflict }),

@@ -49,7 +49,7 @@ export interface SyncSides {
   /** Returns the evidence about which team owns a row, or undefined unless the hub has `teams: apart`. */
   readonly ownershipOf?: ((address: string) => Ownership | undefined) | undefined
   /** For `--both-ways`: copies a change from Vault to Airflow's row. A dry run only returns the outcome. */
-  readonly carryBack?: ((subject: Subject, version: number, content: AirflowContent) => Promise<Outcome>) | undefined
+  readonly copyBack?: ((subject: Subject, version: number, content: AirflowContent) => Promise<Outcome>) | undefined
 }
 
 export interface PassOptions {
@@ -276,9 +276,9 @@ export class Passes {
     const { following, sides, isDryRun } = this.#options
     const { subject, decision } = step
     try {
-      if (decision.kind === 'leave' && decision.why === 'vault-ahead' && sides.carryBack !== undefined) {
+      if (decision.kind === 'leave' && decision.why === 'vault-ahead' && sides.copyBack !== undefined) {
         const version = subject.object.kind === 'present' ? subject.object.version : 0
-        return await sides.carryBack(subject, version, content)
+        return await sides.copyBack(subject, version, content)
       }
       if (isDryRun) return dryRunOutcome(step)
       const outcome = await executeDecision(decision, subject, following)

@@ -25,7 +25,7 @@ export async function test(options: TestFlags, screen: Screen, given: readonly s
     testConnections(hub, { ids, project, python, timeoutMs, httpPath, observer: screen, signal }),
   )
   const status = exitStatusOf(tested.results, allowUnverified)
-  if (tested.results.length === 0) screen.insist(`no connections to test in ${hub.environment}`)
+  if (tested.results.length === 0) screen.sayAlways(`no connections to test in ${hub.environment}`)
   else screen.print(screen.calls(resultsText(tested, screen.paint)))
   if (status === 1 && tested.results.length > 0 && exitStatusOf(tested.results, true) !== 1)
     screen.say(

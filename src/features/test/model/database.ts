@@ -7,8 +7,8 @@ import { FAILURES, failed, unverified, type Verdict } from './result.ts'
 import { fieldOf, type Subject } from './subject.ts'
 
 export type DatabasePlan =
-  /** If set, `doubt` is reported instead of a success, because Airflow's driver would connect differently. */
-  | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly doubt: Verdict | undefined }
+  /** If set, `caveat` is reported instead of a success, because Airflow's driver would connect differently. */
+  | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly caveat: Verdict | undefined }
   | { readonly kind: 'invalid'; readonly verdict: Verdict }
   | { readonly kind: 'unsupported'; readonly reason: string }
 
@@ -125,7 +125,7 @@ function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
   if (!/^(?:|disable|allow|prefer|require|verify-ca|verify-full)$/.test(fieldOf(subject, 'extra.sslmode')))
     return invalid('extra.sslmode is not a valid TLS mode')
   const lacksCa = dsn.tls.mode.startsWith('verify') && fieldOf(subject, 'extra.sslrootcert') === ''
-  const doubt =
+  const caveat =
     uncheckedOf(extra, POSTGRES_CHECKED) ??
     (lacksCa
       ? unverified(
@@ -138,7 +138,7 @@ function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
     database: dsn.database || fieldOf(subject, 'login'),
     options: fieldOf(subject, 'extra.options') || undefined,
   }
-  return { kind: 'login', dsn: { ...dsn, ...login }, doubt }
+  return { kind: 'login', dsn: { ...dsn, ...login }, caveat }
 }
 
 function planMysql(subject: Subject, dsn: ServerDsn): DatabasePlan {
@@ -150,11 +150,11 @@ function planMysql(subject: Subject, dsn: ServerDsn): DatabasePlan {
     ? Object.fromEntries(Object.entries(parsed).map(([key, value]) => [`ssl.${key}`, value]))
     : { ssl }
   const checked = { ...MYSQL_CHECKED, ...(isMysqlclient ? MYSQLCLIENT_TLS : CONNECTOR_TLS) }
-  const doubt = unverified(
+  const caveat = unverified(
     "logged in over TCP, but for localhost Airflow's driver uses a Unix socket",
     'set the host to 127.0.0.1',
   )
-  return { kind: 'login', dsn, doubt: usesSocket ? doubt : uncheckedOf({ ...rest, ...tls }, checked) }
+  return { kind: 'login', dsn, caveat: usesSocket ? caveat : uncheckedOf({ ...rest, ...tls }, checked) }
 }
 
 function withOverrides(subject: Subject): Subject {

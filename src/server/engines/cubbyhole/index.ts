@@ -30,7 +30,7 @@ interface CubbyholeOptions {
    * Runs a change to a token's data. Changes are serialized per token.
    * @throws {LogicalError} 403 if the token no longer exists
    */
-  readonly changeKept: (owner: TokenEntry, change: () => Promise<void>) => Promise<void>
+  readonly changeIfActive: (owner: TokenEntry, change: () => Promise<void>) => Promise<void>
 }
 
 /** Used only to generate help. `handle` dispatches the operations itself. */
@@ -46,7 +46,7 @@ const ROUTES: readonly PathShape[] = [
   },
 ]
 
-export function createCubbyhole({ storage, now, changeKept }: CubbyholeOptions): Backend {
+export function createCubbyhole({ storage, now, changeIfActive }: CubbyholeOptions): Backend {
   const entriesOf = ({ id }: TokenEntry): MarkedEntries =>
     new MarkedEntries({ storage, values: `${id}/secret/`, marks: `${id}/mark/`, now })
 
@@ -79,12 +79,12 @@ export function createCubbyhole({ storage, now, changeKept }: CubbyholeOptions):
     if (path.endsWith('/')) throw invalidRequest("cannot write to a path ending in '/'")
     if (Object.keys(data).length === 0) throw invalidRequest('missing data fields')
     const document = Buffer.from(stringifyJson(data))
-    await changeKept(owner, () => entries.put(path, document))
+    await changeIfActive(owner, () => entries.put(path, document))
     return { kind: 'none' }
   }
 
   async function remove(owner: TokenEntry, entries: MarkedEntries, path: string): Promise<LogicalResponse> {
-    if (isKeyPath(path)) await changeKept(owner, () => storage.commit(entries.removal(path)))
+    if (isKeyPath(path)) await changeIfActive(owner, () => storage.commit(entries.removal(path)))
     return { kind: 'none' }
   }
 

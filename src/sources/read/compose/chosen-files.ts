@@ -33,9 +33,9 @@ export function chosenComposeFiles(
   names: readonly string[],
   { env, files }: Pick<ComposeOptions, 'env' | 'files'>,
 ): readonly string[] {
-  const { lookUp } = projectScope({ folder, env, files, findings: [] })
-  const separator = lookUp('COMPOSE_PATH_SEPARATOR') || delimiter
-  const named = (lookUp('COMPOSE_FILE') ?? '').split(separator).filter((path) => path !== '')
+  const { lookup } = projectScope({ folder, env, files, findings: [] })
+  const separator = lookup('COMPOSE_PATH_SEPARATOR') || delimiter
+  const named = (lookup('COMPOSE_FILE') ?? '').split(separator).filter((path) => path !== '')
   if (named.length > 0) return named
   return [COMPOSE_NAMES, OVERRIDES].flatMap((usual) => usual.find((name) => names.includes(name)) ?? [])
 }

@@ -20,15 +20,15 @@ export function containerEnvironment(service: Service, scope: Scope): readonly S
     const written = own.get(name)?.written
     return written === undefined || written.kind === 'refused' ? undefined : written.value?.reveal()
   }
-  const lookUp: Lookup = (name) => scope.lookUp(name) ?? ownValue(name)
+  const lookup: Lookup = (name) => scope.lookup(name) ?? ownValue(name)
   const severity = isActive(service, scope) ? 'error' : 'warning'
   const fromFiles = service.envFiles.uses.reduce((below, use) => {
     const traceOf: TraceOf = (name) => {
-      if (scope.lookUp(name) !== undefined) return scope.traceOf(name)
+      if (scope.lookup(name) !== undefined) return scope.traceOf(name)
       const setting = ownValue(name) === undefined ? below.settings.get(name) : own.get(name)
       return setting !== 'gone' && setting?.written.kind === 'text' ? (setting.written.trace ?? NO_TRACE) : NO_TRACE
     }
-    return mergeLayers(below, envFileLayer(use, severity, { ...scope, lookUp, traceOf }, below))
+    return mergeLayers(below, envFileLayer(use, severity, { ...scope, lookup, traceOf }, below))
   }, NO_LAYER)
   // `!reset` removes what earlier compose files set, but nothing that an env file sets.
   return settingsOf(mergeLayers(fromFiles, { ...NO_LAYER, settings: own }))
@@ -38,8 +38,8 @@ export function containerEnvironment(service: Service, scope: Scope): readonly S
  * Checks whether compose would start the service with the active profiles. The values of all services are read, but a
  * missing env file is an error only for a service that would start.
  */
-function isActive({ profiles }: Service, { projectLookUp }: Scope): boolean {
-  const active = (projectLookUp('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim())
+function isActive({ profiles }: Service, { projectLookup }: Scope): boolean {
+  const active = (projectLookup('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim())
   return profiles.length === 0 || ['*', ...profiles].some((name) => active.includes(name))
 }
 
@@ -57,7 +57,7 @@ function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Sco
 }
 
 function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): Layer {
-  const { lookUp, traceOf } = scope
+  const { lookup, traceOf } = scope
   const { text, badLines } = decodeText(file)
   const before: Lookup = (name) => {
     const setting = below.settings.get(name)
@@ -65,7 +65,7 @@ function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): La
       ? undefined
       : setting.written.value.reveal()
   }
-  const content = isRaw ? parseRawEnvFile(text, lookUp, traceOf) : parseEnvFile(text, lookUp, before, traceOf)
+  const content = isRaw ? parseRawEnvFile(text, lookup, traceOf) : parseEnvFile(text, lookup, before, traceOf)
   scope.findings.push(...problemsOf(file, content, badLines))
   const settings = [...content.values]
     .filter(([, { line, lastLine }]) => !badLines.some((bad) => bad >= line && bad <= lastLine))

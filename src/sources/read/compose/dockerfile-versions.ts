@@ -56,7 +56,7 @@ export function dockerfileVersions(file: TextFile, { context, args, files }: Bui
   })
 }
 
-function filledIn(word: string, lookUp: Lookup): string {
-  const filled = interpolate(word, lookUp)
+function filledIn(word: string, lookup: Lookup): string {
+  const filled = interpolate(word, lookup)
   return filled.kind === 'text' ? filled.text : word
 }

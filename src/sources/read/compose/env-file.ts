@@ -45,16 +45,16 @@ export interface EnvFileContent {
 }
 
 /**
- * Parses an env file. A variable reference is resolved with `lookUp` first, then from earlier lines of the file, then
- * with `before`. `traceOf` must cover the variables of both `lookUp` and `before`.
+ * Parses an env file. A variable reference is resolved with `lookup` first, then from earlier lines of the file, then
+ * with `before`. `traceOf` must cover the variables of both `lookup` and `before`.
  */
 export function parseEnvFile(
   text: string,
-  lookUp: Lookup,
+  lookup: Lookup,
   before: Lookup = nothing,
   traceOf: TraceOf = () => NO_TRACE,
 ): EnvFileContent {
-  return new EnvFileParser(text, lookUp, before, traceOf, interpolate).parse()
+  return new EnvFileParser(text, lookup, before, traceOf, interpolate).parse()
 }
 
 /** Like `parseEnvFile`, but does not expand references such as `${X:-y}`. */
@@ -76,7 +76,7 @@ const SKIPPED = /(?:\s+|#[^\n]*)*/y
 class EnvFileParser {
   readonly #text: string
   readonly #lines: readonly string[]
-  readonly #lookUp: Lookup
+  readonly #lookup: Lookup
   readonly #before: Lookup
   readonly #outerTraceOf: TraceOf
   readonly #fill: typeof interpolate
@@ -87,12 +87,12 @@ class EnvFileParser {
   /** The number of the most recent line that was not a valid assignment. */
   #brokenLine = -1
 
-  constructor(text: string, lookUp: Lookup, before: Lookup, traceOf: TraceOf, fill: typeof interpolate) {
+  constructor(text: string, lookup: Lookup, before: Lookup, traceOf: TraceOf, fill: typeof interpolate) {
     this.#outerTraceOf = traceOf
     this.#fill = fill
     this.#text = text
     this.#lines = text.split('\n')
-    this.#lookUp = lookUp
+    this.#lookup = lookup
     this.#before = before
   }
 
@@ -107,7 +107,7 @@ class EnvFileParser {
         this.#problem(line, undefined, 'line skipped: expected NAME=value')
         this.#read(LINE)
       } else if (key?.['sign'] === undefined) {
-        const value = this.#lookUp(name)
+        const value = this.#lookup(name)
         if (value === undefined) this.#brokenLine = line
         else {
           const trace = passedThrough(this.#traceOf(name), value)
@@ -156,10 +156,10 @@ class EnvFileParser {
   }
 
   readonly #valueOf: Lookup = (name) =>
-    this.#lookUp(name) ?? this.#values.get(name)?.value.reveal() ?? this.#before(name)
+    this.#lookup(name) ?? this.#values.get(name)?.value.reveal() ?? this.#before(name)
 
   readonly #traceOf: TraceOf = (name) =>
-    (this.#lookUp(name) === undefined ? this.#values.get(name)?.trace : undefined) ?? this.#outerTraceOf(name)
+    (this.#lookup(name) === undefined ? this.#values.get(name)?.trace : undefined) ?? this.#outerTraceOf(name)
 
   #problem(line: number, name: string | undefined, text: string): void {
     this.#brokenLine = line

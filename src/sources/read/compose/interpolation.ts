@@ -51,10 +51,10 @@ const MAX_DEPTH = 100
 const NAME = /[_a-zA-Z][_a-zA-Z0-9]*/y
 const OPERATOR = /:?[-?+]/y
 
-export function interpolate(template: string, lookUp: Lookup): Interpolated {
+export function interpolate(template: string, lookup: Lookup): Interpolated {
   const names: Names = { used: [], defaulted: [], tested: [], hasUnset: false, hasEmpty: false }
   try {
-    const text = expand(template, lookUp, names, 0)
+    const text = expand(template, lookup, names, 0)
     return { kind: 'text', text, ...names, used: [...new Set(names.used)] }
   } catch (error) {
     if (error instanceof InterpolationError) return error.because
@@ -81,7 +81,7 @@ class InterpolationError extends Error {
   }
 }
 
-function expand(template: string, lookUp: Lookup, names: Names, depth: number): string {
+function expand(template: string, lookup: Lookup, names: Names, depth: number): string {
   if (depth > MAX_DEPTH) throw new InterpolationError({ kind: 'malformed' })
   let text = ''
   let from = 0
@@ -96,13 +96,13 @@ function expand(template: string, lookUp: Lookup, names: Names, depth: number): 
       from = dollar + 2
     } else if (next === '{') {
       const end = closingBrace(template, dollar + 1)
-      text += braced(template.slice(dollar + 2, end), lookUp, names, depth)
+      text += braced(template.slice(dollar + 2, end), lookup, names, depth)
       from = end + 1
     } else if (name === undefined) {
       text += '$'
       from = dollar + 1
     } else {
-      text += valueOf(name, lookUp, names)
+      text += valueOf(name, lookup, names)
       from = dollar + 1 + name.length
     }
   }
@@ -127,29 +127,29 @@ function closingBrace(template: string, open: number): number {
   return last
 }
 
-function braced(inner: string, lookUp: Lookup, names: Names, depth: number): string {
+function braced(inner: string, lookup: Lookup, names: Names, depth: number): string {
   const name = match(NAME, inner, 0)
   if (name === undefined) throw new InterpolationError({ kind: 'malformed' })
-  if (name.length === inner.length) return valueOf(name, lookUp, names)
+  if (name.length === inner.length) return valueOf(name, lookup, names)
   const operator = match(OPERATOR, inner, name.length)
   if (operator === undefined) throw new InterpolationError({ kind: 'malformed' })
   const operand = inner.slice(name.length + operator.length)
-  const value = lookUp(name)
+  const value = lookup(name)
   const isThere = value !== undefined && (operator.length === 1 || value !== '')
   if (!isThere) names.defaulted.push(name)
   if (operator.endsWith('+')) {
     if (!isThere) return ''
     names.tested.push(name)
-    return expand(operand, lookUp, names, depth + 1)
+    return expand(operand, lookup, names, depth + 1)
   }
-  if (isThere) return valueOf(name, lookUp, names)
+  if (isThere) return valueOf(name, lookup, names)
   if (operator.endsWith('?')) throw new InterpolationError({ kind: 'required' })
   if (operand === '') names.hasEmpty = true
-  return expand(operand, lookUp, names, depth + 1)
+  return expand(operand, lookup, names, depth + 1)
 }
 
-function valueOf(name: string, lookUp: Lookup, names: Names): string {
-  const value = lookUp(name)
+function valueOf(name: string, lookup: Lookup, names: Names): string {
+  const value = lookup(name)
   if (value === undefined) names.hasUnset = true
   else names.used.push(name)
   if (value === '') names.hasEmpty = true

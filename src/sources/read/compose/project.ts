@@ -147,8 +147,8 @@ class ProjectReader {
   #servicesIn(scope: Scope, path: string, spot: ComposeLocation): Services | undefined {
     const file = this.#open(scope, path, spot, 'import-compose-extends')
     if (file === undefined) return undefined
-    const known = this.#extendable.get(scope.lookUp) ?? new Map<string, Services>()
-    this.#extendable.set(scope.lookUp, known)
+    const known = this.#extendable.get(scope.lookup) ?? new Map<string, Services>()
+    this.#extendable.set(scope.lookup, known)
     const key = `${scope.folder}\n${file.path}`
     const services = known.get(key) ?? this.#servicesOf(scope, file)
     known.set(key, services)

@@ -9,7 +9,7 @@ import { NO_TRACE, passedThrough, type TraceOf } from '../variable-trace.ts'
 import type { EnvFileContent, EnvFileProblem, EnvFileValue } from './env-file.ts'
 import type { Lookup } from './interpolation.ts'
 
-export function parseRawEnvFile(text: string, lookUp: Lookup, traceOf: TraceOf): EnvFileContent {
+export function parseRawEnvFile(text: string, lookup: Lookup, traceOf: TraceOf): EnvFileContent {
   const values = new Map<string, EnvFileValue>()
   const problems: EnvFileProblem[] = []
   let brokenLine = -1
@@ -20,7 +20,7 @@ export function parseRawEnvFile(text: string, lookUp: Lookup, traceOf: TraceOf):
     if (statement === '' || statement.startsWith('#')) continue
     const equals = statement.indexOf('=')
     const name = equals === -1 ? statement : statement.slice(0, equals)
-    const value = equals === -1 ? lookUp(name) : statement.slice(equals + 1)
+    const value = equals === -1 ? lookup(name) : statement.slice(equals + 1)
     if (name === '' || /\s/.test(name)) {
       problems.push({ line, name: undefined, text: 'line skipped: expected NAME=value' })
       brokenLine = line

@@ -96,8 +96,8 @@ function mapSettings(reader: ServiceContext, { entries }: YamlMap): Map<string, 
   return new Map(
     [...entries].map(([name, item]): readonly [string, Setting | 'gone'] => {
       if (isReset(item.node)) return [name, 'gone']
-      const { projectLookUp } = reader.scope
-      return [name, setting(reader, item, name, writtenOf(reader.scope, item.node, 'the value'), projectLookUp)]
+      const { projectLookup } = reader.scope
+      return [name, setting(reader, item, name, writtenOf(reader.scope, item.node, 'the value'), projectLookup)]
     }),
   )
 }
@@ -128,9 +128,9 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
   if (!node.text.includes('=') && (written.used.length > 0 || written.unset !== undefined))
     return refuse(shapeRefused('expected NAME=value, but the item has variable references and no equals sign'))
   if (/\s$/.test(name)) return refuse(shapeRefused('unexpected space between the name and the equals sign'))
-  const lookUp = what === 'args' ? reader.scope.projectLookUp : reader.scope.lookUp
+  const lookup = what === 'args' ? reader.scope.projectLookup : reader.scope.lookup
   const value = equals === -1 ? BARE : { ...written, value: sensitive(whole.slice(equals + 1)) }
-  return [setting(reader, item, name, value, lookUp)]
+  return [setting(reader, item, name, value, lookup)]
 }
 
 const BARE: Written = { kind: 'bare', value: undefined }
@@ -140,10 +140,10 @@ function setting(
   item: YamlItem,
   name: string,
   written: Written,
-  lookUp: Lookup = reader.scope.lookUp,
+  lookup: Lookup = reader.scope.lookup,
 ): Setting {
   const { scope } = reader
-  const found = written.kind === 'bare' ? lookUp(name) : undefined
+  const found = written.kind === 'bare' ? lookup(name) : undefined
   return {
     name,
     written: found === undefined ? written : { kind: 'bare', value: sensitive(found) },
@@ -173,7 +173,7 @@ function readBuild(reader: ServiceContext, item: YamlItem | undefined): Build | 
 
 function filledIn({ scope }: ServiceContext, item: YamlItem | undefined): string | undefined {
   if (item?.node.kind !== 'scalar') return undefined
-  const filled = interpolate(item.node.text, scope.lookUp)
+  const filled = interpolate(item.node.text, scope.lookup)
   return filled.kind === 'text' ? filled.text : item.node.text
 }
 
@@ -194,8 +194,8 @@ function shortForm(reader: ServiceContext, item: YamlItem, keys: readonly string
 function readMount(reader: ServiceContext, item: YamlItem): Mount[] {
   const [, source, target] = /^([.~/][^:]*):([^:]+)/.exec(shortForm(reader, item, ['source', 'target'])) ?? []
   if (source === undefined || target === undefined) return []
-  const { folder, lookUp } = reader.scope
-  const path = source.replace(/^~(?=\/|$)/, () => lookUp('HOME') ?? '/')
+  const { folder, lookup } = reader.scope
+  const path = source.replace(/^~(?=\/|$)/, () => lookup('HOME') ?? '/')
   return [{ source: resolve(folder, path), target: target.replace(/(?<=.)\/$/, '') }]
 }
 

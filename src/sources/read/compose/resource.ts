@@ -24,7 +24,7 @@ export interface Resource {
   readonly kind: 'secret' | 'config'
   readonly name: string
   readonly spot: ComposeLocation
-  readonly lookUp: Scope['lookUp']
+  readonly lookup: Scope['lookup']
   readonly traceOf: Scope['traceOf']
   readonly fields: ReadonlyMap<string, Field>
 }
@@ -60,8 +60,8 @@ function resourceOf(
     const written: Written = one.node.kind === 'map' ? plainText('true') : fieldText(reader, one)
     return [[key, { written, spot: spotOf(reader, one), folder: reader.scope.folder }]]
   })
-  const { lookUp, traceOf } = reader.scope
-  return { kind, name, spot: spotOf(reader, item), lookUp, traceOf, fields: new Map(fields) }
+  const { lookup, traceOf } = reader.scope
+  return { kind, name, spot: spotOf(reader, item), lookup, traceOf, fields: new Map(fields) }
 }
 
 function fieldText({ scope }: ServiceContext, { node }: YamlItem): Written {
@@ -85,7 +85,7 @@ const OWN_FOLDER = /(?:^|[\\/])\.plenum[\\/]/
 
 /** Turns a secret or config into an entry or a finding. `files` is used to read a secret's `file`. */
 export function resourceEntry(resource: Resource, files: Scope['files']): ResourceResult {
-  const { kind, name, fields, lookUp, traceOf } = resource
+  const { kind, name, fields, lookup, traceOf } = resource
   const refused = [...fields.values()].find(({ written }) => written.kind === 'refused')
   if (refused?.written.kind === 'refused') {
     const { code, text, hint } = refused.written
@@ -95,7 +95,7 @@ export function resourceEntry(resource: Resource, files: Scope['files']): Resour
   if (external !== undefined && external !== 'false') return problem(resource, 'external')
   const variable = textOf(resource, 'environment')
   if (variable !== undefined) {
-    const value = lookUp(variable)
+    const value = lookup(variable)
     if (value === undefined) return problem(resource, 'unset')
     return substituted(resource, sensitive(value), passedThrough(traceOf(variable), value))
   }

@@ -20,12 +20,12 @@ import { plainText, type ComposeLocation, whereIs, type Written } from './settin
 
 export interface Scope {
   readonly folder: string
-  readonly lookUp: Lookup
+  readonly lookup: Lookup
   /**
    * Looks up a variable of the top-level project, ignoring variables that only an included project has. Compose uses
    * this lookup for mapping keys that have no value.
    */
-  readonly projectLookUp: Lookup
+  readonly projectLookup: Lookup
   /** Returns where a variable is set, such as `.env:3`, or undefined if it comes from the process environment. */
   readonly whereOf: (variable: string) => string | undefined
   readonly traceOf: TraceOf
@@ -44,14 +44,14 @@ export interface ScopeOptions {
 
 /** Creates the scope of the top-level project. */
 export function projectScope({ folder, calledIn = folder, env, files, findings }: ScopeOptions): Scope {
-  const lookUp: Lookup = (name) => env.get(name)
-  const traceOf: TraceOf = (name) => (lookUp(name) === undefined ? NO_TRACE : { fromShell: [name], hasEmpty: false })
-  const outer: Scope = { folder, lookUp, projectLookUp: lookUp, whereOf: () => undefined, traceOf, files, findings }
+  const lookup: Lookup = (name) => env.get(name)
+  const traceOf: TraceOf = (name) => (lookup(name) === undefined ? NO_TRACE : { fromShell: [name], hasEmpty: false })
+  const outer: Scope = { folder, lookup, projectLookup: lookup, whereOf: () => undefined, traceOf, files, findings }
   const inner = [...new Set([calledIn, folder])].reduce((scope, one) => {
     const file = files.read('.env', one)
     return file === undefined ? scope : withEnvFiles(scope, [file])
   }, outer)
-  return { ...inner, projectLookUp: inner.lookUp }
+  return { ...inner, projectLookup: inner.lookup }
 }
 
 /**
@@ -62,10 +62,10 @@ export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope
   const values = new Map<string, { readonly value: Sensitive<string>; readonly where: string; readonly trace: Trace }>()
   const inFiles = (name: string): string | undefined => values.get(name)?.value.reveal()
   const traceOf: TraceOf = (name) =>
-    outer.lookUp(name) === undefined ? (values.get(name)?.trace ?? NO_TRACE) : outer.traceOf(name)
+    outer.lookup(name) === undefined ? (values.get(name)?.trace ?? NO_TRACE) : outer.traceOf(name)
   for (const file of envFiles) {
     const { text, badLines } = decodeText(file)
-    const content = parseEnvFile(text, outer.lookUp, inFiles, traceOf)
+    const content = parseEnvFile(text, outer.lookup, inFiles, traceOf)
     for (const [name, { value, line, lastLine, trace }] of content.values) {
       if (!badLines.some((bad) => bad >= line && bad <= lastLine))
         values.set(name, { value, where: `${file.shown}:${line}`, trace })
@@ -78,8 +78,8 @@ export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope
   }
   return {
     ...outer,
-    lookUp: (name) => outer.lookUp(name) ?? inFiles(name),
-    whereOf: (name) => (outer.lookUp(name) === undefined ? values.get(name)?.where : outer.whereOf(name)),
+    lookup: (name) => outer.lookup(name) ?? inFiles(name),
+    whereOf: (name) => (outer.lookup(name) === undefined ? values.get(name)?.where : outer.whereOf(name)),
     traceOf,
   }
 }
@@ -157,8 +157,8 @@ export function shapeRefused(text: string): Extract<Written, { kind: 'refused' }
   return { kind: 'refused', code: 'import-compose-shape', text, hint: SHAPE_HINT }
 }
 
-export function interpolated({ lookUp, traceOf }: Scope, text: string): Written {
-  const result = interpolate(text, lookUp)
+export function interpolated({ lookup, traceOf }: Scope, text: string): Written {
+  const result = interpolate(text, lookup)
   if (result.kind === 'text') {
     const unset = result.hasUnset ? ESCAPE_DOLLAR_HINT : undefined
     const trace = traceOfText(result, traceOf)
