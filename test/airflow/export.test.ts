@@ -237,10 +237,10 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
 
   it('connections.env: a note says where Airflow itself reads another host', () => {
     const different = read('connections.env').found.flatMap(({ id, data, notes }) => {
-      const isSaid = notes.some(({ text }) => text.startsWith('the host is imported exactly'))
+      const isExplicit = notes.some(({ text }) => text.startsWith('the host is imported exactly'))
       const host = data.reveal()['host'] ?? ''
       const isOther = host !== (exported.hosts[id] ?? '')
-      return isSaid === isOther ? [] : [{ id, host, theirs: exported.hosts[id], isSaid }]
+      return isExplicit === isOther ? [] : [{ id, host, theirs: exported.hosts[id], isExplicit }]
     })
     expect(firstOf(different)).toEqual(NONE)
     expect(Object.keys(exported.hosts).length).toBeGreaterThanOrEqual(connections.length)
@@ -270,14 +270,14 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
 function variableDifferences(row: VariableRow, ours: FoundEntry, keepsAll: boolean): string[] {
   const note = lossy(ours)
   const value = String(ours.data.reveal()['value'])
-  const isSaid = {
+  const isExplicit = {
     json: note.includes('reformatted this JSON value') && meaning(value) === meaning(row.val),
     quotes: note.includes('its quotes are lost') && meaning(row.val) === JSON.stringify({ text: value }),
     description: note.includes('does not export descriptions') && ours.description === undefined,
   }
   return [
-    ...(value === row.val || isSaid.json || isSaid.quotes ? [] : ['has another value']),
-    ...((ours.description ?? null) === emptyIsNone(row.description) || isSaid.description
+    ...(value === row.val || isExplicit.json || isExplicit.quotes ? [] : ['has another value']),
+    ...((ours.description ?? null) === emptyIsNone(row.description) || isExplicit.description
       ? []
       : ['has another description']),
     ...(keepsAll && /quotes|does not export descriptions/.test(note) ? ['is said to have lost what it has not'] : []),

@@ -5,24 +5,24 @@ const ALL = GROUPS.flatMap(({ codes }) => [...codes].map(([code, explanation]) =
 
 describe('an explanation', () => {
   it('is given for each code, and for nothing else', () => {
-    expect(explain('vault-rate-limited')?.mend).toBe('wait, or raise the quota')
+    expect(explain('vault-rate-limited')?.fix).toBe('wait, or raise the quota')
     for (const none of ['ENOENT', 'hub', 'constructor', '']) expect(explain(none)).toBeUndefined()
   })
 
   it('has the hint as its advice when it has no other', () => {
-    const { mend, hint } = explain('vault-denied') ?? {}
-    expect(mend).toBe(hint?.replace('\n', '; '))
-    expect(explain('vault-unreachable')?.mend).not.toBe(explain('vault-unreachable')?.hint)
+    const { fix, hint } = explain('vault-denied') ?? {}
+    expect(fix).toBe(hint?.replace('\n', '; '))
+    expect(explain('vault-unreachable')?.fix).not.toBe(explain('vault-unreachable')?.hint)
   })
 
   it('gives advice of its own, not only "the message says it"', () => {
     const aloneWithIt = /^(?:the|its) (?:message|text|hint)\b[^,;:]*$/
     expect('the message says which').toMatch(aloneWithIt)
-    expect(ALL.filter(({ mend }) => mend.length < 8 || aloneWithIt.test(mend))).toEqual([])
+    expect(ALL.filter(({ fix }) => fix.length < 8 || aloneWithIt.test(fix))).toEqual([])
   })
 
   it('fits into one cell of a table, and a hint onto a terminal', () => {
-    expect(ALL.filter(({ happened, mend }) => /[|\n]/.test(happened + mend))).toEqual([])
+    expect(ALL.filter(({ happened, fix }) => /[|\n]/.test(happened + fix))).toEqual([])
     expect(ALL.filter(({ hint }) => hint?.includes(']('))).toEqual([])
   })
 })

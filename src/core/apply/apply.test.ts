@@ -189,7 +189,7 @@ describe('values that are made', () => {
     const doubtful: string[] = []
     const { results } = await execute(at.client, await planFor(at.client, asking), asking, {
       prompt: async () => sensitive(answers.shift() ?? ''),
-      onDoubtfulAnswer: ({ id }) => doubtful.push(id),
+      onSuspectValue: ({ id }) => doubtful.push(id),
     })
     expect(results).toMatchObject([{ status: 'failed', error: { code: 'entry-value' } }, { status: 'applied' }])
     expect(doubtful).toEqual(['b'])

@@ -30,11 +30,11 @@ function kwargsFor(endpoint: Partial<AirflowEndpoint>): Record<string, unknown> 
   return JSON.parse(readFileSync(airflowCredentialFiles(hub, role).kwargs, 'utf8')) as Record<string, unknown>
 }
 
-it('writes the authority to one file, and the client certificate with its key to another', () => {
-  const { certificate, authority } = airflowCredentialFiles(hub, role)
+it('writes the caFile to one file, and the client certificate with its key to another', () => {
+  const { certificate, caFile } = airflowCredentialFiles(hub, role)
   const connection = { caCert: 'AUTHORITIES', clientCert: 'CERTIFICATE\n', clientKey: 'KEY' }
-  expect(kwargsFor({ connection })).toMatchObject({ verify: authority, cert: certificate })
-  expect(readFileSync(authority, 'utf8')).toBe('AUTHORITIES')
+  expect(kwargsFor({ connection })).toMatchObject({ verify: caFile, cert: certificate })
+  expect(readFileSync(caFile, 'utf8')).toBe('AUTHORITIES')
   expect(readFileSync(certificate, 'utf8')).toBe('CERTIFICATE\nKEY\n')
   expect(statSync(certificate).mode & 0o777).toBe(0o600)
 })
@@ -46,8 +46,8 @@ it('keeps the path of `ca_cert` in a folder of an older release', () => {
 })
 
 it('sets `verify` to the copy of the CA, or to false if certificates are not checked', () => {
-  const { authority } = airflowCredentialFiles(hub, role)
-  expect(kwargsFor({ caCertFile: '/other.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: authority })
+  const { caFile } = airflowCredentialFiles(hub, role)
+  expect(kwargsFor({ caCertFile: '/other.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: caFile })
   expect(kwargsFor({ connection: { skipVerify: true } })).toMatchObject({ verify: false })
   expect(kwargsFor({})).not.toHaveProperty('verify')
 })

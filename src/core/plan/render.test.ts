@@ -132,7 +132,7 @@ describe('renderPlan', () => {
     const lines = renderPlan(plan, OPTIONS).split('\n')
     expect(lines.slice(39, 42)).toEqual([
       '  + variable    v39',
-      '    … and 60 more (--all shows them)',
+      '    … and 60 more (use --all to show them)',
       '  - secret      p/s  no longer declared   (version 7, can be undeleted)',
     ])
     expect(renderPlan(plan, { ...OPTIONS, all: true }).split('\n')).toHaveLength(103)

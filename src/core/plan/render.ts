@@ -62,7 +62,7 @@ export function renderRows(
   const cells = shown.flatMap((rows, index) => {
     const hidden = (groups[index]?.length ?? 0) - rows.length
     const listed = rows.flatMap((row, at) => cellsOf(row, paint, row.hint !== rows[at + 1]?.hint))
-    return hidden === 0 ? listed : [...listed, [paint.dim(`    … and ${hidden} more (--all shows them)`)]]
+    return hidden === 0 ? listed : [...listed, [paint.dim(`    … and ${hidden} more (use --all to show them)`)]]
   })
   const lines = table(cells, { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, MAX_ID_WIDTH], colored: true })
   return [...(shown.length === 0 ? [] : [lines.join('\n'), '']), last].join('\n')

@@ -34,7 +34,7 @@ it('has an error with its place, hint and rule, and the command fails as it does
   const { status, stderr, log } = await plan('project_trading_key: { env: TRADING_KEY }')
   expect(status).toBe(1)
   expect(stderr).toContain('[hub-unresolved]')
-  const rule = { id: 'hub-unresolved', help: { text: explain('hub-unresolved')?.mend } }
+  const rule = { id: 'hub-unresolved', help: { text: explain('hub-unresolved')?.fix } }
   const place = { artifactLocation: { uri: 'my%20hub/plenum.yaml' }, region: { startLine: 8, startColumn: 28 } }
   const result = { ruleId: rule.id, level: 'error', locations: [{ physicalLocation: place }] }
   expect(log).toMatchObject({ version: '2.1.0', runs: [{ tool: { driver: { rules: [rule] } }, results: [result] }] })

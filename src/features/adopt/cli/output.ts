@@ -17,7 +17,7 @@ const IN_WORK_TREE =
 
 function capped(lines: readonly string[], all: boolean, most = MAX_LINES): string[] {
   if (all || lines.length <= most + 1) return [...lines]
-  return [...lines.slice(0, most), `… and ${lines.length - most} more (--all shows them)`]
+  return [...lines.slice(0, most), `… and ${lines.length - most} more (use --all to show them)`]
 }
 
 export function showSummary({ files, vault, remarks }: Proposal, screen: Screen): void {

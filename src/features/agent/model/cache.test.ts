@@ -59,7 +59,7 @@ it('learns of a revocation although other paths always fail', async () => {
   Object.assign(vault, { broken: /[a-f]/, status: 403 })
   await pass(12)
   vault.isAway = true
-  expect(await keeper.read('z')).toMatchObject({ said: { status: 403 } })
+  expect(await keeper.read('z')).toMatchObject({ response: { status: 403 } })
 })
 
 it('keeps its values in a flood of misses, and stops reading what nobody wants', async () => {
@@ -67,7 +67,7 @@ it('keeps its values in a flood of misses, and stops reading what nobody wants',
   await keeper.read('a')
   vault.status = 404
   for (let miss = 0; miss < 10_010; miss += 1) await keeper.read(String(miss))
-  expect([keeper.state.kept, await keeper.read('a')]).toMatchObject([10_000, { said: { status: 200 } }])
+  expect([keeper.state.kept, await keeper.read('a')]).toMatchObject([10_000, { response: { status: 200 } }])
   Object.assign(vault, { time: 35 * 86_400_000, asked: [] })
   await pass(1)
   expect([keeper.state.kept, vault.asked]).toEqual([0, []])

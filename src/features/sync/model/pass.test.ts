@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { vaultError } from './memory-vault.helper.ts'
 import type { Outcome } from './outcome.ts'
-import { inStep, Stage } from './stage.helper.ts'
+import { inSync, Stage } from './stage.helper.ts'
 
 describe('a full pass', () => {
   it('brings every row to Vault, and only the first time', async () => {
@@ -31,7 +31,7 @@ describe('a full pass', () => {
   })
 
   it('finds in a new process what changed before it started, also rows that are gone', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     stage.rows.delete('a')
     stage.rows.set('b', 'two')
     stage.passes = stage.process({})
@@ -41,7 +41,7 @@ describe('a full pass', () => {
   })
 
   it('forgets what is on neither side any more', async () => {
-    const stage = await inStep('a')
+    const stage = await inSync('a')
     stage.rows.delete('a')
     stage.vault.secrets.delete('a')
     await stage.passes.full()
@@ -49,7 +49,7 @@ describe('a full pass', () => {
   })
 
   it('looks at Vault before it reads the rows that it writes there', async () => {
-    const stage = await inStep('a')
+    const stage = await inSync('a')
     stage.rows.set('a', 'two')
     await stage.passes.full()
     const { asked } = stage.since()
@@ -60,7 +60,7 @@ describe('a full pass', () => {
 
 describe('a pass over changes', () => {
   it('asks Vault nothing while nothing changes', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     stage.rows.set('c', undefined)
     await stage.passes.changes(false)
     stage.since()
@@ -72,7 +72,7 @@ describe('a pass over changes', () => {
   })
 
   it('looks at what changed, came or went, and at nothing else', async () => {
-    const stage = await inStep('same', 'edited', 'gone')
+    const stage = await inSync('same', 'edited', 'gone')
     stage.rows.set('edited', 'two').set('new', 'one').delete('gone')
     expect(await stage.passes.changes(false)).toEqual({ kind: 'changes', looked: 3, findings: [] })
     const { asked, told } = stage.since()
@@ -86,7 +86,7 @@ describe('a pass over changes', () => {
   })
 
   it('makes no version of rows that are only encrypted anew', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     stage.key = 'another'
     await stage.passes.changes(false)
     expect(stage.since()).toEqual({
@@ -98,7 +98,7 @@ describe('a pass over changes', () => {
   })
 
   it('looks at a trouble again when it is told to, and sees that somebody settled it', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     stage.rows.set('a', 'two').set('b', 'b one')
     stage.vault.put('a', 'theirs')
     stage.vault.put('b', 'theirs')
@@ -119,7 +119,7 @@ describe('a pass over changes', () => {
   })
 
   it('looks again in the next pass at an object that somebody else wrote first', async () => {
-    const stage = await inStep('a')
+    const stage = await inSync('a')
     stage.rows.set('a', 'two')
     stage.vault.fault = (request) => {
       if (request.startsWith('write')) stage.vault.put('a', 'two')
@@ -132,7 +132,7 @@ describe('a pass over changes', () => {
   })
 
   it('does the same after a full pass, though no row has changed since', async () => {
-    const stage = await inStep('a')
+    const stage = await inSync('a')
     stage.vault.put('a', 'a one')
     stage.vault.fault = (request) => {
       if (request.startsWith('patch')) stage.vault.secrets.delete('a')
@@ -154,7 +154,7 @@ describe('a pass over changes', () => {
   })
 
   it('asks Vault nothing about an id that cannot be a path', async () => {
-    const stage = await inStep('a')
+    const stage = await inSync('a')
     stage.rows.set('no path', '1')
     await stage.passes.changes(false)
     expect(stage.since().asked).toEqual(['read digest', 'read digests', 'read content'])
@@ -169,7 +169,7 @@ describe('a refusal by Vault', () => {
     ['write', 'vault-too-large'],
     ['patch', 'vault-bad-request'],
   ] as const)('of one object at a %s fails only that object, which is tried again', async (at, code) => {
-    const stage = await inStep('a', 'b', 'c')
+    const stage = await inSync('a', 'b', 'c')
     for (const id of ['a', 'b', 'c']) stage.rows.set(id, 'two')
     stage.vault.fault = (request) => {
       if (request.startsWith(`${at} b`)) throw vaultError(code)
@@ -202,7 +202,7 @@ describe('a refusal by Vault', () => {
   })
 
   it('of everything from the start: no row is read, and nothing is written', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     stage.rows.set('a', 'two').set('b', 'two')
     stage.vault.fault = () => {
       throw vaultError('vault-unreachable')
@@ -214,7 +214,7 @@ describe('a refusal by Vault', () => {
 
 describe('a pass', () => {
   it('does not hide a bug', async () => {
-    const stage = await inStep('a')
+    const stage = await inSync('a')
     stage.rows.set('a', 'two')
     const bug = new TypeError('a bug')
     stage.vault.fault = () => {
@@ -255,7 +255,7 @@ describe('a pass', () => {
       },
     ],
   ])('in a dry run foresees %o and writes nothing', async (outcome, change) => {
-    const stage = await inStep('a')
+    const stage = await inSync('a')
     change(stage)
     const before = JSON.stringify([...stage.vault.secrets])
     stage.passes = stage.process({ isDryRun: true })

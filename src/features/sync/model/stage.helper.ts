@@ -81,7 +81,7 @@ export class Stage {
 }
 
 /** A stage on which sync has already brought rows with these ids to Vault. */
-export async function inStep(...ids: readonly string[]): Promise<Stage> {
+export async function inSync(...ids: readonly string[]): Promise<Stage> {
   const stage = new Stage()
   for (const id of ids) stage.rows.set(id, `${id} one`)
   await stage.passes.full()

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { RowsGoneError } from './bulk-deletion.ts'
 import { vaultError } from './memory-vault.helper.ts'
 import type { Passes } from './pass.ts'
-import { inStep, type Stage } from './stage.helper.ts'
+import { inSync, type Stage } from './stage.helper.ts'
 
 const IDS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
 
@@ -28,7 +28,7 @@ const PROCESSES: readonly [string, (stage: Stage) => Promise<unknown>][] = [
 
 describe.each(PROCESSES)('in %s', (_, pass) => {
   it('a reset database deletes, writes and creates nothing', async () => {
-    const stage = await inStep(...IDS)
+    const stage = await inSync(...IDS)
     stage.rows.clear()
     // The new database has a default of its own, and one id with another value.
     stage.rows.set('airflow_db', 'default').set('a', 'other')
@@ -40,7 +40,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
   })
 
   it('five rows that somebody deletes one after another are followed without a question', async () => {
-    const stage = await inStep(...IDS)
+    const stage = await inSync(...IDS)
     for (const id of IDS.slice(0, 5)) stage.rows.delete(id)
     await pass(stage)
     expect(values(stage)).toEqual([...Array<undefined>(5), ...asBefore(IDS.slice(5))])
@@ -52,14 +52,14 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
     [1, 1],
   ])('of %d objects %d may be deleted', async (all, gone) => {
     const ids = IDS.slice(0, all)
-    const stage = await inStep(...ids)
+    const stage = await inSync(...ids)
     for (const id of ids.slice(0, gone)) stage.rows.delete(id)
     await pass(stage)
     expect(values(stage, ids)).toEqual([...Array<undefined>(gone), ...asBefore(ids.slice(gone))])
   })
 
   it('a small hub whose rows are all gone is held too', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     stage.rows.clear()
     await stopOf(pass(stage))
     expect(values(stage, ['a', 'b'])).toEqual(asBefore(['a', 'b']))
@@ -68,7 +68,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
 
 describe('a stop', () => {
   async function stopped(): Promise<{ readonly stage: Stage; readonly set: string }> {
-    const stage = await inStep(...IDS)
+    const stage = await inSync(...IDS)
     stage.rows.clear()
     const { set } = await stopOf(stage.passes.changes(false))
     return { stage, set }
@@ -120,7 +120,7 @@ describe('a stop', () => {
   })
 
   it('in a dry run is only reported', async () => {
-    const stage = await inStep(...IDS)
+    const stage = await inSync(...IDS)
     stage.rows.clear()
     await stopOf(next(stage, { isDryRun: true }).full())
     const { asked, told } = stage.since()
@@ -129,7 +129,7 @@ describe('a stop', () => {
   })
 
   it('holds although Vault refuses to note it for one object', async () => {
-    const stage = await inStep(...IDS)
+    const stage = await inSync(...IDS)
     stage.rows.clear()
     stage.vault.fault = (request) => {
       if (request === 'patch a') throw vaultError('vault-denied')

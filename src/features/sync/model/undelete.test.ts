@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { vaultError } from './memory-vault.helper.ts'
-import { inStep, type Stage } from './stage.helper.ts'
+import { inSync, type Stage } from './stage.helper.ts'
 import { restoreDeletedEntry, type DeletedObject, findDeleted, groupByPass, lastBulkDeletion } from './undelete.ts'
 
 const find = ({ vault }: Stage): Promise<readonly DeletedObject[]> =>
@@ -14,7 +14,7 @@ async function undelete(stage: Stage): Promise<void> {
 
 describe('what sync deleted', () => {
   it('is found with its time; what people deleted in Vault is not, nor what was not deleted', async () => {
-    const stage = await inStep('a', 'b', 'c')
+    const stage = await inSync('a', 'b', 'c')
     stage.vault.now = 5000
     stage.rows.delete('a')
     await stage.passes.full()
@@ -25,7 +25,7 @@ describe('what sync deleted', () => {
   })
 
   it('comes back as it was, and no later pass deletes it again though its row is still away', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     const before = structuredClone(stage.vault.secrets.get('a')?.versions)
     stage.rows.delete('a')
     await stage.passes.full()
@@ -37,7 +37,7 @@ describe('what sync deleted', () => {
   })
 
   it('stays also when sync was killed before it could settle the deletion', async () => {
-    const stage = await inStep('a', 'b')
+    const stage = await inSync('a', 'b')
     stage.rows.delete('a')
     let patches = 0
     stage.vault.fault = (request) => {
