@@ -6,10 +6,12 @@ import type { TimerLogin } from '../core/schedule/login.ts'
 import { type Period, PERIODS, SCHEDULERS } from '../core/schedule/periods.ts'
 import type { ServiceJob } from '../core/schedule/write.ts'
 import type { OpenHub } from '../core/runtime/open-hub.ts'
-import type { Flags, GlobalOptions } from './globals.ts'
+import { startDryRun } from './dry-run.ts'
+import type { Flags } from './globals.ts'
 import type { Screen } from './screen.ts'
+import type { DRY_RUN } from './shared-options.ts'
 
-export type ScheduleOptions = Flags<ReturnType<typeof scheduleOptions>>
+export type ScheduleOptions = Flags<ReturnType<typeof scheduleOptions> & typeof DRY_RUN>
 
 export interface ScheduledJob {
   /** Part of the timer's name, such as `backup`. */
@@ -59,19 +61,19 @@ export const SERVICE_OPTION = {
   choices: ['systemd'],
 } as const
 
-const ROLE_FLAG = /^--(?:overwrite|replace)-role$/
+const OWN_FLAG = /^--(?:(?:overwrite|replace)-role|dry-run)$/
 const OWN_OPTION = /^--(?:schedule|every|image|namespace)$/
 
 function withoutSchedule(args: readonly string[]): string[] {
   return args.filter(
     (word, at) =>
-      !OWN_OPTION.test(word.split('=')[0] ?? '') && !OWN_OPTION.test(args[at - 1] ?? '') && !ROLE_FLAG.test(word),
+      !OWN_OPTION.test(word.split('=')[0] ?? '') && !OWN_OPTION.test(args[at - 1] ?? '') && !OWN_FLAG.test(word),
   )
 }
 
 /**
- * Writes the timer's files, prints the install command and returns the exit status. Modules are imported lazily,
- * because `--help` loads this file.
+ * Writes the timer's files, prints the install command and returns the exit status. With `dryRun`, only lists the
+ * changes. Modules are imported lazily, because `--help` loads this file.
  */
 export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions, screen: Screen): Promise<number> {
   const { shellQuote } = await import('../airflow/index.ts')
@@ -82,7 +84,8 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   const given = withoutSchedule(screen.argv)
   const args = [...given, ...(job.flags ?? []).filter((flag) => !given.includes(flag))]
   const program = process.argv.slice(0, 2)
-  const timer = { ...job, every, image, namespace, program, args }
+  const dryRun = startDryRun(options, screen)
+  const timer = { ...job, every, image, namespace, program, args, preview: dryRun?.preview }
   const { notes, ...written } = await scheduleJob(openHub(options, screen, 'unchecked'), schedule, timer, screen)
   const { name } = written
   const paths = written.files.map((file) => shellQuote(shown(file)))
@@ -93,6 +96,7 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
     kubernetes: `kubectl apply ${paths.map((path) => `-f ${path}`).join(' ')}`,
   }[schedule]
   if (written.warning !== undefined) screen.warn(written.warning)
+  if (dryRun !== undefined) return dryRun.conclude({ name, files: written.files, every })
   for (const file of written.kept) screen.say(`the file had different contents, which were saved to ${shown(file)}`)
   const { variables = [] } = job
   for (const note of notes) screen.say(note)
@@ -111,7 +115,7 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
 export async function writeService(
   hub: OpenHub | undefined,
   job: ServiceJob,
-  { processEnv }: GlobalOptions,
+  options: Flags<typeof DRY_RUN>,
   screen: Screen,
 ): Promise<number> {
   const { shellQuote } = await import('../airflow/index.ts')
@@ -120,7 +124,9 @@ export async function writeService(
   const { variablesFile } = await import('../core/schedule/timer.ts')
   // Drop `--trust`, because it writes to the configuration folder, which is read-only in the sandbox.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
-  const written = scheduleService(hub, { ...job, program: process.argv.slice(0, 2), args }, processEnv)
+  const dryRun = startDryRun(options, screen)
+  const service = { ...job, program: process.argv.slice(0, 2), args, preview: dryRun?.preview }
+  const written = scheduleService(hub, service, options.processEnv)
   const { name } = written
   const { variables = [] } = job
   const files = written.files.map((file) => shellQuote(shown(file))).join(' ')
@@ -136,6 +142,7 @@ export async function writeService(
       `${variables.join(', ')} must be set separately, because secrets are not written to the unit file`,
       `before you start the service, set each variable in ${variablesFile(name)}, with mode 0600`,
     )
+  if (dryRun !== undefined) return dryRun.conclude({ name, files: written.files, variables })
   for (const file of written.kept) screen.say(`the previous unit file was saved to ${shown(file)}`)
   screen.say('to install and start the service:')
   screen.print(install)

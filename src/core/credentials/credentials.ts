@@ -19,7 +19,8 @@ import {
 } from '../../vault/index.ts'
 import { type CredentialFiles, readCredentials, writeCredentials, ISSUED_BY } from '../runtime/credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import type { OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import type { PreviewOptions } from '../runtime/preview.ts'
 import { changeRecord } from '../runtime/issue-record.ts'
 import { writeCaCopy } from './ca-copies.ts'
 import { issuerMetadata } from './issuer.ts'
@@ -108,6 +109,11 @@ function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandErro
   return new CommandError('role-missing', `role ${name} not found in Vault`, { hint })
 }
 
+/** Describes the issuing of a secret ID, for a preview. */
+export function issueChange({ name }: Pick<HubRole, 'name'>, { folder }: CredentialFiles): string {
+  return `issue a secret ID for role ${name} and write it to ${shown(folder)}`
+}
+
 /**
  * Ensures that a role has valid credentials, and returns true if a new secret ID was generated. `unwanted` is the
  * accessor of a secret ID to replace even if it is still valid.
@@ -115,19 +121,20 @@ function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandErro
 export async function issueOne(
   role: Pick<HubRole, 'name'>,
   files: CredentialFiles,
-  { client, hub, endpoint, clusterId, now, signal }: Omit<IssueOptions, 'access'>,
+  { client, hub, endpoint, clusterId, now, signal, preview }: Omit<IssueOptions, 'access'> & PreviewOptions,
   unwanted?: string,
 ): Promise<boolean> {
   const mount = AUTH_MOUNT
   const roleId = await readRoleId(client, mount, role.name, signal)
   if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
-  writeCaCopy(files, endpoint.connection.caCert)
+  if (preview === undefined) writeCaCopy(files, endpoint.connection.caCert)
   const stored = readCredentials(files)
   // The lookup sends the secret ID to the server. If the server's address is not in plenum.yaml, it is sent only if the
   // server returned the matching role ID.
   const held = stored?.roleId === roleId || isDeclared(hub, endpoint) ? stored : undefined
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
   if (held !== undefined && canKeepSecretId(info, now) && info?.accessor !== unwanted) {
+    if (preview !== undefined) return false
     writeCredentials(files, { roleId, secretId: held.secretId })
     changeRecord(files, () => ({ clusterId, expiresAt: info?.expiresAt }))
     return false
@@ -135,6 +142,10 @@ export async function issueOne(
   if (await isRoleRevoked(client, role.name, signal)) return false
   if (await pendingOfRole({ hub: hub.hub, target: hub.target, client, signal }, role.name)) return false
   const issuer = await issuerMetadata(hub.hub, client, signal)
+  if (preview !== undefined) {
+    preview(issueChange(role, files))
+    return true
+  }
   // Retrying is safe: if a response is lost, no one knows that secret ID, and it expires.
   const { secretId, ttlSeconds } = await againAfterLostAnswer(() =>
     generateSecretId(client, mount, role.name, {

@@ -4,17 +4,18 @@ import { admissionSettings } from '../../hub/platform-login.ts'
 import { tokenSettings } from '../../hub/role-settings.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { type Json, visible } from '../../base/sensitive/index.ts'
-import { readPolicy, readRole, type VaultClient, writePolicy, writeRole } from '../../vault/index.ts'
+import { readPolicy, readRole, readRoleId, type VaultClient, writePolicy, writeRole } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { sameSettings } from '../plan/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
-import { issueOne, issuerId } from './credentials.ts'
+import type { PreviewOptions } from '../runtime/preview.ts'
+import { issueChange, issueOne, issuerId } from './credentials.ts'
 import type { TimerRole } from './timer-roles.ts'
 import { pendingOfRole, pendingProblem } from './pending-revocations.ts'
 
-interface Access {
+interface Access extends PreviewOptions {
   readonly client: VaultClient
   readonly signal: AbortSignal
 }
@@ -27,13 +28,16 @@ interface Access {
 export async function setUpTimerLogin(
   open: OpenHub,
   role: TimerRole,
-  { endpoint, client, signal }: Access & { readonly endpoint: Endpoint },
+  { endpoint, client, signal, preview }: Access & { readonly endpoint: Endpoint },
 ): Promise<string> {
   const files = open.run.credentials(open.environment, role.short)
   await requireOwnServer(open, endpoint)
-  await writeTimerRole(open, role, { client, signal })
+  await writeTimerRole(open, role, { client, signal, preview })
   const clusterId = await issuerId(endpoint)
-  await issueOne(role, files, { client, hub: open, endpoint, clusterId, now: Date.now(), signal })
+  // A preview has not created the role, so the role may have no credentials to check.
+  if (preview !== undefined && (await readRoleId(client, AUTH_MOUNT, role.name, signal)) === undefined)
+    preview(issueChange(role, files))
+  else await issueOne(role, files, { client, hub: open, endpoint, clusterId, now: Date.now(), signal, preview })
   return files.folder
 }
 
@@ -69,7 +73,7 @@ export async function setUpTimerAccount(
         `auth/${login.mount}/role/${role.name} is bound to ${describeBinding(present)}, but this job would use ${describeBinding(settings)}. Nothing was changed`,
       )
     await writeTimerRole(open, role, access)
-    await writeRole(client, login.mount, role.name, settings, signal)
+    await putRole(login.mount, role.name, settings, access)
   })
   if (written === 'hidden')
     throw new CommandError('administrator-needed', `this token may not write auth/${login.mount}/role/${role.name}`, {
@@ -98,7 +102,22 @@ function describeBinding(settings: Readonly<Record<string, Json>>): string {
   return audience === '' ? who : `${who} with the audience ${audience}`
 }
 
-async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }: Access): Promise<void> {
+async function putPolicy({ name, policy }: TimerRole, stored: string | undefined, access: Access): Promise<void> {
+  const { client, signal, preview } = access
+  if (preview === undefined) await writePolicy(client, name, policy, signal)
+  else if (stored?.trim() !== policy.trim()) preview(`${stored === undefined ? 'create' : 'update'} policy ${name}`)
+}
+
+async function putRole(mount: string, name: string, settings: TimerRole['settings'], access: Access): Promise<void> {
+  const { client, signal, preview } = access
+  if (preview === undefined) return writeRole(client, mount, name, settings, signal)
+  const stored = await readRole(client, mount, name, signal)
+  if (stored === undefined || !sameSettings(settings, stored))
+    preview(`${stored === undefined ? 'create' : 'update'} role auth/${mount}/role/${name}`)
+}
+
+async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): Promise<void> {
+  const { client, signal } = access
   const stored = await readPolicy(client, role.name, signal)
   if (hasDenial(stored))
     throw new CommandError('revocation-in-force', `policy ${role.name} contains an active revocation`, {
@@ -107,8 +126,8 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }
   const pending = await pendingOfRole({ hub: open.hub, target: open.target, client, signal }, role.name)
   if (pending !== undefined) throw new ProblemsError([pendingProblem(pending)])
   if (!isConfined(open.target)) {
-    await writePolicy(client, role.name, role.policy, signal)
-    await writeRole(client, AUTH_MOUNT, role.name, role.settings, signal)
+    await putPolicy(role, stored, access)
+    await putRole(AUTH_MOUNT, role.name, role.settings, access)
   } else if (
     stored?.trim() !== role.policy.trim() ||
     !sameSettings(role.settings, (await readRole(client, AUTH_MOUNT, role.name, signal)) ?? {})
@@ -126,9 +145,9 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }
  * Updates the timer's policy if it exists and contains no revocation. Returns false if an update is needed but this
  * token may not write it.
  */
-export async function refreshTimerPolicy({ name, policy }: TimerRole, { client, signal }: Access): Promise<boolean> {
-  const present = await unlessDenied(() => readPolicy(client, name, signal))
-  if (present === 'hidden' || present === undefined || hasDenial(present) || present.trim() === policy.trim())
+export async function refreshTimerPolicy(role: TimerRole, access: Access): Promise<boolean> {
+  const present = await unlessDenied(() => readPolicy(access.client, role.name, access.signal))
+  if (present === 'hidden' || present === undefined || hasDenial(present) || present.trim() === role.policy.trim())
     return true
-  return (await unlessDenied(() => writePolicy(client, name, policy, signal))) !== 'hidden'
+  return (await unlessDenied(() => putPolicy(role, present, access))) !== 'hidden'
 }

@@ -10,6 +10,7 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import type { PreviewOptions } from '../runtime/preview.ts'
 import { withVault } from '../runtime/with-vault.ts'
 import { declaredEntry, type Entry, isLive, type Kind, KINDS, titleOf, undeclaredEntry } from './entry.ts'
 import { readInventory } from './inventory.ts'
@@ -50,6 +51,17 @@ export function inSession<T>(
     prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal),
     work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
   })
+}
+
+/** Like `inSession` for a change, but passes `preview` on to the work and opens a stopped store read-only if it is set. */
+export function inChangeSession<T>(
+  hub: OpenHub,
+  { observer, signal, preview }: OperationOptions & PreviewOptions,
+  work: (session: Session & PreviewOptions) => Promise<T>,
+  as?: Job,
+): Promise<T> {
+  const options = { observer, signal, isDryRun: preview !== undefined }
+  return inSession(hub, options, 'change', (session) => work({ ...session, preview }), as)
 }
 
 /** Enables the KV engine if it is missing, as it is in a store where `plenum up` has never run. */

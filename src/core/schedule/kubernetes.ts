@@ -13,6 +13,7 @@ import { jobPlatform, loginOfAccount, podLogins } from '../../hub/job-account.ts
 import { readCredentials } from '../runtime/credential-files.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import type { PreviewOptions } from '../runtime/preview.ts'
 import { cronJobFiles, HUB_CLAIM, HUB_FOLDER, loginSecret } from './cron-job.ts'
 import { copyHub } from './hub-copy.ts'
 import { requireTimerLogin, type TimerLogin } from './login.ts'
@@ -30,7 +31,7 @@ export interface PodNeeds {
   readonly recipients?: readonly string[] | undefined
 }
 
-export interface KubernetesJob extends Timer {
+export interface KubernetesJob extends Timer, PreviewOptions {
   readonly image?: string | undefined
   readonly namespace?: string | undefined
   readonly login?: TimerLogin | undefined
@@ -62,10 +63,11 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
       ? undefined
       : (reasonForHubClaim(hub, pod, output, account) ?? (await copyHub(hub, args, pod.recipients ?? [])))
   const copy = typeof copied === 'object' ? copied : undefined
-  await login?.setUp?.(account)
+  const wouldIssue = (await login?.setUp?.(account, job.preview)) === true
   const own =
     account === undefined && login !== undefined ? hub.run.credentials(hub.environment, login.role) : undefined
-  const held = copy !== undefined && own !== undefined && readCredentials(own) !== undefined ? own : undefined
+  const held =
+    copy !== undefined && own !== undefined && (wouldIssue || readCredentials(own) !== undefined) ? own : undefined
   const credentials = held && relative(hub.hub.folder, held.folder).replaceAll(sep, '/')
   const env = copy?.env ?? {}
   const missing = Object.entries(job.env).flatMap(([key, value]) =>
@@ -102,7 +104,7 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
       account,
       output,
     }),
-    warning: account === undefined ? requireTimerLogin(hub, 'kubernetes', name, login) : undefined,
+    warning: account === undefined && !wouldIssue ? requireTimerLogin(hub, 'kubernetes', name, login) : undefined,
     notes,
   }
 }

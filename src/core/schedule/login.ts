@@ -8,6 +8,7 @@ import type { PlatformLogin } from '../../hub/index.ts'
 import type { Job } from '../runtime/connect.ts'
 import { readCredentials } from '../runtime/credential-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import type { Preview } from '../runtime/preview.ts'
 import { homeOf } from '../runtime/process-env.ts'
 import type { Scheduler } from './periods.ts'
 import { variablesFile } from './timer.ts'
@@ -17,8 +18,11 @@ export interface TimerLogin {
   readonly role: Job
   /** A hint on how to get credentials for the role. */
   readonly fix: string
-  /** Runs before the timer is written. `account` is the login of a CronJob that has its own service account. */
-  readonly setUp?: (account: PlatformLogin | undefined) => Promise<void>
+  /**
+   * Runs before the timer is written. `account` is the login of a CronJob that has its own service account. With
+   * `preview`, it must change nothing, and returns true if a real run would leave credentials on this machine.
+   */
+  readonly setUp?: (account: PlatformLogin | undefined, preview: Preview | undefined) => Promise<boolean>
 }
 
 /**

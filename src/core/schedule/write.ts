@@ -13,7 +13,9 @@ import { type Service, serviceUnit } from './service.ts'
 import { type Invocation, isSchedulable, timerFiles, variablesFile } from './timer.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import type { Observer } from '../runtime/observer.ts'
-import type { OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import type { Preview, PreviewOptions } from '../runtime/preview.ts'
+import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
@@ -73,16 +75,16 @@ export async function scheduleJob(
   requireSchedulable(timer)
   const { texts, ...rest } =
     scheduler === 'kubernetes' ? await planCronJob(hub, timer, observer) : await planTimer(hub, scheduler, timer)
-  return { name, ...writeFiles(dirname(hub.hub.file), texts), ...rest }
+  return { name, ...writeFiles(dirname(hub.hub.file), texts, job.preview), ...rest }
 }
 
 async function planTimer(hub: OpenHub, scheduler: 'systemd' | 'cron', timer: KubernetesJob): Promise<PlannedFiles> {
   const { name, login, variables = [] } = timer
   if (timer.namespace !== undefined) throw usageError('--namespace requires --schedule kubernetes')
-  await login?.setUp?.(undefined)
+  const wouldIssue = (await login?.setUp?.(undefined, timer.preview)) === true
   return {
     texts: timerFiles(scheduler, timer),
-    warning: requireTimerLogin(hub, scheduler, name, login),
+    warning: wouldIssue ? undefined : requireTimerLogin(hub, scheduler, name, login),
     notes:
       variables.length > 0
         ? []
@@ -93,6 +95,8 @@ async function planTimer(hub: OpenHub, scheduler: 'systemd' | 'cron', timer: Kub
 export interface ServiceJob
   extends Pick<Service, 'name' | 'summary' | 'writable' | 'reads' | 'runtimeFolder' | 'port'> {
   readonly login?: TimerLogin
+  /** Private folders to create, because the sandbox requires them to exist. */
+  readonly newFolders?: readonly string[]
   /** The names of the secret environment variables that the service requires. The user must supply their values. */
   readonly variables?: readonly string[]
 }
@@ -103,7 +107,13 @@ export interface ServiceJob
  */
 export function scheduleService(
   hub: OpenHub | undefined,
-  { login, variables = [], ...job }: ServiceJob & Pick<Service, 'program' | 'args'>,
+  {
+    login,
+    variables = [],
+    newFolders = [],
+    preview,
+    ...job
+  }: ServiceJob & PreviewOptions & Pick<Service, 'program' | 'args'>,
   processEnv: NodeJS.ProcessEnv,
 ): WrittenSchedule {
   const name = timerName(['plenum', job.name, ...(hub === undefined ? [] : [hub.hub.name, hub.environment])].join('-'))
@@ -123,7 +133,10 @@ export function scheduleService(
   requireSchedulable({ ...service, args: [...job.args, job.summary, ...job.writable] })
   const warning = hub && requireTimerLogin(hub, 'systemd', name, login, 'service')
   const parent = hub === undefined ? service.folder : dirname(hub.hub.file)
-  return { name, ...writeFiles(parent, { [`${name}.service`]: serviceUnit(service) }), warning }
+  for (const path of newFolders)
+    if (preview === undefined) makePrivateFolder(path)
+    else preview(`create the folder ${shown(path)}`)
+  return { name, ...writeFiles(parent, { [`${name}.service`]: serviceUnit(service) }, preview), warning }
 }
 
 function pick(env: NodeJS.ProcessEnv, names: readonly string[]): Record<string, string> {
@@ -138,13 +151,22 @@ function requireSchedulable(invocation: Invocation): void {
     )
 }
 
-function writeFiles(parent: string, texts: Readonly<Record<string, string>>): Pick<WrittenSchedule, 'files' | 'kept'> {
+function writeFiles(
+  parent: string,
+  texts: Readonly<Record<string, string>>,
+  preview: Preview | undefined,
+): Pick<WrittenSchedule, 'files' | 'kept'> {
   const folder = join(parent, 'schedule')
-  mkdirSync(folder, { recursive: true })
+  if (preview === undefined) mkdirSync(folder, { recursive: true })
   const kept: string[] = []
   const files = Object.entries(texts).map(([base, text]) => {
     const file = join(folder, base)
     const before = existsSync(file) ? readStoredFile(file, MAX_RECORD_SIZE).toString() : text
+    if (preview !== undefined) {
+      if (before !== text) preview(`overwrite ${shown(file)} and save its contents to ${shown(file)}.before`)
+      else if (!existsSync(file)) preview(`write ${shown(file)}`)
+      return file
+    }
     if (before !== text) {
       writePublicFile(`${file}.before`, before)
       kept.push(`${file}.before`)

@@ -1,8 +1,7 @@
-/** Describes the agent's systemd unit, and creates the folders that its sandbox requires. */
+/** Describes the agent's systemd unit and the folders that its sandbox requires. */
 import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import type { ServiceJob } from '../../core/schedule/write.ts'
@@ -19,7 +18,6 @@ export function prepareAgentService(choice: AgentStartOptions): ServiceJob {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
       throw usageError(`the socket's folder ${path} does not exist`, 'create it, or choose a folder under /run')
   const own = [resolve(choice.store ?? folder), keyFolder(processEnvOf(choice))]
-  for (const path of own) if (statSync(path, { throwIfNoEntry: false }) === undefined) makePrivateFolder(path)
   // Including the address makes the unit name unique, because only one agent can listen on an address.
   const address = socket === undefined ? port : createHash('sha256').update(socket).digest('hex').slice(0, 6)
   return {
@@ -27,6 +25,7 @@ export function prepareAgentService(choice: AgentStartOptions): ServiceJob {
     summary: `Serve the secrets of ${file.role}`,
     writable: [...new Set([...own, ...needed])],
     reads: [resolve(folder), ...(file.platform === undefined ? [] : [file.platform.tokenFile])],
+    newFolders: own.filter((path) => statSync(path, { throwIfNoEntry: false }) === undefined),
     runtimeFolder,
     port: socket === undefined ? port : undefined,
   }

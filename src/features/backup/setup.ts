@@ -3,22 +3,26 @@ import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type AccountOptions, setUpTimerAccount, setUpTimerLogin } from '../../core/credentials/timer-login.ts'
 import { backupTimerRole } from '../../core/credentials/timer-roles.ts'
-import { type EntryOptions, inSession } from '../../core/entries/find.ts'
+import { type EntryOptions, inChangeSession } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { isConfined, type PlatformLogin } from '../../hub/index.ts'
 
 /**
  * Creates the backup role and its credentials, reusing a secret ID that still works. Needs an operator's token.
  * @throws {CommandError | VaultError}
  */
-export async function setUpBackup(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
+export async function setUpBackup(
+  open: OpenHub,
+  options: EntryOptions & PreviewOptions,
+): Promise<{ role: string; folder: string }> {
   if (open.target.kind === 'embedded')
     throw usageError(
       'backups of the embedded server need no login',
       'use -e to select an environment on another server',
     )
   const role = backupTimerRole(open.hub)
-  return inSession(open, options, 'change', async (session) => {
+  return inChangeSession(open, options, async (session) => {
     const setUp = () => setUpTimerLogin(open, role, session)
     const folder = await (isConfined(open.target) ? unlessDenied(setUp) : setUp())
     if (folder !== 'hidden') return { role: role.name, folder }
@@ -35,9 +39,9 @@ export async function setUpBackup(open: OpenHub, options: EntryOptions): Promise
 export function setUpBackupAccount(
   open: OpenHub,
   account: PlatformLogin,
-  options: EntryOptions & AccountOptions,
+  options: EntryOptions & AccountOptions & PreviewOptions,
 ): Promise<void> {
-  return inSession(open, options, 'change', (session) =>
+  return inChangeSession(open, options, (session) =>
     setUpTimerAccount(open, backupTimerRole(open.hub), account, session, options),
   )
 }

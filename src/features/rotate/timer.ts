@@ -9,10 +9,11 @@ import {
 } from '../../core/credentials/timer-login.ts'
 import { rotateRole, timerRoles } from '../../core/credentials/timer-roles.ts'
 import { titleOf } from '../../core/entries/entry.ts'
-import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
+import { type EntryOptions, inChangeSession, type Session } from '../../core/entries/find.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { isConfined, type PlatformLogin } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -27,15 +28,17 @@ import { readSubject } from './subject.ts'
  */
 export function setUpRotationTimer(
   open: OpenHub,
-  options: EntryOptions,
+  options: EntryOptions & PreviewOptions,
 ): Promise<{ readonly role: string; readonly folder: string } | undefined> {
   const role = rotateRole(open.hub)
-  return inSession(open, options, 'change', async (session) => {
+  return inChangeSession(open, options, async (session) => {
     const folder = await unlessDenied(() => setUpTimerLogin(open, role, session))
     if (folder === 'hidden') return undefined
     await refreshOtherTimers(session)
-    const asTimer = connect(open, { as: 'rotate', endpoint: session.endpoint, env: {} })
-    await withClient(asTimer, (client) => rotationsIn({ ...session, client }))
+    if (session.preview === undefined) {
+      const asTimer = connect(open, { as: 'rotate', endpoint: session.endpoint, env: {} })
+      await withClient(asTimer, (client) => rotationsIn({ ...session, client }))
+    }
     await warnOfSharedUsers(session)
     return { role: role.name, folder }
   })
@@ -45,9 +48,9 @@ export function setUpRotationTimer(
 export function setUpRotationAccount(
   open: OpenHub,
   account: PlatformLogin,
-  options: EntryOptions & AccountOptions,
+  options: EntryOptions & AccountOptions & PreviewOptions,
 ): Promise<void> {
-  return inSession(open, options, 'change', async (session) => {
+  return inChangeSession(open, options, async (session) => {
     await setUpTimerAccount(open, rotateRole(open.hub), account, session, options)
     await refreshOtherTimers(session)
     await warnOfSharedUsers(session)
@@ -58,7 +61,7 @@ export function setUpRotationAccount(
  * Updates the other timers' policies, because the monitor and the renewal timer need to see the rotation role's secret
  * IDs.
  */
-async function refreshOtherTimers(session: Session): Promise<void> {
+async function refreshOtherTimers(session: Session & PreviewOptions): Promise<void> {
   if (!isConfined(session.target)) for (const other of timerRoles(session)) await refreshTimerPolicy(other, session)
 }
 

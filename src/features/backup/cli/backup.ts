@@ -17,6 +17,7 @@ import { type Observer, silent } from '../../../core/runtime/observer.ts'
 import { openHub, type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
+import type { Preview } from '../../../core/runtime/preview.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -35,12 +36,13 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
     const { to, recipient = [], identity = [], shares = [], dir, seal, prove = false } = flags
     const isBucket = to.startsWith('s3://')
     const needsKeys = prove || [...identity, ...shares].length > 0 || (dir ?? seal) !== undefined
-    const setUp = async (account: PlatformLogin | undefined): Promise<void> => {
-      if (account === undefined) return
+    const setUp = async (account: PlatformLogin | undefined, preview: Preview | undefined): Promise<boolean> => {
+      if (account === undefined) return false
       const hub = openHub(flags, silent, 'unchecked')
       await interruptible((signal) =>
-        setUpBackupAccount(hub, account, { replaceRole: flags.overwriteRole, observer: screen, signal }),
+        setUpBackupAccount(hub, account, { replaceRole: flags.overwriteRole, observer: screen, signal, preview }),
       )
+      return false
     }
     return writeSchedule(
       {

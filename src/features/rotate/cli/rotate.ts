@@ -3,6 +3,7 @@ import { titleOf } from '../../../core/entries/entry.ts'
 import { nameOf } from '../../../core/entries/find.ts'
 import { type CommandError, usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
+import type { Preview } from '../../../core/runtime/preview.ts'
 import type { PlatformLogin } from '../../../hub/index.ts'
 import { type CheckOptions, checkRotations, needsAction } from '../check.ts'
 import { listRotations, orphanFix } from '../list.ts'
@@ -47,14 +48,19 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
 }
 
 function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<number> {
-  const setUp = (account: PlatformLogin | undefined): Promise<void> =>
+  const setUp = (account: PlatformLogin | undefined, preview: Preview | undefined): Promise<boolean> =>
     interruptible(async (signal) => {
-      if (account !== undefined)
-        return setUpRotationAccount(hub, account, { replaceRole: options.overwriteRole, observer: screen, signal })
-      const login = await setUpRotationTimer(hub, { observer: screen, signal })
+      const how = { observer: screen, signal, preview }
+      if (account !== undefined) {
+        await setUpRotationAccount(hub, account, { ...how, replaceRole: options.overwriteRole })
+        return false
+      }
+      const login = await setUpRotationTimer(hub, how)
       if (login === undefined)
         screen.warn("this token is not allowed to create or update the rotation timer's role", SET_UP)
-      else screen.say(`the timer logs in as ${login.role}, with the credentials in ${shown(login.folder)}`)
+      else if (preview === undefined)
+        screen.say(`the timer logs in as ${login.role}, with the credentials in ${shown(login.folder)}`)
+      return login !== undefined && preview !== undefined
     })
   const job = {
     name: 'rotate',
