@@ -40,9 +40,13 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
+const SOURCE = ['folder', '.', '--dags', 'dags']
+const FINISH = ['import', 'finish', ...SOURCE]
+const UNDO = ['import', 'undo']
+
 /** `killAt`: the number of the write of the record after which the process is killed. */
 function plenum(args: readonly string[], killAt?: number): Promise<Ran> {
-  const words = args[0] === 'remove' ? args : ['import', 'folder', '.', '--dags', 'dags', ...args]
+  const words = ['remove', 'import'].includes(args[0] ?? '') ? args : ['import', ...SOURCE, ...args]
   const options = {
     cwd: hub,
     env: { HOME: work, XDG_CONFIG_HOME: join(work, 'config'), VAULT_TOKEN: server.rootToken.reveal() },
@@ -62,7 +66,7 @@ interface Listed {
   readonly records: readonly { readonly id: string; readonly state: string }[]
 }
 const records = async (): Promise<Listed['records']> =>
-  (JSON.parse((await plenum(['--undo', '--list', '--json'])).stdout) as Listed).records
+  (JSON.parse((await plenum([...UNDO, 'list', '--json'])).stdout) as Listed).records
 
 async function removalReview(): Promise<string> {
   const { stdout, stderr } = await plenum(['remove', 'warehouse', '--dry-run'])
@@ -83,15 +87,15 @@ describe('a clean-up', () => {
     expect(brought.status, brought.stderr).toBe(0)
     before = env()
     expect(before).toContain(SECRET)
-    expect((await plenum(['--finish', '--yes'], ROWS)).status).toBeNull()
+    expect((await plenum([...FINISH, '--yes'], ROWS)).status).toBeNull()
     expect(env()).toBe(before)
     const [interrupted] = await records()
     expect(interrupted).toMatchObject({ state: 'prepared' })
 
-    const shown = await plenum(['--finish', '--dry-run', '--trust'])
+    const shown = await plenum([...FINISH, '--dry-run', '--trust'])
     expect(shown.stderr).toMatch(/^an earlier clean-up was interrupted: .*\.env.*, \d+ rows of SQLite file .*$/m)
     expect(env()).toBe(before)
-    const again = await plenum(['--finish', '--yes'])
+    const again = await plenum([...FINISH, '--yes'])
     expect(again.status, again.stderr).toBe(0)
     // The rows were removed by the first run.
     expect(again.stderr).toMatch(/^cleaned up: (?!.* rows?$).*\.env/m)
@@ -101,35 +105,44 @@ describe('a clean-up', () => {
   })
 
   it('is undone by one command, which leaves no record', async () => {
-    const listed = await plenum(['--undo', '--list'])
+    const listed = await plenum([...UNDO, 'list'])
     expect(listed.stdout).toMatch(
       /^\d{8}t\d{6}z-[0-9a-f]{8}  \d{4}-\d\d-\d\d \d\d:\d\dZ  folder \.  .*\.env.*, \d+ rows of SQLite file \S+  can be undone\n$/,
     )
     expect(`${listed.stdout}${listed.stderr}`).not.toContain(SECRET)
-    const undone = await plenum(['--undo', '--yes'])
+    const undone = await plenum([...UNDO, '--folder', '.', '--yes'])
     expect(undone.status, undone.stderr).toBe(0)
     expect(env()).toBe(before)
-    expect((await plenum(['--check'])).status).toBe(0)
+    expect((await plenum(['import', 'check', ...SOURCE])).status).toBe(0)
     expect(await removalReview()).toContain('still has a row for warehouse')
     expect(await records()).toEqual([])
     const left = await listAllSecrets(server.client, 'secret', 'plenum', { concurrency: 2 })
     expect(left.filter((path) => path.includes('/undo/'))).toEqual([])
   })
 
-  it('that is killed before its record is complete changes nothing, and --forget removes the pieces', async () => {
-    expect((await plenum(['--finish', '--yes'], PIECE)).status).toBeNull()
+  it('that is killed before its record is complete changes nothing, and `undo forget` removes the pieces', async () => {
+    expect((await plenum([...FINISH, '--yes'], PIECE)).status).toBeNull()
     expect(env()).toBe(before)
     const [pieces] = await records()
     expect(pieces).toMatchObject({ state: 'incomplete' })
     const id = pieces?.id ?? ''
-    const unasked = await plenum(['--undo', '--forget', id])
-    expect([unasked.status, unasked.stderr]).toEqual([2, expect.stringContaining('add --yes')])
+    const unasked = await plenum([...UNDO, 'forget', id])
+    expect([unasked.status, unasked.stderr]).toEqual([2, expect.stringContaining('pass --yes')])
+    expect((await plenum([...UNDO, 'forget', id, '--dry-run', '--trust'])).stderr).toContain('would permanently delete')
     expect(await records()).toHaveLength(1)
-    const forgotten = await plenum(['--undo', '--forget', id, '--yes'])
+    const forgotten = await plenum([...UNDO, 'forget', id, '--yes'])
     expect(forgotten.status, forgotten.stderr).toBe(0)
     expect(await records()).toEqual([])
-    const unknown = await plenum(['--undo', '--forget', id, '--yes'])
+    const unknown = await plenum([...UNDO, 'forget', id, '--yes'])
     expect([unknown.status, unknown.stderr]).toEqual([1, expect.stringContaining(`undo record ${id} not found`)])
+  })
+
+  it('warns about an option that only the parent command has', async () => {
+    const { status, stderr } = await plenum([...UNDO, 'list', '--restored'])
+    expect([status, stderr]).toEqual([
+      0,
+      expect.stringContaining('--restored has no effect on `plenum import undo list`'),
+    ])
   })
 
   it('refuses options that do not belong together', async () => {

@@ -31,8 +31,10 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-function plenum(dsn: string, ...args: string[]): Promise<Ran> {
-  return runPlenum(['import', 'airflow-db', '--dsn', dsn, ...args], {
+const plenum = (dsn: string, ...args: string[]) => importWith('airflow-db', '--dsn', dsn, ...args)
+
+function importWith(...args: string[]): Promise<Ran> {
+  return runPlenum(['import', ...args], {
     cwd: hub,
     env: { HOME: work, XDG_CONFIG_HOME: join(work, 'config'), VAULT_TOKEN: server.rootToken.reveal() },
   })
@@ -49,11 +51,10 @@ it('each gets back its own rows', async () => {
     expect(ran.status, `${ran.stdout}${ran.stderr}`).toBe(0)
     return ran
   }
-  for (const dsn of [one, two]) {
-    await well(plenum(dsn, '--project', 'trading', '--yes'))
-    await well(plenum(dsn, '--project', 'trading', '--finish=remove', '--yes'))
-    expect(await rowsOf(dsn)).toEqual([])
-  }
+  for (const dsn of [one, two]) await well(plenum(dsn, '--project', 'trading', '--yes'))
+  await well(plenum(one, '--project', 'trading', '--finish=remove', '--yes'))
+  await well(importWith('finish', 'airflow-db', '--dsn', two, '--project', 'trading', '--remove', '--yes'))
+  expect([await rowsOf(one), await rowsOf(two)]).toEqual([[], []])
 
   const listed = await well(plenum(one, '--undo', '--list', '--json'))
   const { records } = JSON.parse(listed.stdout) as { records: { id: string; database: string }[] }
@@ -61,7 +62,7 @@ it('each gets back its own rows', async () => {
   expect(records.map(({ database }) => database)).toEqual(labels)
 
   // The newest record is that of the second database.
-  const wrong = await plenum(one, '--undo', records[0]?.id ?? '', '--yes')
+  const wrong = await importWith('undo', records[0]?.id ?? '', '--dsn', one, '--yes')
   expect([wrong.status, wrong.stderr]).toEqual([1, expect.stringContaining('finish-other-database')])
   expect(wrong.stderr).toContain(`from ${labels[0]}, not from ${labels[1]}`)
   expect([await rowsOf(one), await rowsOf(two)]).toEqual([[], []])
@@ -74,6 +75,6 @@ it('each gets back its own rows', async () => {
   // The second database has moved to another file since.
   const moved = await wasmPlace.make(createTables('sqlite', '3.3'))
   expect((await plenum(moved, '--undo', '--yes')).stderr).toContain('--restored')
-  await well(plenum(moved, '--undo', '--restored', '--yes'))
+  await well(importWith('undo', '--dsn', moved, '--restored', '--yes'))
   expect(await rowsOf(moved)).toEqual(whole)
 })

@@ -77,7 +77,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     await Promise.all(both.map((sync) => sync.until(isStop)))
     expect(await values()).toEqual(asBefore())
     expect(await hub.versions('variable:new')).toEqual([])
-    const told = await operator('--status', '--listen', url)
+    const told = await operator('status', '--listen', url)
     expect(told.status).toBe(1)
     expect(told.out).toMatch(
       /^failing: .*\n.*the rows of 7 of 7 synced entries are missing; nothing was written to Vault\n/,
@@ -118,13 +118,13 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect((await hub.once(airflow, ...answer)).status).toBe(0)
     expect(await values()).toEqual(KEYS.map(() => undefined))
 
-    const foreseen = await operator('--undelete', '--dry-run', '--trust')
+    const foreseen = await operator('undelete', '--dry-run', '--trust')
     expect([foreseen.status, foreseen.out.split('\n').length - 1]).toEqual([0, 7])
     expect(foreseen.errors).toContain('would restore 7 entries that sync deleted at ')
     expect(await operator('--undelete')).toMatchObject({ status: 2, errors: expect.stringContaining('pass --yes') })
     expect(await values()).toEqual(KEYS.map(() => undefined))
 
-    const back = await operator('--undelete', '--yes', '--json')
+    const back = await operator('undelete', '--yes', '--json')
     expect(back.status, back.errors).toBe(0)
     expect(JSON.parse(back.out)).toMatchObject({ isDone: true, objects: { length: 7 }, passes: [{ objects: 7 }] })
     expect(await values()).toEqual(asBefore())
@@ -163,7 +163,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
 
   it('the trigger reports a mass deletion at once, and nothing is deleted', async ({ skip }) => {
     skip(engine !== 'postgres', 'only PostgreSQL has the trigger')
-    await airflow.run((await hub.plenum(['sync', '--print-trigger'])).out)
+    await airflow.run((await hub.plenum(['sync', 'trigger'])).out)
     const sync = hub.start(airflow, '--interval', '1h')
     await sync.untilSaid(/; watching for changes, /)
     await airflow.run('DELETE FROM variable')

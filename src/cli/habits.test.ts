@@ -1,0 +1,82 @@
+/** The conventions that all commands share. */
+import { expect, it } from 'vitest'
+import * as COMMANDS from './commands.ts'
+import { optionsOf } from './parameters.ts'
+import { buildProgram } from './program.ts'
+
+const newProgram = () => buildProgram([], process, () => undefined)
+
+function runnable(specs, words = '') {
+  return specs.flatMap((spec) => {
+    const name = `${words}${spec.name}`
+    return [...(spec.run === undefined ? [] : [{ ...spec, name }]), ...runnable(spec.commands ?? [], `${name} `)]
+  })
+}
+
+const ALL = runnable(Object.values(COMMANDS))
+
+const READ_ONLY = [
+  'access',
+  'admin',
+  'backup list',
+  'ci plan',
+  'cluster check',
+  'cluster status',
+  'compare',
+  'credentials',
+  'history',
+  'import undo list',
+  'list',
+  'people',
+  'people list',
+  'plan',
+  'server status',
+  'show',
+  'status',
+  'sync status',
+  'sync trigger',
+  'test',
+  'trust list',
+  'uses',
+  'verify',
+  'whoami',
+  'why',
+]
+const RUNS_A_PROGRAM = ['exec', 'run', 'server', 'server test', 'ui']
+const OWN_SESSION = ['cluster login', 'cluster logout', 'login', 'logout']
+
+it('has --dry-run on every command that changes something', () => {
+  const lacking = ALL.filter(({ name, options = {} }) => !('--dry-run' in options) && !name.startsWith('import check'))
+  expect(lacking.map(({ name }) => name).toSorted()).toEqual(
+    [...READ_ONLY, ...RUNS_A_PROGRAM, ...OWN_SESSION].toSorted(),
+  )
+})
+
+it('rejects --dry-run on a subcommand that would ignore it', async () => {
+  const parsed = (await newProgram()).parseAsync(['sync', 'trigger', '--dry-run'], { from: 'user' })
+  await expect(parsed).rejects.toThrow('`plenum sync trigger` does not support --dry-run')
+})
+
+it('has no other word than --overwrite for overwriting', () => {
+  const visible = ALL.flatMap(({ name, options }) =>
+    optionsOf(options).flatMap(({ hidden, long }) => (hidden ? [] : `${name} ${long}`)),
+  )
+  // `cluster renew --force` renews certificates early. It overwrites nothing that a normal renewal would keep.
+  expect(visible.filter((one) => /--(?:force|replace|reconfigure)/.test(one))).toEqual(['cluster renew --force'])
+})
+
+it.each([
+  ['backup restore', '--replace', 'overwrite'],
+  ['backup', '--replace-role', 'overwriteRole'],
+  ['rotate', '--replace-role', 'overwriteRole'],
+  ['monitor config', '--force', 'overwrite'],
+  ['airflow config', '--reconfigure', 'overwrite'],
+  ['import env-file', '--check', 'check'],
+  ['sync', '--print-trigger', 'printTrigger'],
+])('still accepts %s %s, but hides it from help', async (words, flag, name) => {
+  let command = await newProgram()
+  for (const word of words.split(' ')) command = command.commands.find((one) => one.name() === word)
+  command.parseOptions([flag])
+  expect(command.opts()[name]).toBe(true)
+  expect(command.helpInformation()).not.toContain(flag)
+})
