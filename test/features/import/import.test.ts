@@ -56,10 +56,10 @@ describe('a hub before Plenum', () => {
     expect(readdirSync(hub)).not.toContain('plenum.yaml')
   })
 
-  it('is not changed without a question; where nobody can answer, the message says to add --yes', async () => {
+  it('is not changed without a question; where nobody can answer, the message says to pass --yes', async () => {
     const ran = await plenum(...folder)
     expect(ran.status).toBe(2)
-    expect(ran.stderr).toContain('add --yes')
+    expect(ran.stderr).toContain('pass --yes')
   })
 
   it('comes in by one call, and every object is proved', async () => {
