@@ -124,7 +124,7 @@ describe('a hub before Plenum', () => {
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
 
     const ran = await plenum(...folder, '--finish', '--yes')
-    expect(ran.stderr).toMatch(/cleaned up: /)
+    expect(ran.stderr).toMatch(/cleaned up: .*\n.*`plenum import undo \S+ --folder \.`/)
     // The order gateway reads its keys from the environment, as before.
     const ofGateway = ['exk-example-9f3a77d21c', 'correct horse # example', 'gws-example-0c44a1be93']
     for (const secret of SECRETS)

@@ -53,7 +53,10 @@ it('each gets back its own rows', async () => {
   }
   for (const dsn of [one, two]) await well(plenum(dsn, '--project', 'trading', '--yes'))
   await well(plenum(one, '--project', 'trading', '--finish=remove', '--yes'))
-  await well(importWith('finish', 'airflow-db', '--dsn', two, '--project', 'trading', '--remove', '--yes'))
+  const finished = await well(
+    importWith('finish', 'airflow-db', '--dsn', two, '--project', 'trading', '--remove', '--yes'),
+  )
+  expect(finished.stderr).toMatch(/`plenum import undo \S+ --dsn URL`/)
   expect([await rowsOf(one), await rowsOf(two)]).toEqual([[], []])
 
   const listed = await well(plenum(one, '--undo', '--list', '--json'))

@@ -2,6 +2,7 @@
  * Implements `plenum import finish`, which removes imported values from their source. First shows what would
  * change, without secret values, and asks for confirmation.
  */
+import { shellQuote } from '../../../airflow/index.ts'
 import type { FinishOutcome, FinishPlan, UndoIndex } from '../../../sources/clean-up/index.ts'
 import { cleanUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from '../clean-up.ts'
 import type { ImportOptions, ImportSource } from '../options.ts'
@@ -20,6 +21,7 @@ export async function finishCommand(
   screen: Screen,
   paths: readonly string[],
 ): Promise<number> {
+  const flags = databaseFlagsOf(source, paths, options)
   return interruptible(async (signal) => {
     const first = await openImport(source, paths, options, screen, signal)
     reportSelection(first, options, screen)
@@ -28,26 +30,39 @@ export async function finishCommand(
       source,
       paths,
       options,
-      tell: (event) => reportCleanUpEvent(event, screen),
+      tell: (event) => reportCleanUpEvent(event, flags, screen),
       approve: (question) => confirmOrFail(confirmationText(question), options, screen),
       observer: screen,
       signal,
     })
-    if (isApproved && plan !== undefined) return conclude(plan, continued, outcome, screen)
+    if (isApproved && plan !== undefined) return conclude(plan, continued, outcome, flags, screen)
     screen.say('nothing was changed')
     if (plan !== undefined) screen.document(finishDocument(plan, continued, undefined))
     return options.dryRun === true ? 0 : 1
   })
 }
 
-function reportCleanUpEvent(event: CleanUpEvent, screen: Screen): void {
+/** Returns the options with which `import undo` finds the same database. A URL is omitted, as it may have a password. */
+function databaseFlagsOf(source: ImportSource, [folder = '.']: readonly string[], options: ImportOptions): string[] {
+  const { dsn, writeDsn, airflowHome, schema, processEnv = {} } = options
+  const flag = (name: string, value: string | undefined) => (value === undefined ? [] : `${name} ${shellQuote(value)}`)
+  return [
+    flag('--folder', source === 'folder' ? folder : undefined),
+    flag('--airflow-home', airflowHome),
+    flag('--dsn', dsn === processEnv['PLENUM_IMPORT_DSN'] ? undefined : 'URL'),
+    flag('--write-dsn', writeDsn === processEnv['PLENUM_IMPORT_WRITE_DSN'] ? undefined : 'URL'),
+    flag('--schema', schema),
+  ].flat()
+}
+
+function reportCleanUpEvent(event: CleanUpEvent, flags: readonly string[], screen: Screen): void {
   switch (event.kind) {
     case 'interrupted':
       if (event.isOwn) screen.say(`an earlier clean-up was interrupted: ${extentOf(event.index)}`)
       else warnAboutOtherCleanUp(event.index, screen)
       return
     case 'continued':
-      reportFinishOutcome(event.outcome, screen)
+      reportFinishOutcome(event.outcome, flags, screen)
       return
     case 'planned':
       reportFinishPlan(event.plan, screen)
@@ -80,9 +95,10 @@ function conclude(
   plan: FinishPlan,
   continued: readonly FinishOutcome[],
   outcome: FinishOutcome | undefined,
+  flags: readonly string[],
   screen: Screen,
 ): number {
-  if (outcome !== undefined) reportFinishOutcome(outcome, screen)
+  if (outcome !== undefined) reportFinishOutcome(outcome, flags, screen)
   else if (continued.length === 0) screen.say(plan.byHand.length > 0 ? 'nothing was removed' : 'nothing to clean up')
   screen.document(finishDocument(plan, continued, outcome))
   return isCleanedUp({ plan, continued, outcome, isApproved: true }) ? 0 : 1
