@@ -1,4 +1,4 @@
-/** Runs the examples of docs/clients.md, exactly as the page has them, against the example hub. */
+/** Runs the examples of docs/reference/library.md, exactly as the page has them, against the example hub. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,7 +7,8 @@ import { startTestServer, type TestServer } from '../../src/testing/index.ts'
 import { run } from '../airflow/airflow.helper.ts'
 import { CACHE, PREPARE, type Prepared, shell } from './programs.helper.ts'
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/clients.md'), 'utf8')
+const reference = readFileSync(join(import.meta.dirname, '../../docs/reference/library.md'), 'utf8')
+const page = reference.split(/^## /m).find((section) => section.startsWith('Third-party clients')) ?? ''
 
 interface Example {
   /** The language that the code block of the page is marked with. */
@@ -41,7 +42,7 @@ afterAll(async () => {
   for (const made of [folder, home]) rmSync(made, { recursive: true, force: true })
 })
 
-describe('docs/clients.md', () => {
+describe('docs/reference/library.md', () => {
   it.for(EXAMPLES)('the example in $language', { timeout: 400_000 }, async (example, context) => {
     const blocks = [...page.matchAll(new RegExp(`^\`\`\`${example.language}\n([^]*?)^\`\`\`$`, 'gm'))]
     expect(blocks).toHaveLength(1)

@@ -86,8 +86,8 @@ describe('the package', () => {
     expect(ran.stdout.trim(), ran.stderr).toBe('["function",true,"object",true]')
   })
 
-  it('runs the example of docs/clients.md as plain JavaScript, and it has types', async () => {
-    const page = readFileSync(join(root, 'docs/clients.md'), 'utf8')
+  it('runs the example of docs/reference/library.md as plain JavaScript, and it has types', async () => {
+    const page = readFileSync(join(root, 'docs/reference/library.md'), 'utf8')
     const example = /^```js plenum\n([^]*?)^```$/m.exec(page)?.[1] ?? ''
     const folder = join(project, 'client')
     mkdirSync(folder)
@@ -107,8 +107,9 @@ describe('the package', () => {
     expect(secret.kind === 'found' && secret.data.reveal()).toEqual(JSON.parse(stdout))
   })
 
-  it('runs the examples of docs/testing.md, and they have its types', () => {
-    const page = readFileSync(join(root, 'docs/testing.md'), 'utf8')
+  it('runs the test server examples in the docs, and they have its types', () => {
+    const pages = ['docs/guides/testing.md', 'docs/reference/library.md']
+    const page = pages.map((name) => readFileSync(join(root, name), 'utf8')).join('\n')
     const examples = [...page.matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code = '']) => code)
     expect(examples.length).toBeGreaterThan(5)
     const folder = join(project, 'page')

@@ -1,4 +1,4 @@
-/** `plenum exec`, `plenum env` and `openSecrets` on the example hub, and everything that docs/services.md shows. */
+/** `plenum exec`, `plenum env` and `openSecrets` on the example hub, and the examples in docs/guides/services.md. */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import {
@@ -44,7 +44,7 @@ let target: Target
 
 const store = (path: string, data: object) => target.request('POST', `secret/data/projects/${path}`, { body: { data } })
 const blocks = (language: string) =>
-  [...readFileSync(join(root, 'docs/services.md'), 'utf8').matchAll(/```(\w+)\n([^`]+)```/g)]
+  [...readFileSync(join(root, 'docs/guides/services.md'), 'utf8').matchAll(/```(\w+)\n([^`]+)```/g)]
     .flatMap(([, name, code]) => (name === language ? [code] : []))
     .join('')
 
