@@ -78,7 +78,7 @@ function byHandText({ where, ids, text }: ManualStep): string {
 
 /** `databaseFlags` are the options that `import undo` needs to find the database again. */
 export function reportFinishOutcome(outcome: FinishOutcome, databaseFlags: readonly string[], screen: Screen): void {
-  const undo = ['plenum import undo', outcome.id, ...(outcome.rows.length > 0 ? databaseFlags : [])].join(' ')
+  const undo = ['plenum import undo', outcome.id, ...databaseFlags].join(' ')
   screen.say(`cleaned up: ${extentOf(outcome) || 'nothing was left to remove'}`)
   screen.say(`to undo the clean-up, run \`${undo}\` (the undo record is stored in Vault)`)
   for (const { where, text } of outcome.left) screen.sayAlways(`x ${where}: ${text}`)
