@@ -1,5 +1,5 @@
 /**
- * Types the commands of docs/get-started.md into a terminal, in an empty folder, with real Airflow and PostgreSQL.
+ * Types the commands of docs/start/quickstart.md into a terminal, in an empty folder, with real Airflow and PostgreSQL.
  * Only its first section, which installs the programs, is left out.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -16,7 +16,7 @@ import { AIRFLOW_LINES, pythonOf } from './airflow.helper.ts'
 const root = join(import.meta.dirname, '../..')
 /** Names the `plenum` of an installed package. Default: the link that `npm link` makes. */
 const PLENUM = process.env['PLENUM_TEST_INSTALLED'] ?? join(root, 'bin/plenum.js')
-const page = readFileSync(join(root, 'docs/get-started.md'), 'utf8')
+const page = readFileSync(join(root, 'docs/start/quickstart.md'), 'utf8')
 const blocks = [...page.slice(page.indexOf('## 2.')).matchAll(/```(\w+)\n([^]*?)```/g)]
 const COMMANDS = blocks.flatMap(([, language, text]) => (language === 'sh' ? text.trim().split('\n') : []))
 const [, , DAG] = blocks.find(([, language]) => language === 'python')
