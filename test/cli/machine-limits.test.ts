@@ -55,7 +55,7 @@ describe('what the user may not do', () => {
         chownSync(join(hub, 'plenum.yaml'), 0, 0)
         chmodSync(join(hub, 'plenum.yaml'), 0o600)
       },
-      message: /cannot read .*plenum\.yaml: EACCES.*\n +check the file's owner/,
+      message: /cannot read .*plenum\.yaml: EACCES.*\n +check the path's owner/,
     },
     {
       name: 'use a .plenum of somebody else',

@@ -86,7 +86,7 @@ describe('a store whose server does not run', () => {
       stderr: '',
     })
     // Prints the result, not what would be brought in.
-    const arrived = '1 of 1 object arrives as the source has it, field by field\n'
+    const arrived = '1 of 1 entry read back from Vault, identical to the source\n'
     expect(await look('--check')).toEqual({ status: 0, stdout: '', stderr: arrived })
     const after = filesOf(place)
     const changed = [...after].flatMap(([path, text]) => (before.get(path) === text ? [] : [path]))

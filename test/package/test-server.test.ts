@@ -151,7 +151,13 @@ describe('a hub in a test server', () => {
     const env = { BROKER_HOST: 'x', BROKER_PORT: '1', TOKEN: 'x', EXCHANGE_KEY: 'x' }
     const refusal: unknown = await startTestServer({ hub: HUB, missing: 'error' }).catch((error: unknown) => error)
     expect(refusal).toMatchObject({ code: 'hub-unresolved' })
-    for (const name of ['BROKER_HOST', 'BROKER_PORT', 'password: the file', 'TOKEN', 'EXCHANGE_KEY'])
+    for (const name of [
+      'BROKER_HOST',
+      'BROKER_PORT',
+      'password: cannot read the referenced file',
+      'TOKEN',
+      'EXCHANGE_KEY',
+    ])
       expect(String(refusal)).toContain(name)
     await expect(
       startTestServer({ hub: HUB, missing: 'error', env, files: { 'broker.key': 'x' } }),

@@ -112,19 +112,13 @@ export function seconds(ms: number): string {
 
 /** Formats an event as one line of JSON, for `--json`. `now` is in Unix ms. */
 export function eventJson(event: SyncEvent, now: number): string {
-  const head = { formatVersion: FORMAT_VERSION, at: new Date(now).toISOString() }
+  const line = (fields: object): string =>
+    JSON.stringify({ at: new Date(now).toISOString(), ...fields, formatVersion: FORMAT_VERSION })
   if (event.kind === 'pass') {
     // Only the number of findings is included, because each finding was already emitted as its own event.
     const { kind, looked, findings } = event.result
-    return JSON.stringify({
-      ...head,
-      event: 'pass',
-      kind,
-      looked,
-      findings: findings?.length,
-      durationMs: event.durationMs,
-    })
+    return line({ event: 'pass', kind, looked, findings: findings?.length, durationMs: event.durationMs })
   }
   const { kind, ...rest } = event
-  return JSON.stringify({ ...head, event: kind, ...rest })
+  return line({ event: kind, ...rest })
 }

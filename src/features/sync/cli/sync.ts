@@ -49,7 +49,7 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
     for (const { code, message, hint } of problems) screen.fail(message, hint, code)
     const errors = problems.map((problem) => ({ ...problem, hint: problem.hint && screen.calls(problem.hint) }))
     screen.io.stdout.write(
-      `${printableJson(JSON.stringify({ formatVersion: FORMAT_VERSION, at: new Date().toISOString(), event: 'failed', errors }))}\n`,
+      `${printableJson(JSON.stringify({ at: new Date().toISOString(), event: 'failed', errors, formatVersion: FORMAT_VERSION }))}\n`,
     )
     return status
   }
