@@ -165,9 +165,9 @@ export function hubNameOf(folder: string): string {
  * Returns the hub from an earlier import.
  * @throws {CommandError} if plenum.yaml does not exist yet.
  */
-export function requireImported({ current, found }: ImportHub, option: 'check' | 'finish' | 'undo'): OpenHub {
+export function requireImported({ current, found }: ImportHub): OpenHub {
   if (current !== undefined) return current
   throw new CommandError('hub-not-found', `${shown(found.file)} not found: nothing has been imported yet`, {
-    hint: `run the import without --${option} first`,
+    hint: 'run `plenum import` first',
   })
 }

@@ -54,7 +54,7 @@ export interface CleanUpCall extends Omit<CleanUpOptions, 'options'> {
 export async function cleanUpSource({ options, ...asked }: CleanUpCall): Promise<CleanedUp> {
   const whole = withDefaults(options)
   const opened = await openImport(asked.source, asked.paths, whole, asked.observer, asked.signal)
-  return cleanUp(requireImported(opened.hub, 'finish'), opened, { ...asked, options: whole })
+  return cleanUp(requireImported(opened.hub), opened, { ...asked, options: whole })
 }
 
 function withDefaults(options: ImportCall['options']): ImportOptions {

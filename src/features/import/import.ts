@@ -101,7 +101,7 @@ export async function checkImport(
   { hub: into, selection: { entries } }: OpenedImport,
   { port, kubectl, observer, signal }: Pick<ImportRunOptions, 'port' | 'kubectl' | 'observer' | 'signal'>,
 ): Promise<ImportOutcome> {
-  requireImported(into, 'check')
+  requireImported(into)
   // Treat all entries as declared, because the check compares values in Vault whether or not plenum.yaml declares them.
   const { hub } = into.declaring(entries)
   const proof = await withVault({

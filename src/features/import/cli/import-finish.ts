@@ -25,7 +25,7 @@ export async function finishCommand(
   return interruptible(async (signal) => {
     const first = await openImport(source, paths, options, screen, signal)
     reportSelection(first, options, screen)
-    const current = requireImported(first.hub, 'finish')
+    const current = requireImported(first.hub)
     const { plan, continued, outcome, isApproved } = await cleanUp(current, first, {
       source,
       paths,

@@ -17,7 +17,7 @@ import { plural } from '../../../base/text/plural.ts'
 type RecordFlags = HubOptions & Pick<SourceOptions, 'port' | 'dryRun' | 'yes'>
 
 function openImportedHub(options: RecordFlags, screen: Screen): OpenHub {
-  return requireImported(openImportHub(options, screen, []), 'undo')
+  return requireImported(openImportHub(options, screen, []))
 }
 
 export async function listCommand(options: RecordFlags, screen: Screen): Promise<number> {
