@@ -61,6 +61,11 @@ export const SERVICE_OPTION = {
   choices: ['systemd'],
 } as const
 
+/** The `--dry-run` option for commands that change nothing except with `--schedule`. */
+export const SERVICE_DRY_RUN = {
+  '--dry-run': { help: 'with --schedule: show what would be written without writing it', needs: 'schedule' },
+} as const
+
 const OWN_FLAG = /^--(?:(?:overwrite|replace)-role|dry-run)$/
 const OWN_OPTION = /^--(?:schedule|every|image|namespace)$/
 

@@ -6,6 +6,7 @@ import type { Hub } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import type { OperationOptions } from './observer.ts'
 import type { OpenHub } from './open-hub.ts'
+import type { PreviewOptions } from './preview.ts'
 import { withVault } from './with-vault.ts'
 
 export type PeopleOptions = OperationOptions
@@ -50,10 +51,15 @@ export function atVault<T>(
 export async function executeAccessSteps(
   { client }: AtVault,
   all: readonly AccessStep[],
-  { approve }: AccessOptions,
+  { approve, preview }: AccessOptions & PreviewOptions,
 ): Promise<AccessChanged> {
   const steps = all.flatMap(({ says }) => says)
   if (steps.length === 0) return { outcome: 'unchanged', steps }
+  if (preview !== undefined) {
+    // An indented line continues the change before it.
+    for (const change of steps.join('\n').split(/\n(?! )/)) preview(change)
+    return { outcome: 'declined', steps }
+  }
   if (!(await approve(steps, client.address))) return { outcome: 'declined', steps }
   for (const step of all) if (step.says.length > 0) await step.take()
   return { outcome: 'changed', steps }

@@ -11,7 +11,8 @@ import { openAuditLogs } from '../../core/audit-log/find.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
 import { readGranted } from './granted.ts'
@@ -19,7 +20,7 @@ import { type LastReview, readLastReview, recordReview } from './last-review.ts'
 import { isoSecond } from '../../base/text/time.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
-export interface ReviewOptions extends EntryOptions {
+export interface ReviewOptions extends EntryOptions, PreviewOptions {
   /** Unix milliseconds. Default: 90 days ago. */
   readonly since?: number | undefined
   /** How long, in milliseconds, a node may log nothing before that counts as a gap. */
@@ -39,7 +40,7 @@ export async function reviewAccess(
 ): Promise<AccessReview & { readonly folder: string }> {
   const { hub, environment } = open
   const until = Date.now()
-  const { since = until - QUARTER, maxSilence, observer, signal } = options
+  const { since = until - QUARTER, maxSilence, observer, signal, preview } = options
   if (since >= until) throw usageError('--since must be in the past', 'pass a duration such as 90d, or a past date')
   const { logs, writers } = await openAuditLogs(open, options.auditLog, signal)
   if (logs.length === 0)
@@ -80,9 +81,14 @@ export async function reviewAccess(
     ...surveyed,
   }
 
-  if (options.out === undefined) prepareRunFolder(open.run)
   const name = `${hub.name}-${environment}-${new Date(until).toISOString().replaceAll(/[-:]/g, '')}`
   const folder = resolve(options.out ?? join(open.run.path, 'reviews'), name)
+  if (preview !== undefined) {
+    for (const file of Object.keys(reportFiles(review))) preview(`write ${shown(join(folder, file))}`)
+    preview(`record the review in the Vault of environment ${environment}`)
+    return { ...review, folder }
+  }
+  if (options.out === undefined) prepareRunFolder(open.run)
   makePrivateFolder(folder)
   for (const [file, text] of Object.entries(reportFiles(review))) writePrivateFile(join(folder, file), text)
 

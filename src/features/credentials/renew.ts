@@ -4,7 +4,7 @@
  * renewed.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { accessOf, readersOf, TIMER } from '../../hub/index.ts'
+import { accessOf, isReader, readersOf, TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
 import { deliverPageLogin } from '../../core/credentials/page-login.ts'
 import { writeAirflowFiles } from '../../core/credentials/airflow-files.ts'
@@ -53,12 +53,13 @@ function manualRenewalHint({ target, run, environment }: OpenHub): string {
 
 /** @throws {CommandError | VaultError} */
 export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions): Promise<RenewedCredentials> {
-  const { observer, signal, roles = [], now = Date.now() } = options
+  const { observer, signal, roles = [], now = Date.now(), preview } = options
   return withVault({
     hub,
     observer,
     signal,
     as: 'renew',
+    readOnly: preview !== undefined,
     async work(endpoint, client) {
       await lookupSelf(client, signal).catch((cause: unknown) => explainRefusal(hub, cause))
       const result: Record<'issued' | 'kept' | 'denied', string[]> = { issued: [], kept: [], denied: [] }
@@ -85,7 +86,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           deny(`cannot issue new credentials for ${role}, because it is revoked`, hint, 'revocation-in-force')
           continue
         }
-        if (info !== undefined)
+        if (info !== undefined && preview === undefined)
           changeRecord(files, ({ replaced }) => ({
             clusterId,
             expiresAt: info.expiresAt,
@@ -94,7 +95,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
         const fresh =
           isDue(holding, options, now) &&
           (await unlessDenied(() =>
-            issueOne({ name }, files, { client, hub, endpoint, clusterId, now, signal }, info?.accessor),
+            issueOne({ name }, files, { client, hub, endpoint, clusterId, now, signal, preview }, info?.accessor),
           ))
         if (fresh === 'hidden') {
           const hint = credential.state === 'valid' ? AS_OPERATOR : manualRenewalHint(hub)
@@ -105,11 +106,17 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           deny(`cannot issue a new secret ID for ${role} while it is revoked`, 'lift the revocation first')
           continue
         }
-        if (declared !== undefined && isUndelivered(holding))
-          writeAirflowFiles(hub, declared, await airflowEndpoint(hub, endpoint), readCredentials(files))
-        if (declared?.purpose.kind === 'page')
-          for (const reader of readersOf(accessOf(hub.hub, hub.target))) deliverPageLogin(hub, reader)
-        if (info !== undefined && !fresh) settled.push(holding)
+        const isPage = declared?.purpose.kind === 'page'
+        if (preview === undefined) {
+          if (declared !== undefined && isUndelivered(holding))
+            writeAirflowFiles(hub, declared, await airflowEndpoint(hub, endpoint), readCredentials(files))
+          if (isPage) for (const reader of readersOf(accessOf(hub.hub, hub.target))) deliverPageLogin(hub, reader)
+        } else if (isUndelivered(holding) || (fresh && declared !== undefined && isReader(declared.purpose)))
+          preview(`update Airflow's settings in ${shown(folder)}`)
+        else if (isPage && fresh)
+          preview(`copy the new secret ID of ${role} to the credential folder of Airflow's API server`)
+        // Settings that are only now being written cannot have been loaded by a client yet.
+        if (info !== undefined && !fresh && !(preview !== undefined && isUndelivered(holding))) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
           justReplaced.push({ role, why: 'running clients still use it' })
         result[fresh ? 'issued' : 'kept'].push(role)

@@ -10,7 +10,9 @@ import { unlessDenied } from '../../core/apply/index.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { describeIssuer } from '../../core/credentials/issuer.ts'
 import { revokeTokensOf, type HubSecretId, listHubSecretIds } from '../../core/credentials/secret-ids.ts'
+import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../core/runtime/steps.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { AUTH_MOUNT, isConfined } from '../../hub/index.ts'
@@ -36,7 +38,7 @@ export interface SecretIdChoice {
 export async function retireSecretIds(
   hub: OpenHub,
   choice: SecretIdChoice,
-  options: CredentialOptions & Pick<AccessOptions, 'approve'>,
+  options: CredentialOptions & PreviewOptions & Pick<AccessOptions, 'approve'>,
 ): Promise<AccessChanged> {
   const { observer, signal } = options
   if ((choice.accessors?.[0] ?? choice.issuer ?? choice.machine) === undefined)
@@ -45,6 +47,7 @@ export async function retireSecretIds(
     hub,
     observer,
     signal,
+    readOnly: options.preview !== undefined,
     async work(endpoint, client) {
       const at = { ...hub, client, observer, signal }
       const { secretIds, hidden } = await listHubSecretIds(at)
@@ -112,7 +115,9 @@ export async function retireSecretIds(
         { endpoint, client, signal },
         chosen.map(({ name }) => name),
       )
-      return executeAccessSteps(at, [{ says: [...says, ...risk], take }], options)
+      if (options.preview === undefined) says.push(...risk)
+      else if (risk.length > 0) warn(observer, risk.join('\n'))
+      return executeAccessSteps(at, [{ says, take }], options)
     },
   })
 }

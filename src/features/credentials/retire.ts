@@ -15,6 +15,7 @@ import { describeIssuer, issuerIn } from '../../core/credentials/issuer.ts'
 import { servicesOf, warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../core/runtime/steps.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { auditLogGap, processGap } from './evidence.ts'
@@ -32,7 +33,7 @@ import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
 import { readUses, type Uses } from './uses.ts'
 import { isoMinute } from '../../base/text/time.ts'
 
-export interface EvidenceOptions extends CredentialOptions {
+export interface EvidenceOptions extends CredentialOptions, PreviewOptions {
   /** The PIDs to search for Airflow processes. Default: all processes on this machine. */
   readonly pids?: readonly number[] | undefined
 }
@@ -54,7 +55,7 @@ export async function retireOnEvidence(
   holdings: readonly Holding[],
   options: EvidenceOptions,
 ): Promise<Retirement> {
-  const { pids, signal } = options
+  const { pids, preview } = options
   const result: Retirement = { retired: [], waiting: [] }
   let uses: Uses | undefined
   const reasonToKeep = async ({ name: role, declared, files, info: current }: Holding, old: SecretIdInfo) => {
@@ -72,7 +73,7 @@ export async function retireOnEvidence(
   }
   for (const holding of holdings.filter(hasOtherReaders)) {
     const { role } = holding.credential
-    const replaced = await unlessDenied(() => replacedOf(client, holding, signal))
+    const replaced = await unlessDenied(() => replacedOf(client, holding, options))
     if (replaced === 'hidden') {
       result.waiting.push({ role, why: 'this token is not allowed to revoke it' })
       continue
@@ -80,8 +81,10 @@ export async function retireOnEvidence(
     const reasons = new Set<string | undefined>()
     for (const old of replaced) {
       const reason = await reasonToKeep(holding, old)
-      if (reason === undefined) await destroy(hub, client, [{ holding, old }], options)
       reasons.add(reason)
+      if (reason !== undefined) continue
+      if (preview === undefined) await destroy(hub, client, [{ holding, old }], options)
+      else preview(`permanently revoke the old secret ID of ${role} (issued ${isoMinute(old.createdAt)})`)
     }
     for (const why of reasons)
       if (why === undefined) result.retired.push(role)
@@ -102,13 +105,14 @@ export function hasOtherReaders({ declared, credential }: Holding): boolean {
 export function retireCredentials(
   hub: OpenHub,
   roles: readonly string[],
-  options: CredentialOptions & Pick<AccessOptions, 'approve'>,
+  options: CredentialOptions & PreviewOptions & Pick<AccessOptions, 'approve'>,
 ): Promise<AccessChanged> {
   const { observer, signal } = options
   return withVault({
     hub,
     observer,
     signal,
+    readOnly: options.preview !== undefined,
     async work(endpoint, client) {
       const says: string[] = []
       const retiring: Replaced[] = []
@@ -116,7 +120,7 @@ export function retireCredentials(
       const holdings = selectHoldings(await readHoldings(hub, endpoint, client, options), roles)
       for (const holding of holdings) {
         const { role } = holding.credential
-        for (const old of await replacedOf(client, holding, signal)) {
+        for (const old of await replacedOf(client, holding, options)) {
           if (holding.info === undefined || isUndelivered(holding))
             throw new CommandError(
               'credentials-ending',
@@ -139,12 +143,12 @@ export function retireCredentials(
           )
         }
       }
-      says.push(
-        ...(await lockoutRisk(
-          { endpoint, client, signal },
-          retiring.map(({ holding }) => holding.name),
-        )),
+      const risk = await lockoutRisk(
+        { endpoint, client, signal },
+        retiring.map(({ holding }) => holding.name),
       )
+      if (options.preview === undefined) says.push(...risk)
+      else if (risk.length > 0) warn(observer, risk.join('\n'))
       warnOfManagedChanges(hub, observer)
       const take = () => destroy(hub, client, retiring, options)
       const done = await executeAccessSteps({ hub: hub.hub, client, observer, signal }, [{ says, take }], options)
@@ -182,7 +186,11 @@ async function warnOfOthers(
 }
 
 /** Returns the replaced secret IDs that still work, and removes the others from the local record. */
-async function replacedOf(client: VaultClient, holding: Holding, signal: AbortSignal): Promise<SecretIdInfo[]> {
+async function replacedOf(
+  client: VaultClient,
+  holding: Holding,
+  { signal, preview }: EvidenceOptions,
+): Promise<SecretIdInfo[]> {
   const { name, files, info } = holding
   // After an interrupted renewal, the record may list the current secret ID as replaced, so exclude it.
   const recorded = readRecord(files).replaced.filter(({ accessor }) => accessor !== info?.accessor)
@@ -190,7 +198,7 @@ async function replacedOf(client: VaultClient, holding: Holding, signal: AbortSi
   const alive = await listSecretIds(client, AUTH_MOUNT, name, signal)
   return recorded.flatMap(({ accessor }) => {
     const found = alive.find((one) => one.accessor === accessor)
-    if (found === undefined) forget(holding, accessor)
+    if (found === undefined && preview === undefined) forget(holding, accessor)
     return found ?? []
   })
 }

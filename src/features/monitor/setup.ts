@@ -1,13 +1,14 @@
 /** Prepares monitoring: the monitor's role in Vault, and the files for Prometheus, Alertmanager and Grafana. */
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { dashboardText, isMailAddress, type Mail, routesText, rulesText } from './model/files.ts'
 import { readIfExists } from '../../core/cluster/folder.ts'
 import { setUpTimerLogin } from '../../core/credentials/timer-login.ts'
-import { type EntryOptions, inSession } from '../../core/entries/find.ts'
+import { type EntryOptions, inChangeSession } from '../../core/entries/find.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { monitorRole } from '../../core/credentials/timer-roles.ts'
 
@@ -16,15 +17,18 @@ import { monitorRole } from '../../core/credentials/timer-roles.ts'
  * works.
  * @throws {CommandError | VaultError}
  */
-export function setUpMonitor(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
+export function setUpMonitor(
+  open: OpenHub,
+  options: EntryOptions & PreviewOptions,
+): Promise<{ role: string; folder: string }> {
   const role = monitorRole(open)
-  return inSession(open, options, 'change', async (session) => ({
+  return inChangeSession(open, options, async (session) => ({
     role: role.name,
     folder: await setUpTimerLogin(open, role, session),
   }))
 }
 
-export interface MonitoringFilesOptions extends Mail {
+export interface MonitoringFilesOptions extends Mail, PreviewOptions {
   /** Default: `monitoring/<environment>` in the hub's folder. */
   readonly out?: string | undefined
   /** The URL where users can read docs/alerts.md. */
@@ -52,10 +56,16 @@ export function writeMonitoringFiles({ hub, environment }: OpenHub, options: Mon
       `this command would overwrite ${differing.map(({ path }) => shown(path)).join(' and ')}`,
       'pass --overwrite to replace them, saving each previous version as .old',
     )
-  mkdirSync(out, { recursive: true })
-  // Make the `.old` copies private, because a user may have added the mail server's password to a file.
-  for (const { path, old } of differing) writePublicFile(`${path}.old`, old, 0o600)
-  for (const { path, text } of files) writePublicFile(path, text)
+  const { preview } = options
+  if (preview === undefined) {
+    mkdirSync(out, { recursive: true })
+    // Make the `.old` copies private, because a user may have added the mail server's password to a file.
+    for (const { path, old } of differing) writePublicFile(`${path}.old`, old, 0o600)
+    for (const { path, text } of files) writePublicFile(path, text)
+  } else {
+    for (const { path } of differing) preview(`overwrite ${shown(path)} and save its contents to ${shown(path)}.old`)
+    for (const { path } of files) if (!existsSync(path)) preview(`write ${shown(path)}`)
+  }
   for (const { name, owner } of hub.projects)
     if (!isMailAddress(owner))
       warn(

@@ -5,11 +5,12 @@
 import { shellQuote } from '../../airflow/index.ts'
 import { isConfined, withoutDenials } from '../../hub/index.ts'
 import { readUserPolicies, serverTime } from '../../vault/index.ts'
-import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
+import { type EntryOptions, inChangeSession, inSession, type Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../core/runtime/steps.ts'
 import { monitorRole, rotateRole, timerRoles } from '../../core/credentials/timer-roles.ts'
 import { readAdministrators } from '../../core/people/administrators.ts'
@@ -35,7 +36,7 @@ export interface Revocation {
   readonly isPending?: true
 }
 
-export interface LiftOptions extends Omit<AccessOptions, 'url'> {
+export interface LiftOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
   /** Lifts the revocation even if stolen tokens may still be valid, which makes them work again. Default false. */
   readonly atOnce?: boolean | undefined
 }
@@ -86,7 +87,7 @@ function revocationsIn(policies: Policies): Revocation[] {
 
 /** @throws {CommandError | VaultError} */
 export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions): Promise<Lifted> {
-  return inSession(hub, options, 'change', async (session) => {
+  return inChangeSession(hub, options, async (session) => {
     const policies = await readHubPolicies(session)
     const found = (await withPending(session, revocationsIn(policies))).filter(({ of }) => isCalled(session, of, name))
     requireUnambiguous(found.map(({ of }) => of))
@@ -130,8 +131,13 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
         denying,
         platforms.map(({ policy }) => policy),
       )
+      options.preview?.(
+        `print a script for Vault's administrator that removes the denial of ${of} from ${revocation.policies.join(', ')}`,
+      )
       return { ...(await executeAccessSteps(session, [withdraw], options)), next, commands }
     }
+    const danger = risk === undefined ? [] : [`DANGER: ${risk.text}`]
+    if (options.preview !== undefined) for (const text of danger) warn(session.observer, text)
     const steps = [
       {
         says: platforms.map(
@@ -146,7 +152,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
             false,
           )),
       },
-      { says: risk === undefined ? [] : [`DANGER: ${risk.text}`], take: async () => undefined },
+      { says: options.preview === undefined ? danger : [], take: async () => undefined },
       ...revocation.policies.map((policy) => ({
         says: [`remove the denial of ${of} from policy ${policy}`],
         take: () => editPolicy(session, policy, (text) => withoutDenials(text, of)),

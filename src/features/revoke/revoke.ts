@@ -15,6 +15,7 @@ import { inSession, type Session } from '../../core/entries/find.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { AccessOptions } from '../../core/runtime/steps.ts'
 import { revokeLoginCredentials, revokeTokensWithPolicies, pathsToRevokeLogin } from './revoke-logins.ts'
 import { type RevocationStart, isInPlace, revocationScript } from './for-administrator.ts'
@@ -27,7 +28,7 @@ import { isUser, type Login } from './subject.ts'
 import { fieldsWithRevokedValues, rememberValues } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
 
-export interface RevokeOptions extends Omit<AccessOptions, 'url'> {
+export interface RevokeOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
   /** Performs a dry run, with no changes and no confirmation prompt. Default false. */
   readonly isDrill?: boolean | undefined
   /** Reports reads since this time, in Unix ms. Defaults to one week ago. */
@@ -64,6 +65,8 @@ export interface Revoked extends BlockResult, ReadsFound {
 
 export const VALUES_NOT_RECORDED =
   'this token is not allowed to record the revoked values, so only the version history prevents `plenum apply` from writing them again'
+const LEFT_TO_ADMINISTRATOR =
+  'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
 const WEEK_MS = 7 * 86_400_000
 /**
  * Converts a drill's duration into an estimate for a real run, which adds about one write per read, each taking about
@@ -78,14 +81,23 @@ const MARGIN_MS = 60_000
  * @throws {CommandError | VaultError}
  */
 export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
-  const { isDrill = false, since = Date.now() - WEEK_MS, auditLogs = [], observer } = options
+  const { since = Date.now() - WEEK_MS, auditLogs = [], observer, preview } = options
+  const isDrill = options.isDrill === true || preview !== undefined
   if (since > Date.now())
     throw usageError('--since must not be in the future', 'specify a duration such as 7d, or a past date')
   // Reject a mistyped log path before anything is changed.
   if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
-  const done = await inSession(hub, options, isDrill ? 'look' : 'change', async (session) => {
+  const purpose = options.isDrill === true ? 'look' : 'change'
+  const done = await inSession(hub, { ...options, isDryRun: isDrill }, purpose, async (session) => {
     const scope = await readScope(session, name, auditLogs)
-    const steps = stepsOf(session, scope)
+    const isLeft = scope.needsAdministrator && !scope.denials.every((one) => isInPlace(scope, one))
+    const changes = stepsOf(session, scope)
+    const steps = [...(isLeft ? [LEFT_TO_ADMINISTRATOR] : []), ...changes]
+    if (preview !== undefined) {
+      if (isLeft)
+        preview("destroy secret IDs only, and print a script for Vault's administrator, which the other steps require")
+      for (const change of changes) preview(change)
+    }
     for (const gap of scope.gaps) warn(observer, gap)
     if (!isDrill && !(await options.approve(steps, session.client.address))) return undefined
     const began = performance.now()
@@ -217,13 +229,7 @@ export function blockingStepsOf({ hub }: Session, { denials, logins, administrat
 function stepsOf(session: Session, scope: Scope): string[] {
   const { reach } = scope
   const rotating = reach.filter(rotatesAutomatically)
-  const isLeft = scope.needsAdministrator && !scope.denials.every((one) => isInPlace(scope, one))
   return [
-    ...(isLeft
-      ? [
-          'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:',
-        ]
-      : []),
     ...blockingStepsOf(session, scope),
     ...(rotating.length === 0
       ? []

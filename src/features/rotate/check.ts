@@ -3,10 +3,11 @@
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { declaredEntry, type Entry, isLive } from '../../core/entries/entry.ts'
-import { type EntryOptions, findEntry, inSession, nameOf, type Session } from '../../core/entries/find.ts'
+import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { type EntryOptions, findEntry, inChangeSession, nameOf, type Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { type DeclaredEntry, readLoginMark, type RotationRule } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { Journal } from './journal.ts'
@@ -17,7 +18,7 @@ import type { LoginCheck } from './outcome.ts'
 import { publishRotations } from './publish.ts'
 import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
 
-export interface CheckOptions extends EntryOptions {
+export interface CheckOptions extends EntryOptions, PreviewOptions {
   /** The entries to check, each as an id or as `kind:id`. Defaults to every entry with a rotation rule. */
   readonly names?: readonly string[] | undefined
   /** For entries with `by: hand`: the user confirms that they tested the value and that it works. */
@@ -26,7 +27,7 @@ export interface CheckOptions extends EntryOptions {
 
 /** @throws {CommandError | VaultError} */
 export function checkRotations(hub: OpenHub, options: CheckOptions): Promise<LoginCheck[]> {
-  return inSession(hub, options, 'change', (session) => checkRotatedEntries(session, options))
+  return inChangeSession(hub, options, (session) => checkRotatedEntries(session, options))
 }
 
 interface CheckRunOptions extends Pick<CheckOptions, 'names' | 'tested'> {
@@ -38,7 +39,10 @@ interface CheckRunOptions extends Pick<CheckOptions, 'names' | 'tested'> {
  * Tests the selected entries. An entry that cannot be tested does not stop the others.
  * @throws {CommandError} if a named entry has no rotation rule
  */
-export async function checkRotatedEntries(session: Session, how: CheckRunOptions = {}): Promise<LoginCheck[]> {
+export async function checkRotatedEntries(
+  session: Session & PreviewOptions,
+  how: CheckRunOptions = {},
+): Promise<LoginCheck[]> {
   const checks: LoginCheck[] = []
   const entries = await selectRotatedEntries(session, how.names)
   for (const { declared, rule } of entries) {
@@ -78,7 +82,7 @@ type Result = Pick<LoginCheck, 'status' | 'cause' | 'reason' | 'fix'>
 const WORKS: Result = { status: 'works', cause: null, reason: null, fix: null }
 
 async function checkOne(
-  session: Session,
+  session: Session & PreviewOptions,
   declared: DeclaredEntry,
   { by }: RotationRule,
   { tested = false, isRoutine = false }: CheckRunOptions,
@@ -92,6 +96,14 @@ async function checkOne(
   const before = loginStateOf(entry, subject.rule, null)
   if (isRoutine && mayLockAccount({ by, login: before }))
     return { status: 'stale', cause: null, reason: NOT_REPEATED, fix: staleFix(name, subject.rule) }
+  if (session.preview !== undefined) {
+    session.preview(
+      by === 'hand'
+        ? `record that ${titleOf(entry)} works`
+        : `test ${titleOf(entry)} at its provider and record the result`,
+    )
+    return { status: 'untested', cause: null, reason: null, fix: null }
+  }
   let result: Result
   try {
     const expiry = await testAtProvider(session, subject, !isRoutine || before === 'stale' || before === 'untested')

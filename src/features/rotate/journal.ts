@@ -100,10 +100,15 @@ export class Journal {
     return this.#record
   }
 
-  /** Runs `work` while holding the rotation's lock. Fails if the record has changed since it was read. */
-  async holding<T>(work: () => Promise<T>): Promise<T> {
+  /** @throws {CommandError} if another process holds the rotation's lock */
+  requireUnlocked(): void {
     const { holder } = this.#record
     if (holder !== null && isHolderActive(holder)) throw this.#busy(`process ${holder.pid} on ${visible(holder.host)}`)
+  }
+
+  /** Runs `work` while holding the rotation's lock. Fails if the record has changed since it was read. */
+  async holding<T>(work: () => Promise<T>): Promise<T> {
+    this.requireUnlocked()
     running.add(this.#run)
     try {
       await this.save({})

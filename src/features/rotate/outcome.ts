@@ -3,6 +3,7 @@ import type { LoginState, RotationRule } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { Kind } from '../../core/entries/entry.ts'
 import type { EntryOptions } from '../../core/entries/find.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { Stage } from './model/record.ts'
 
 export interface Rotation {
@@ -42,7 +43,7 @@ export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | '
   readonly fix: string | null
 }
 
-export interface RotateOptions extends EntryOptions {
+export interface RotateOptions extends EntryOptions, PreviewOptions {
   /** Asks for approval before anything is changed. If omitted, the rotation is approved. */
   readonly approve?: ((rotation: Rotation, rule: RotationRule | undefined) => Promise<boolean>) | undefined
   /** Retires the old value this long after the new value was written to Vault, even if it is still in use. */

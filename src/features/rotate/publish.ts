@@ -9,6 +9,7 @@ import type { IndexedEntry, IndexedRotation, RotationState } from '../../hub/ent
 import { type DeclaredEntry, type RotationRule, vaultNameOf } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { Journal } from './journal.ts'
 import { rotationOf } from './list.ts'
 import { NEVER_ROTATED, type RotationRecord } from './model/record.ts'
@@ -50,10 +51,13 @@ function stateOf(entry: Entry, rule: RotationRule, record: RotationRecord, check
  * Updates the index rows of the given entries that have a rotation rule. Only existing indexes that the token can write
  * are updated. Never throws.
  */
-export async function publishRotations(session: Session, entries: readonly DeclaredEntry[]): Promise<void> {
+export async function publishRotations(
+  session: Session & PreviewOptions,
+  entries: readonly DeclaredEntry[],
+): Promise<void> {
   const ruled = entries.filter(({ rotate }) => rotate !== undefined)
   const byIndex = groupBy(ruled, ({ project }) => vaultNameOf(session.hub, project))
-  if (byIndex.size === 0 || session.signal.aborted) return
+  if (byIndex.size === 0 || session.signal.aborted || session.preview !== undefined) return
   await orWarn(session, 'the rotation status', async () => {
     for (const name of await mayPublish(session, [...byIndex.keys()]))
       await unlessDenied(async () =>

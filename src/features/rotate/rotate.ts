@@ -1,13 +1,15 @@
 /** Rotates one entry or all entries that are due, and resumes or abandons unfinished rotations. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { titleOf } from '../../core/entries/entry.ts'
-import { findEntry, inSession, nameOf, parseName, type Session } from '../../core/entries/find.ts'
+import { findEntry, inChangeSession, nameOf, parseName, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { usesOwnRole } from '../../core/runtime/connect.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
+import type { RotationRule } from '../../hub/index.ts'
 import { CRON_JOB_VARIABLE } from '../../hub/job-account.ts'
 import { VaultError } from '../../vault/index.ts'
 import { outdatedRules } from './applied-rules.ts'
@@ -30,13 +32,17 @@ const DECLINED: RotationHalt = { status: 'declined', notes: [] }
 
 /** Resumes the entry's unfinished rotation, or starts a new one. @throws {CommandError | VaultError} */
 export function rotateEntry(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
-  return inSession(hub, options, 'change', (session) =>
+  return inChangeSession(hub, options, (session) =>
     withPublishedState(session, name, () => rotateIn(session, name, options)),
   )
 }
 
 /** Runs `work` and then publishes the rotation's state to the index, even if the rotation failed. */
-async function withPublishedState(session: Session, name: string, work: () => Promise<Rotated>): Promise<Rotated> {
+async function withPublishedState(
+  session: Session & PreviewOptions,
+  name: string,
+  work: () => Promise<Rotated>,
+): Promise<Rotated> {
   const { kind, id } = parseName(name)
   const named = session.hub.entries.filter((one) => one.id === id && one.kind === (kind ?? one.kind))
   let isReachable = true
@@ -52,14 +58,15 @@ async function withPublishedState(session: Session, name: string, work: () => Pr
 
 function rotateIn(session: Session, name: string, options: RotateOptions): Promise<Rotated> {
   return withRotation(session, name, async (subject, journal) => {
-    const { begin, retired, approve } = options
+    const { begin, retired, approve, preview } = options
     const rotation = rotationOf(subject.entry, subject.rule, journal.record)
     const isOpen = rotation.stage !== null
     if (!isOpen && (retired === true || (begin === 'due' && !rotation.isDue))) return UNCHANGED
     if (!isOpen && begin === 'due' && subject.rule.admin === undefined && mayLockAccount(rotation)) return UNCHANGED
     await requireChangeable(session, subject.entry)
-    if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
     const stages = new Stages(session, subject, journal, options)
+    if (preview !== undefined) return (await stages.preview(preview)) ?? DECLINED
+    if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
     if (isOpen) {
       const halt = await waitIfRequested(await stages.resume(), stages, options)
       if (halt.status !== 'rotated' || begin !== 'anew') return halt
@@ -85,7 +92,7 @@ export interface RotatedDue {
  * others.
  */
 export function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
-  return inSession(hub, options, 'change', (session) => rotateDueIn(session, options), 'rotate')
+  return inChangeSession(hub, options, (session) => rotateDueIn(session, options), 'rotate')
 }
 
 const OUTDATED_POLICY = 'run `plenum apply` as the operator to give the rotation timer access to entries with new rules'
@@ -100,7 +107,7 @@ async function deniedTimerHint(session: Session, entry: Pick<Rotation, 'kind' | 
   return (await Journal.peek(session, entry)) === undefined ? REVOKED : OUTDATED_POLICY
 }
 
-async function rotateDueIn(session: Session, options: RotateOptions): Promise<RotatedDue> {
+async function rotateDueIn(session: Session & PreviewOptions, options: RotateOptions): Promise<RotatedDue> {
   const isTimer = usesOwnRole(session, 'rotate', session.endpoint)
   const rotations: Rotated[] = []
   const toTest: string[] = []
@@ -137,15 +144,31 @@ async function rotateDueIn(session: Session, options: RotateOptions): Promise<Ro
  * @throws {CommandError | VaultError}
  */
 export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
-  return inSession(hub, options, 'change', (session) =>
+  return inChangeSession(hub, options, (session) =>
     withPublishedState(session, name, () => abandonIn(session, name, options)),
   )
 }
 
+/** Asks for approval to abandon a rotation. In a preview, reports the change and returns false. */
+async function mayAbandon(
+  journal: Journal,
+  rotation: Rotation,
+  rule: RotationRule | undefined,
+  { approve, preview }: RotateOptions,
+): Promise<boolean> {
+  if (preview === undefined) return (await approve?.(rotation, rule)) !== false
+  journal.requireUnlocked()
+  const isTested = rule !== undefined && rule.by !== 'hand' && rule.by !== 'generate'
+  preview(
+    `abandon the rotation of ${titleOf(rotation)} at stage ${rotation.stage}${isTested ? ', if its provider accepts the current value' : ''}`,
+  )
+  return false
+}
+
 /** Abandons a rotation whose rule was removed. The value is not tested, because that requires a rule. */
-async function abandonOrphan(session: Session, orphan: Rotation, { approve }: RotateOptions): Promise<Rotated> {
+async function abandonOrphan(session: Session, orphan: Rotation, options: RotateOptions): Promise<Rotated> {
   const journal = await Journal.read(session, orphan)
-  if ((await approve?.(orphan, undefined)) === false) return { ...orphan, ...DECLINED }
+  if (!(await mayAbandon(journal, orphan, undefined, options))) return { ...orphan, ...DECLINED }
   await journal.holding(() => journal.save({ open: null }))
   return { ...orphan, stage: null, isStopped: false, ...ABANDONED }
 }
@@ -159,7 +182,7 @@ async function abandonIn(session: Session, name: string, options: RotateOptions)
   return withRotation(session, name, async (subject, journal) => {
     const { entry, rule } = subject
     if (journal.record.open === null) return UNCHANGED
-    if ((await options.approve?.(rotationOf(entry, rule, journal.record), rule)) === false) return DECLINED
+    if (!(await mayAbandon(journal, rotationOf(entry, rule, journal.record), rule, options))) return DECLINED
     await journal.holding(async () => {
       await testAtProvider(session, subject)
       if (rule.by !== 'hand') await recordLogin(session, entry, 'works')

@@ -14,6 +14,7 @@ import { titleOf, versionOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
+import type { Preview } from '../../core/runtime/preview.ts'
 import { isHolderActive, type Journal } from './journal.ts'
 import { recordLogin } from './login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
@@ -52,12 +53,56 @@ export class Stages {
     this.#options = options
   }
 
-  async begin(): Promise<RotationHalt> {
+  /**
+   * Runs the checks of `begin` or `resume` and reports what would follow them. Returns the reason if an unfinished
+   * rotation cannot continue yet.
+   */
+  async preview(report: Preview): Promise<RotationHalt | undefined> {
+    const { open } = this.#journal.record
+    const { entry, rule } = this.#subject
+    if (open === null) {
+      const { old, login, notes } = await this.#prepare()
+      this.#journal.requireUnlocked()
+      for (const note of notes) warn(this.#session.observer, note)
+      const field = `${visible(rule.field)} of ${titleOf(entry)}`
+      if (rule.by === 'hand') report(`ask for the new ${field} and write it to Vault`)
+      else if (rule.by === 'generate') report(`generate a new ${field} and write it to Vault`)
+      else {
+        const user = login === '' ? '' : ` for user ${visible(login)}`
+        report(`generate a new ${field}, set it${user} (by: ${rule.by}), test it and write it to Vault`)
+        report(
+          isInPlace({ old, next: { ...old, login } })
+            ? `invalidate the old ${field} immediately, so a task that has just read it would fail to log in`
+            : `retire the old ${field} ${this.#options.afterMs === undefined ? 'once no client uses it' : 'no later than --after allows, even if it is still in use'}`,
+        )
+      }
+      return undefined
+    }
+    if (open.stage === 'wait') {
+      const halt = await this.#wait(open)
+      if (halt !== undefined && !(halt.status === 'waiting' && this.#options.wait === true)) return halt
+      if (halt !== undefined) report(`wait to retire the old value of ${titleOf(entry)}: ${halt.notes.join('; ')}`)
+    } else await this.#readState(open, this.#session)
+    this.#journal.requireUnlocked()
+    report(
+      open.stage === 'wait' || open.stage === 'retire'
+        ? `retire the old value of ${titleOf(entry)} and finish its rotation`
+        : `resume the rotation of ${titleOf(entry)} at stage ${open.stage}`,
+    )
+    return undefined
+  }
+
+  /** Checks that a new rotation can succeed, and chooses the user that gets the new value. */
+  async #prepare() {
     const subject = await this.#readAgain()
-    const { current: old } = subject
     const rotator = await rotatorOf(this.#session, subject)
     const shared = await requireOwnUser(this.#session, subject, this.#options.revokedProject)
     const { login, notes = [], policy } = await this.#check(subject, rotator)
+    return { old: subject.current, login, notes: [...notes, ...shared], policy }
+  }
+
+  async begin(): Promise<RotationHalt> {
+    const { old, login, notes, policy } = await this.#prepare()
     const value = await this.#newValue(policy)
     if (value === undefined) return this.#needsManualStep('create a new value at the provider, then enter it with', '')
     if (value.reveal() === '' || isSame(value, old.value))
@@ -73,7 +118,7 @@ export class Stages {
       })
       await this.#work()
     })
-    for (const note of [...notes, ...shared]) this.#caveats.add(note)
+    for (const note of notes) this.#caveats.add(note)
     return this.resume()
   }
 
@@ -186,7 +231,8 @@ export class Stages {
    * rejected the value.
    */
   async #failStale(session: Session, { entry }: Subject, error: unknown): Promise<never> {
-    if (error instanceof RejectedError) await recordLogin(session, entry, 'stale')
+    if (error instanceof RejectedError && this.#options.preview === undefined)
+      await recordLogin(session, entry, 'stale')
     throw error
   }
 
@@ -194,7 +240,7 @@ export class Stages {
     const { subject, change } = await this.#readState(open, this.#session)
     const { by, graceMs } = subject.rule
     const confirmed = versionOf(subject.entry)
-    if (confirmed !== (open.confirmed ?? open.written[0]?.version))
+    if (confirmed !== (open.confirmed ?? open.written[0]?.version) && this.#options.preview === undefined)
       await this.#journal.holding(() => this.#journal.save({ open: { ...open, confirmed } }))
     if (by === 'hand' && this.#options.retired === true) return undefined
     const sessions = async () => (await rotatorOf(this.#session, subject)).sessions?.(change.old) ?? 0

@@ -9,6 +9,7 @@ import { changePerson, requireRecentReview, reviewAccess, type ReviewOptions, sh
 import { writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
+import { changesOf } from '../../support/preview.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
@@ -295,4 +296,13 @@ it.each(['false', 'true'])("reads the server's own log with log_raw=%s, and pass
     { reads: 0, denied: 1 },
   ])
   for (const secret of [CANARY, token]) expect(JSON.stringify([records, done]) + reportOf(done)).not.toContain(secret)
+})
+
+it('writes no report, record or timer in a dry run', async () => {
+  const log = join(hub.folder, 'preview.log')
+  writeFileSync(log, traffic())
+  const words = `access review --audit-log ${log}`
+  expect(await changesOf(hub, words)).toMatch(/^write \S+\/reviews\/.*\nrecord the review/s)
+  expect(await changesOf(hub, `${words} --out ${hub.folder}/out`)).toMatch(/^write \S+\/out\//)
+  expect(await changesOf(hub, `${words} --schedule kubernetes --image plenum:1`)).toMatch(/^write \S+\.yaml$/)
 })

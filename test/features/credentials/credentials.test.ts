@@ -19,6 +19,7 @@ import { warnOfExpiringCredentials } from '../../../src/core/credentials/expiry-
 import { generateSecretId } from '../../../src/vault/index.ts'
 import { hubFolder } from '../../airflow/hub.helper.ts'
 import { tokenOf } from '../../support/people.helper.ts'
+import { changesOf } from '../../support/preview.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
@@ -56,6 +57,18 @@ it('renews what is due or old, and nothing else', async () => {
   expect(await issued({ roles: ['sync'], olderThan: DAY })).toEqual([])
   expect(await issued({ roles: ['sync'], olderThan: DAY, now: onDay(2) })).toEqual(['sync'])
   await expect(issued({ roles: ['../sync'] })).rejects.toMatchObject({ code: 'credentials-missing', status: 2 })
+})
+
+it('lists the secret IDs to issue and to revoke in a dry run', async () => {
+  const hub = await newHub()
+  expect(await changesOf(hub, 'credentials renew')).toBe('')
+  expect(await changesOf(hub, 'credentials renew airflow')).toMatch(/^issue a secret ID .*\nupdate Airflow's settings/)
+  expect(await changesOf(hub, 'credentials renew --schedule kubernetes --image plenum:1')).toMatch(/^write \S+yaml$/)
+  expect(await changesOf(hub, 'credentials retire airflow')).toBe('')
+  await renewCredentials(hub.open(), { ...how, roles: ['airflow'] })
+  expect(await changesOf(hub, 'credentials retire airflow')).toMatch(/^permanently revoke the old secret ID of airflow/)
+  expect(await changesOf(hub, `credentials retire ci --machine ${hostname()}`)).toMatch(/^permanently revoke .* of ci/)
+  expect(await states(hub)).toEqual(['replaced', 'valid'])
 })
 
 it("keeps the old one through a year of silence, ends it on a yes, and spares another machine's", async () => {

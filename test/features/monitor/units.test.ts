@@ -111,6 +111,33 @@ it('writes no unit for a monitor that could not log in, or that runs once', asyn
   expect(existsSync(join(hub, 'schedule'))).toBe(false)
 })
 
+it('lists the files and the role in a dry run, and creates none of them', async () => {
+  const run = (...args: string[]) => runPlenum([...args, '--dry-run'], { cwd: hub, env })
+  const files = () => readdirSync(work, { recursive: true })
+  await run('monitor', 'setup', '--trust')
+  const before = files()
+  const expectPreview = async (pattern: RegExp, ...args: string[]) =>
+    expect(await run(...args)).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(pattern),
+      stderr: expect.stringMatching(/nothing was changed\n$/),
+    })
+  await expectPreview(/would create role \S+-monitor\nwould issue a secret ID/, 'monitor', 'setup')
+  await expectPreview(/^would write monitoring\/dev\/rules.yml/, 'monitor', 'config', '--mail-to', 'ops@example.com')
+  await expectPreview(/folder .*cache\n.*plenum-agent-/s, 'agent', '--store', 'cache', '--schedule', 'systemd')
+  await expectPreview(/^would write schedule\/plenum-sync-/, 'sync', ...tables.options, '--schedule', 'systemd')
+  expect(await run('monitor', '--schedule', 'systemd')).toMatchObject({ status: 1 })
+  for (const command of ['agent', 'monitor'])
+    expect(await run(command)).toMatchObject({ status: 2, stderr: expect.stringContaining('requires --schedule') })
+  expect(files()).toEqual(before)
+  await expectPreview(/would create policy/, 'monitor', 'setup')
+
+  await runPlenum(['monitor', 'setup'], { cwd: hub, env })
+  expect(await run('monitor', 'setup')).toMatchObject({ status: 0, stdout: '' })
+  await expectPreview(/^would write schedule\/plenum-monitor-/, 'monitor', '--schedule', 'systemd')
+  expect(existsSync(join(hub, 'schedule'))).toBe(false)
+})
+
 it('runs every check of the monitor with nothing to write to', async (context) => {
   await runPlenum(['monitor', 'setup'], { cwd: hub, env })
   const listen = await freePort()

@@ -23,6 +23,7 @@ import {
 } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
+import { changesOf } from '../../support/preview.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
@@ -68,6 +69,12 @@ it('changes nothing in a drill, without a yes, or where it refuses', async () =>
   await expect(revoking('trading')).rejects.toMatchObject({ hint: 'specify project:trading or variable:trading' })
   await hub.write('variables/trading/project:trading', { value: 'in the way' })
   expect(await revoking('project:trading', { isDrill: true })).toMatchObject({ of: 'project:trading' })
+})
+
+it('lists the steps of a revocation and of lifting it in a dry run', async () => {
+  expect(await changesOf(hub, 'revoke trading')).toContain('deny all access for team-trading')
+  await revoking('trading')
+  expect(await changesOf(hub, 'revoke trading --lift --at-once')).toMatch(/^remove the denial of project:trading from/)
 })
 
 it('shuts a project out, batch tokens too, until it is safe to lift', async () => {

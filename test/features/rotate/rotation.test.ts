@@ -8,6 +8,7 @@ import { abandonRotation, importSource, listRotations, rotateDue, sensitive } fr
 import { VaultClient } from '../../../src/vault/index.ts'
 import { CANARY } from '../../support/entries.helper.ts'
 import { accepts, connect, FIRST, type Provider, RotatingHub, startProvider } from '../../support/rotation.helper.ts'
+import { changesOf } from '../../support/preview.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
 import { embeddedOnly, isEmbeddedRun } from '../../support/target.helper.ts'
 
@@ -168,6 +169,25 @@ it('gives a command only a value that Vault keeps from all but the operator', as
   expect(await hub.rotate('key', NOW)).toMatchObject(ROTATED)
   expect([await hub.reveal('key', 'value'), hub.text('retire')]).toEqual([next, FIRST])
   expect(hub.text('calls')).toBe('set key \ntest key \ntest key \nretire key \n')
+})
+
+it('previews each stage of a rotation in a dry run, without running the command', async () => {
+  const hub = (await withKey(COMMAND)).put('provider.sh', 'cat >> "$1"; test ! -e broken').put('broken', '')
+  expect(await changesOf(hub, 'rotate key')).toContain('retire the old value of variable key once no client uses it')
+  await expect(hub.rotate('key')).rejects.toMatchObject({ code: 'rotation-provider' })
+  expect(await changesOf(hub, 'rotate key')).toBe('resume the rotation of variable key at stage set')
+  rmSync(join(hub.folder, 'broken'))
+  await hub.rotate('key')
+  expect(await changesOf(hub, 'rotate key')).toBe('')
+  expect(await changesOf(hub, 'rotate key --wait')).toContain('wait to retire the old value of variable key: the grace')
+  expect(await changesOf(hub, 'rotate key --after 0s')).toMatch(/^retire the old value of variable key/)
+  expect(await changesOf(hub, 'rotate key --abandon')).toMatch(/^abandon the rotation of variable key at stage wait/)
+})
+
+it('asks for no value in a dry run of a manual rotation', async () => {
+  const hub = await withKey({ by: 'hand' })
+  expect(await changesOf(hub, 'rotate key')).toMatch(/^ask for the new value of variable key/)
+  expect(await changesOf(hub, 'rotate key --check --tested')).toBe('record that variable key works')
 })
 
 it('also replaces the value of an open rotation when it begins anew', async () => {

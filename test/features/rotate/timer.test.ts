@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, assert, beforeAll, expect, it } from 'vitest'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { accepts, FIRST, type Provider, RotatingHub, startProvider } from '../../support/rotation.helper.ts'
+import { changesOf } from '../../support/preview.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
@@ -49,6 +50,21 @@ it('writes no timer that cannot log in', async () => {
       stderr: expect.stringContaining('was not written, because it would not be able to log in to dev'),
     })
   expect(existsSync(join(hub.folder, 'schedule'))).toBe(false)
+})
+
+it("lists the timer's role, credentials and files in a dry run", async () => {
+  expect(await changesOf(hub, SCHEDULE)).toMatch(
+    /^create policy \S+-rotate\ncreate role \S+-rotate\nissue a secret ID .*\nwrite \S+\.service\nwrite \S+\.timer$/,
+  )
+  expect(await changesOf(hub, 'rotate --due --schedule kubernetes --image plenum:1')).toMatch(/write \S+\.yaml$/)
+})
+
+it('lists the rotations and tests in a dry run, and leaves the password valid', async () => {
+  expect(await changesOf(hub, 'rotate db')).toMatch(/^generate a new password of connection db, set it for user solo/)
+  expect(await changesOf(hub, 'rotate --due')).toMatch(/invalidate the old password .*\ntest connection db/)
+  expect(await changesOf(hub, 'rotate --check')).toBe('test connection db at its provider and record the result')
+  expect(await changesOf(hub, 'rotate')).toBe('')
+  expect(await accepts(provider, { login: 'solo', password: FIRST })).toBe(true)
 })
 
 it('rotates with nothing but its own credentials', async () => {

@@ -4,6 +4,7 @@ import { ENTRY_PERMISSIONS, ROLE_OF } from '../../../core/access/permissions.ts'
 import { requireRecentReview, reviewAccess } from '../review.ts'
 import { showAccess } from '../show.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
+import { startDryRun } from '../../../terminal/dry-run.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { keepHeapSmall } from '../../../terminal/heap.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -12,6 +13,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import type { ReviewFlags } from './options.ts'
 import { isoSecond } from '../../../base/text/time.ts'
+
+const GAPS = 'the audit logs do not cover the whole period, so no grant can be reported as unused'
 
 export async function access(options: GlobalOptions, screen: Screen, wanted: string | undefined): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -55,21 +58,29 @@ export async function review(flags: ReviewFlags, screen: Screen): Promise<number
         }
     return writeSchedule(job, flags, screen)
   }
+  const dryRun = startDryRun(flags, screen)
   if (flags.check) {
     const last = await interruptible((signal) => requireRecentReview(hub, { observer: screen, signal }))
     const gaps = last.isCovered ? '' : ' (its audit logs had gaps)'
     screen.print(
       `the last access review was at ${isoSecond(last.at)}${gaps}; the next is due at ${isoSecond(last.dueAt)}`,
     )
+    if (dryRun !== undefined) return dryRun.conclude(last)
     screen.document(last)
     return 0
   }
   keepHeapSmall()
-  const done = await interruptible((signal) => reviewAccess(hub, { ...flags, observer: screen, signal }))
+  const done = await interruptible((signal) =>
+    reviewAccess(hub, { ...flags, observer: screen, signal, preview: dryRun?.preview }),
+  )
   const having = (verdict: string) => done.grants.filter((one) => one.verdict === verdict)
   print(grantRows([...having('unused'), ...having('unproven')]), screen)
   const counts = ['used', 'kept', 'unproven', 'unused'].map((verdict) => `${having(verdict).length} ${verdict}`)
   screen.say(`${done.requests} requests since ${isoSecond(done.since)}; grants: ${counts.join(', ')}`)
+  if (dryRun !== undefined) {
+    if (done.gaps.length > 0) screen.warn(GAPS, done.gaps.join('\n'), 'access-log-gaps')
+    return dryRun.conclude(done)
+  }
   screen.say(`report written to ${shown(done.folder)}`)
   if (done.readsLeftOut > 0)
     screen.warn(
@@ -79,11 +90,7 @@ export async function review(flags: ReviewFlags, screen: Screen): Promise<number
   screen.document(done)
   if (done.gaps.length === 0) return 0
   const hint = 'add the missing log files, shorten the period with --since, or allow idle periods with --max-silence'
-  screen.fail(
-    'the audit logs do not cover the whole period, so no grant can be reported as unused',
-    [...done.gaps, hint].join('\n'),
-    'access-log-gaps',
-  )
+  screen.fail(GAPS, [...done.gaps, hint].join('\n'), 'access-log-gaps')
   return 1
 }
 

@@ -7,7 +7,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 export async function agent(
-  options: AgentStartOptions & GlobalOptions & { readonly schedule?: string },
+  options: AgentStartOptions & GlobalOptions & { readonly schedule?: string; readonly dryRun?: boolean },
   screen: Screen,
 ): Promise<number> {
   if (options.schedule !== undefined) return writeService(undefined, prepareAgentService(options), options, screen)

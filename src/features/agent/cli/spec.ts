@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander'
 import { parsePort } from '../../../terminal/arguments.ts'
 import { defineCommand } from '../../../terminal/command.ts'
-import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
+import { SERVICE_DRY_RUN, SERVICE_OPTION } from '../../../terminal/schedule.ts'
 
 function parseMode(text: string): number {
   if (/^0?[0-7]{3}$/.test(text)) return Number.parseInt(text, 8)
@@ -27,6 +27,7 @@ export const AGENT_COMMAND = defineCommand({
     '--socket-mode <mode>': { help: 'file permissions of the socket (default: 600)', parse: parseMode },
     '--store <folder>': 'folder for the encrypted cache (default: the credential folder)',
     '--schedule <by>': SERVICE_OPTION,
+    ...SERVICE_DRY_RUN,
   },
   examples: ['plenum agent', 'plenum agent --credentials /etc/trading --socket /run/trading/vault.sock'],
   run: async (options, screen) => (await import('./agent.ts')).agent(options, screen),

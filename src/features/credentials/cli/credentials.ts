@@ -7,6 +7,7 @@ import { retireCredentials } from '../retire.ts'
 import { retireSecretIds } from '../retire-chosen.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { credentialsText, printRenewal } from './output.ts'
+import { startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { hardenedLogin, RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -65,9 +66,15 @@ export async function renew(options: RenewFlags, screen: Screen, roles: readonly
       screen,
     )
   const hub = openHub(options, screen, 'unchecked')
+  const dryRun = startDryRun(options, screen)
   const renewed = await interruptible((signal) =>
-    renewCredentials(hub, { ...options, roles, observer: screen, signal }),
+    renewCredentials(hub, { ...options, roles, observer: screen, signal, preview: dryRun?.preview }),
   )
+  if (dryRun !== undefined) {
+    const waiting = renewed.waiting.filter(({ role }) => !renewed.issued.includes(role))
+    printRenewal({ ...renewed, issued: [], retired: [], waiting }, screen)
+    return dryRun.conclude(renewed)
+  }
   printRenewal(renewed, screen)
   if (Object.values(renewed).flat().length === 0)
     screen.say('nothing was renewed: run `plenum up` to issue the first credentials')
@@ -82,12 +89,14 @@ export async function retire(options: RetireFlags, screen: Screen, roles: readon
   if (!isChosen && roles.length === 0)
     throw usageError('nothing to retire', 'specify a role, or pass --accessor, --issuer or --machine')
   const hub = openHub(options, screen, 'unchecked')
+  const dryRun = startDryRun(options, screen)
   const done = await interruptible((signal) => {
-    const how = { ...options, approve: approving(options, screen), observer: screen, signal }
+    const how = { ...options, approve: approving(options, screen), observer: screen, signal, preview: dryRun?.preview }
     return isChosen
       ? retireSecretIds(hub, { roles, accessors, issuer, machine }, how)
       : retireCredentials(hub, roles, how)
   })
+  if (dryRun !== undefined) return dryRun.conclude()
   screen.say(
     { changed: 'done', declined: 'nothing was changed', unchanged: 'no replaced secret IDs are left to retire' }[
       done.outcome

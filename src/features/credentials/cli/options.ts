@@ -2,7 +2,7 @@
 import { parseDuration } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { scheduleOptions } from '../../../terminal/schedule.ts'
-import { AUDIT_LOG, YES } from '../../../terminal/shared-options.ts'
+import { AUDIT_LOG, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 export const LIST_OPTIONS = { ...AUDIT_LOG, '--no-last-use': 'do not read the audit logs' } as const
 export type ListFlags = Flags<typeof LIST_OPTIONS>
@@ -14,6 +14,7 @@ export const RENEW_OPTIONS = {
     parse: parseDuration,
   },
   ...AUDIT_LOG,
+  ...DRY_RUN,
   ...scheduleOptions(),
 } as const
 export type RenewFlags = Flags<typeof RENEW_OPTIONS>
@@ -23,6 +24,7 @@ export const RETIRE_OPTIONS = {
   '--issuer <name>': 'retire secret IDs issued by this user or role (`unknown` if none is recorded)',
   '--machine <host>': 'retire secret IDs issued on this host',
   ...AUDIT_LOG,
+  ...DRY_RUN,
   ...YES,
 } as const
 export type RetireFlags = Flags<typeof RETIRE_OPTIONS>

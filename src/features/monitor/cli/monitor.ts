@@ -7,10 +7,12 @@ import { Monitor } from '../monitor.ts'
 import { setUpMonitor, writeMonitoringFiles } from '../setup.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { startDryRun } from '../../../terminal/dry-run.ts'
+import type { Flags } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { writeService } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { DRY_RUN } from '../../../terminal/shared-options.ts'
 import { listenForStatus, urlOf } from '../../../terminal/status-listener.ts'
 import type { ConfigFlags, MonitorFlags } from './options.ts'
 
@@ -90,9 +92,13 @@ function alertText(alert: Firing): string {
   ].join('\n           ')
 }
 
-export async function setup(options: GlobalOptions, screen: Screen): Promise<number> {
+export async function setup(options: Flags<typeof DRY_RUN>, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
-  const done = await interruptible((signal) => setUpMonitor(hub, { observer: screen, signal }))
+  const dryRun = startDryRun(options, screen)
+  const done = await interruptible((signal) =>
+    setUpMonitor(hub, { observer: screen, signal, preview: dryRun?.preview }),
+  )
+  if (dryRun !== undefined) return dryRun.conclude(done)
   screen.say(`the monitor logs in as ${done.role}, with the credentials in ${shown(done.folder)}`)
   screen.document(done)
   return 0
@@ -100,12 +106,15 @@ export async function setup(options: GlobalOptions, screen: Screen): Promise<num
 
 export function config(options: ConfigFlags, screen: Screen): number {
   const { mailTo = '' } = options
+  const dryRun = startDryRun(options, screen)
   const files = writeMonitoringFiles(openHub(options, screen, 'unchecked'), {
     ...options,
     mailTo,
     force: options.overwrite,
     observer: screen,
+    preview: dryRun?.preview,
   })
+  if (dryRun !== undefined) return dryRun.conclude({ files })
   for (const file of files) screen.print(shown(file))
   screen.document({ files })
   return 0

@@ -1,8 +1,8 @@
 /** The options of `plenum monitor`. */
 import { parseDuration, parseHostAndPort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
-import { AUDIT_LOG } from '../../../terminal/shared-options.ts'
+import { SERVICE_DRY_RUN, SERVICE_OPTION } from '../../../terminal/schedule.ts'
+import { AUDIT_LOG, DRY_RUN } from '../../../terminal/shared-options.ts'
 import { CHECKS } from '../model/checks.ts'
 
 export const MONITOR_OPTIONS = {
@@ -31,6 +31,7 @@ export const MONITOR_OPTIONS = {
     parse: parseDuration,
   },
   '--schedule <by>': { ...SERVICE_OPTION, conflicts: ['once'] },
+  ...SERVICE_DRY_RUN,
 } as const
 export type MonitorFlags = Flags<typeof MONITOR_OPTIONS>
 
@@ -40,5 +41,6 @@ export const CONFIG_OPTIONS = {
   '--runbook <url>': { help: "URL where your team can read Plenum's alerts documentation", default: 'docs/alerts.md' },
   '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',
   '--overwrite': { help: 'overwrite files that differ, saving the previous versions as .old', formerly: '--force' },
+  ...DRY_RUN,
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>

@@ -1,5 +1,6 @@
 /** Defines `plenum status` and `plenum monitor`. */
 import { defineCommand } from '../../../terminal/command.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 import { CONFIG_OPTIONS, MONITOR_OPTIONS } from './options.ts'
 
 const commands = () => import('./monitor.ts')
@@ -27,6 +28,7 @@ export const MONITOR_COMMAND = defineCommand({
       summary: 'Create a login for the monitor',
       description:
         "Creates the `monitor` role, which cannot read secrets and does not expire, and saves its credentials on this machine. Requires an operator's token. Run it again after adding a project.",
+      options: DRY_RUN,
       examples: ['plenum monitor setup -e prod'],
       run: async (options, screen) => (await commands()).setup(options, screen),
     }),

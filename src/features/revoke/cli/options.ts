@@ -1,10 +1,10 @@
 /** The options of `plenum revoke`. */
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { AUDIT_LOG, YES } from '../../../terminal/shared-options.ts'
+import { AUDIT_LOG, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 export const REVOKE_OPTIONS = {
-  '--drill': 'dry run: check permissions, report the impact and estimate the duration',
+  '--drill': 'like --dry-run, but also report past reads and estimate the duration',
   '--since <time>': {
     help: 'report reads since this time: 2h, 30d, 2026-01-31T12:00Z (default: 7d)',
     parse: parseMoment,
@@ -12,6 +12,7 @@ export const REVOKE_OPTIONS = {
   ...AUDIT_LOG,
   '--lift': { help: 'lift the revocation', conflicts: ['drill', 'since'] },
   '--at-once': 'with --lift: lift now, even if stolen tokens would WORK AGAIN',
+  ...DRY_RUN,
   ...YES,
 } as const
 export type RevokeFlags = Flags<typeof REVOKE_OPTIONS>

@@ -10,6 +10,7 @@ import type { SuspectSecretId } from '../secret-ids.ts'
 import { describeIssuer } from '../../../core/credentials/issuer.ts'
 import { table } from '../../../base/text/table.ts'
 import { visible } from '../../../base/sensitive/index.ts'
+import { startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
@@ -21,12 +22,19 @@ import { NO_SCRIPT } from '../for-administrator.ts'
 export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
   const wrong = (text: string) => usageError(text, 'see `plenum revoke --help`')
+  const dryRun = startDryRun(options, screen)
   if (atOnce && !lift) throw wrong('--at-once requires --lift')
-  if (name === undefined && (drill || lift || yes || since !== undefined))
+  if (name === undefined && (drill || lift || yes || dryRun !== undefined || since !== undefined))
     throw wrong('missing name: specify a project, role, person or entry')
   const hub = openHub(options, screen, 'unchecked')
   const noScript = (): void => {
-    if (name !== undefined && !drill && isConfined(hub.target) && screen.io.stdout.isTTY !== true)
+    if (
+      name !== undefined &&
+      !drill &&
+      dryRun === undefined &&
+      isConfined(hub.target) &&
+      screen.io.stdout.isTTY !== true
+    )
       screen.verbatim(NO_SCRIPT)
   }
   const declined = (): number => {
@@ -35,14 +43,18 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
     return 1
   }
   return interruptible(async (signal) => {
-    const how = { observer: screen, signal, approve: approving(options, screen) }
+    const how = { observer: screen, signal, approve: approving(options, screen), preview: dryRun?.preview }
     if (name === undefined) return printRevocations(await listRevocations(hub, how), screen)
     if (lift) {
       const lifted = await liftRevocation(hub, name, { ...how, atOnce })
+      if (dryRun !== undefined) return dryRun.conclude({ next: lifted.next })
       return lifted.outcome === 'declined' ? declined() : printLifted(lifted, screen)
     }
     const revoked = await revoke(hub, name, { ...how, isDrill: drill, since, auditLogs: auditLog })
-    return revoked === undefined ? declined() : printRevoked(revoked, screen)
+    if (revoked === undefined) return declined()
+    if (dryRun === undefined) return printRevoked(revoked, screen)
+    for (const what of revoked.notEnded) screen.warn(`this token is not allowed to revoke ${what}`)
+    return dryRun.conclude({ ...revoked, readers: revoked.readers ?? null })
   }).catch((error: unknown) => {
     noScript()
     throw error

@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander'
 import { durationMs } from '../../../base/text/duration.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { REPLACE_ROLE, scheduleOptions } from '../../../terminal/schedule.ts'
-import { AUDIT_LOG, YES } from '../../../terminal/shared-options.ts'
+import { AUDIT_LOG, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 function parseAfter(text: string): number {
   const ms = durationMs(text)
@@ -25,6 +25,7 @@ export const ROTATE_OPTIONS = {
     help: "abandon an unfinished rotation and keep the entry's current value",
     conflicts: ['wait', 'after', 'retired'],
   },
+  ...DRY_RUN,
   ...YES,
   ...AUDIT_LOG,
   ...scheduleOptions('hour'),

@@ -7,10 +7,11 @@ import type { Preview } from '../../../core/runtime/preview.ts'
 import type { PlatformLogin } from '../../../hub/index.ts'
 import { type CheckOptions, checkRotations, needsAction } from '../check.ts'
 import { listRotations, orphanFix } from '../list.ts'
-import type { RotateOptions } from '../outcome.ts'
+import type { LoginCheck, Rotated, RotateOptions } from '../outcome.ts'
 import { abandonRotation, rotateDue, rotateEntry } from '../rotate.ts'
 import { setUpRotationAccount, setUpRotationTimer } from '../timer.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { type DryRun, startDryRun } from '../../../terminal/dry-run.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { checkText, intentText, listText, outcomeText } from './output.ts'
@@ -34,13 +35,15 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
       screen,
     )
   }
+  const dryRun = startDryRun(options, screen)
   return interruptible(async (signal) => {
-    const how = { observer: screen, signal, approve, afterMs, wait, retired, auditLog }
+    const how = { observer: screen, signal, approve, afterMs, wait, retired, auditLog, preview: dryRun?.preview }
     if (options.check === true)
-      return check(hub, { ...how, names: id === undefined ? undefined : [id], tested: options.tested }, screen)
-    if (id === undefined) return (due ? allDue : list)(hub, how, screen)
+      return check(hub, { ...how, names: id === undefined ? undefined : [id], tested: options.tested }, screen, dryRun)
+    if (id === undefined) return (due ? allDue : list)(hub, how, screen, dryRun)
     const value = (question: string) => enterValue(question, true, screen, signal)
     const rotated = await (abandon ? abandonRotation : rotateEntry)(hub, id, { ...how, value })
+    if (dryRun !== undefined) return concludePreview([rotated], [], screen, dryRun)
     screen.print(screen.calls(outcomeText(rotated)))
     screen.document(rotated)
     return rotated.status === 'declined' || rotated.status === 'needs-person' ? 1 : 0
@@ -89,7 +92,21 @@ function requireCompatibleFlags(
   if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('missing entry id')
 }
 
-async function list(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<number> {
+/** Explains why rotations would not continue and why entries would not be tested, then prints the changes. */
+function concludePreview(
+  rotations: readonly Rotated[],
+  checks: readonly LoginCheck[],
+  screen: Screen,
+  dryRun: DryRun,
+  details: object = {},
+): number {
+  const halted = rotations.filter(({ status }) => status !== 'declined')
+  const skipped = checks.filter(({ reason }) => reason !== null)
+  for (const text of [...halted.map(outcomeText), ...skipped.map(checkText)]) screen.say(screen.calls(text))
+  return dryRun.conclude({ ...details, halted, skipped })
+}
+
+async function list(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?: DryRun): Promise<number> {
   const rotations = await listRotations(hub, how)
   if (rotations.length === 0) screen.say(NO_RULES)
   else screen.print(listText(rotations))
@@ -97,20 +114,27 @@ async function list(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<n
     screen.say(screen.calls('run `plenum rotate --check` to test the entries and see how to fix them'))
   for (const one of rotations.filter(({ lacks }) => lacks === 'rule'))
     screen.warn(`the rotation of ${titleOf(one)} is unfinished`, orphanFix(nameOf(hub, one)))
+  if (dryRun !== undefined) return dryRun.conclude({ rotations })
   screen.document({ rotations })
   return 0
 }
 
-async function check(hub: OpenHub, how: CheckOptions, screen: Screen): Promise<number> {
+async function check(hub: OpenHub, how: CheckOptions, screen: Screen, dryRun?: DryRun): Promise<number> {
   const checks = await checkRotations(hub, how)
+  if (dryRun !== undefined) return concludePreview([], checks, screen, dryRun)
   for (const one of checks) screen.print(screen.calls(checkText(one)))
   if (checks.length === 0) screen.say(NO_RULES)
   screen.document({ checks })
   return checks.some(needsAction) ? 1 : 0
 }
 
-async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<number> {
+async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?: DryRun): Promise<number> {
   const done = await rotateDue(hub, how)
+  if (dryRun !== undefined) {
+    for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
+    concludePreview(done.rotations, done.checks, screen, dryRun, { errors: done.errors })
+    return done.errors.length === 0 ? 0 : 1
+  }
   for (const rotated of done.rotations) screen.print(screen.calls(outcomeText(rotated)))
   for (const one of done.checks) screen.print(screen.calls(checkText(one)))
   for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)

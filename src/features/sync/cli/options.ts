@@ -33,7 +33,7 @@ const SUBCOMMAND_FLAGS = withAll(
 export const SYNC_OPTIONS = {
   ...DATABASE,
   '--once': 'run one pass; exit 0 if in sync, 1 if anything needs attention',
-  '--dry-run': 'show what one pass would do without writing anything',
+  '--dry-run': 'show what one pass or --schedule would do without writing anything',
   '--interval <duration>': { help: "how often to poll Airflow's tables", default: '2s', parse: parseDuration },
   '--full-every <duration>': {
     help: 'how often to run a full comparison with Vault (default: 10m; 1m with --both-ways)',
@@ -65,7 +65,7 @@ export const SYNC_OPTIONS = {
   ...SUBCOMMAND_FLAGS,
   '--schedule <by>': {
     ...SERVICE_OPTION,
-    conflicts: ['once', 'dryRun', 'status', 'undelete', 'printTrigger', 'deleteGone', 'keepGone'],
+    conflicts: ['once', 'status', 'undelete', 'printTrigger', 'deleteGone', 'keepGone'],
   },
 } as const
 export type SyncFlags = Flags<typeof SYNC_OPTIONS>
