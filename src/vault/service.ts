@@ -67,8 +67,17 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
       'credentials',
       "no credential folder specified: set the credentials option or PLENUM_CREDENTIALS to the project's credential folder",
     )
-  const client = await serviceClient(folder, env)
-  return followSecrets({ client, describe: () => readServiceFile(folder), ownsToken: true }, options)
+  return followFolder(folder, () => readServiceFile(folder), options)
+}
+
+/** Like `openSecrets`, but `describe` selects the secrets instead of the folder's `service.json`. */
+export async function followFolder(
+  folder: string,
+  describe: SecretSource['describe'],
+  options: ServiceOptions,
+): Promise<ServiceSecrets> {
+  const client = await serviceClient(folder, options.env ?? process.env)
+  return followSecrets({ client, describe, ownsToken: true }, options)
 }
 
 export type FollowOptions = Omit<ServiceOptions, 'credentials' | 'env'>

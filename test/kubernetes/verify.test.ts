@@ -144,6 +144,20 @@ it('changes nothing with --setup if a permission is missing, and prints the scri
   await expect(cluster.request('GET', '/api/v1/namespaces/plenum-vault-auth')).rejects.toThrow('404')
 })
 
+it('changes neither Vault nor the cluster in a dry run of --setup', async () => {
+  declare('own')
+  const { status, stdout, said } = await run([...HELM, '--setup', '--kubectl', '--dry-run', '--trust'])
+  expect(status, said).toBe(0)
+  for (const change of [
+    'apply the namespace plenum-vault-auth',
+    'enable auth/own-kubernetes',
+    'configure auth/own-jwt',
+  ])
+    expect(stdout).toContain(`would ${change}`)
+  expect((await vault.request('GET', 'sys/auth')).text).not.toContain('own-')
+  await expect(cluster.request('GET', '/api/v1/namespaces/plenum-vault-auth')).rejects.toThrow('404')
+})
+
 it('prints a script that sets the methods up, and leaves them alone the second time', async () => {
   declare('admin')
   const { stderr, stdout, status } = await run(HELM, { VAULT_TOKEN: '' })

@@ -55,6 +55,14 @@ async function signIn(
   return answer.status === 200 ? String(field(answer, 'auth', 'client_token')) : 'refused'
 }
 
+it('creates no role or group in a dry run', async () => {
+  const steps: string[] = []
+  await changeGroup(hub.open(), 'previewed', EDIT, { ...agreeing(), preview: (step) => void steps.push(step) })
+  expect(steps.join()).toContain('previewed')
+  expect(await readRole(hub.target.client, 'oidc', own)).toBeUndefined()
+  expect(await findGroup(hub.target.client, { name: 'previewed', accessor })).toBeUndefined()
+})
+
 it('admits members alone, and changes and takes their rights while they are signed in', async () => {
   const name = '/Data/Trading desk'
   await change(name, EDIT)

@@ -12,6 +12,7 @@ import { certify } from '../support/certificate.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { type RealServer, startRealServer } from '../support/real-server.helper.ts'
 import { freePort } from '../ports.helper.ts'
+import { previewIn } from '../support/dry-run.helper.ts'
 
 const CANARY = 'planted-for-a-service'
 /** Only the settings name it. Nothing connects to it. */
@@ -70,6 +71,16 @@ beforeAll(async () => {
 afterAll(async () => {
   await vault.stop()
   rmSync(hub, { recursive: true })
+})
+
+it.each([...Object.entries(FILES), ['helm', 'pod']])('lists the files for %s in a dry run', async (format, file) => {
+  const preview = await previewIn(join(hub, '.plenum'), () => plenum(`airflow config ${format} --dry-run --trust`))
+  expect(preview).toMatch(new RegExp(`^would write .*airflow/${file}`, 'm'))
+})
+
+it('keeps the credentials in a dry run of up', async () => {
+  const preview = await previewIn(join(hub, '.plenum'), () => plenum('up --dry-run --trust'))
+  expect(preview.match(/^would \w+/gm)).toEqual(['would refresh'])
 })
 
 it.each(Object.entries(FILES))('puts the secret ID for %s into a private file alone', async (service, file) => {

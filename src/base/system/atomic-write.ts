@@ -1,5 +1,6 @@
 /** Writes a file atomically, by writing a temporary file next to it and renaming it into place. */
-import { rmSync } from 'node:fs'
+import { accessSync, constants, rmSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { CommandError, systemHint } from '../findings/failure.ts'
 
 /**
@@ -14,11 +15,24 @@ export function writeAtomically(path: string, write: (temporary: string) => void
     write(temporary)
   } catch (cause) {
     rmSync(temporary, { force: true })
-    const why = cause instanceof Error ? cause.message : String(cause)
-    const hint = systemHint(cause)
-    throw new CommandError('file-unwritable', `cannot write ${named}: ${why}`, {
-      cause,
-      ...(hint === undefined ? {} : { hint }),
-    })
+    throw unwritable(named, cause)
   }
+}
+
+/** Checks that a file can be created at `path`, without creating it. @throws {CommandError} 'file-unwritable' */
+export function requireWritable(path: string): void {
+  try {
+    accessSync(`${dirname(path)}/`, constants.W_OK)
+  } catch (cause) {
+    throw unwritable(path, cause)
+  }
+}
+
+function unwritable(named: string, cause: unknown): CommandError {
+  const why = cause instanceof Error ? cause.message : String(cause)
+  const hint = systemHint(cause)
+  return new CommandError('file-unwritable', `cannot write ${named}: ${why}`, {
+    cause,
+    ...(hint === undefined ? {} : { hint }),
+  })
 }

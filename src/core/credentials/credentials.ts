@@ -29,6 +29,7 @@ import { roleFiles } from '../runtime/role-files.ts'
 import { type Endpoint, isDeclared } from '../runtime/endpoint.ts'
 import { readClusterId } from '../../vault/cluster-id.ts'
 import { pendingOfRole } from './pending-revocations.ts'
+import { idOf, type Plan } from '../plan/index.ts'
 
 /** The metadata key that distinguishes a role's secret IDs from each other in an audit log. */
 export const SERIAL = 'serial'
@@ -80,18 +81,34 @@ export async function issuerId({ kind, connection }: Endpoint): Promise<string |
 }
 
 export async function issueCredentials(options: IssueOptions): Promise<IssuedCredentials> {
-  const { client, hub, access, endpoint } = options
+  const { client, access } = options
   for (const role of access.roles) if (role.login !== undefined) await requireRole(role, options)
-  const wanted = access.roles.flatMap((role) => {
-    const files = role.login === undefined ? roleFiles(hub, role, endpoint.storeId) : undefined
-    return files === undefined ? [] : [{ role, files }]
-  })
-  const results = await mapBounded(wanted, client.pace, async ({ role, files }) => ({
+  const results = await mapBounded(rolesWithFiles(options), client.pace, async ({ role, files }) => ({
     name: shortRoleName(role),
     fresh: await issueOne(role, files, options),
   }))
   const names = (fresh: boolean) => results.filter((result) => result.fresh === fresh).map(({ name }) => name)
   return { issued: names(true), kept: names(false) }
+}
+
+/** Returns the short names of the roles that `issueCredentials` would issue a secret ID for once `plan` is applied. */
+export async function previewCredentials(options: Omit<IssueOptions, 'clusterId'>, plan: Plan): Promise<string[]> {
+  const created = new Set(
+    plan.changes.flatMap(({ action, kind, address }) => (action === 'create' && kind === 'role' ? idOf(address) : [])),
+  )
+  const how = { ...options, clusterId: undefined, preview: () => undefined }
+  const issued = await mapBounded(rolesWithFiles(options), options.client.pace, async ({ role, files }) =>
+    created.has(role.name) || (await issueOne(role, files, how)) ? [shortRoleName(role)] : [],
+  )
+  return issued.flat()
+}
+
+/** Returns the roles whose credentials are stored on this machine. */
+function rolesWithFiles({ hub, access, endpoint }: Pick<IssueOptions, 'hub' | 'access' | 'endpoint'>) {
+  return access.roles.flatMap((role) => {
+    const files = role.login === undefined ? roleFiles(hub, role, endpoint.storeId) : undefined
+    return files === undefined ? [] : [{ role, files }]
+  })
 }
 
 /** Throws if the role does not exist in Vault, so that no client gets settings for a login that would fail. */

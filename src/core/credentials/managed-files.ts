@@ -74,19 +74,34 @@ export function writeManagedFiles(files: CredentialFiles, service: ManagedServic
   rmSync(own.mark, { force: true })
 }
 
+/** Returns the files that `writeManagedFiles` would write or remove. */
+export function outdatedManagedFiles(
+  files: CredentialFiles,
+  service: ManagedService,
+  content: ManagedContent,
+): { readonly path: string; readonly action: 'write' | 'remove' }[] {
+  const own = managedFiles(files, service)
+  return [...textsOf(own, service, content), { path: own.mark, text: undefined }]
+    .filter(isOutdated)
+    .map(({ path, text }) => ({ path, action: text === undefined ? 'remove' : 'write' }))
+}
+
+function isOutdated({ path, text }: { readonly path: string; readonly text: string | undefined }): boolean {
+  return (existsSync(path) ? readStoredFile(path).toString() : undefined) !== text
+}
+
 /**
  * Updates the existing files of each service. If `content` is undefined, the role no longer uses AppRole and the files
  * are removed.
  */
 export function updateManagedFiles(files: CredentialFiles, content: ManagedContent | undefined): void {
-  const read = (path: string): string | undefined => (existsSync(path) ? readStoredFile(path).toString() : undefined)
   for (const service of servicesOf(files)) {
     const own = managedFiles(files, service)
     if (content === undefined) {
       rmSync(own.folder, { recursive: true })
       continue
     }
-    const changed = textsOf(own, service, content).filter(({ path, text }) => read(path) !== text)
+    const changed = textsOf(own, service, content).filter(isOutdated)
     // Write the marker first, so that a crash cannot leave a change unflagged.
     if (changed.length > 0) writePrivateFile(own.mark, '')
     write(changed)

@@ -47,11 +47,11 @@ export function chooseProject(hub: Hub, given: string | undefined): string {
  * Updates a project's `service.json` from plenum.yaml and returns its folder. Returns undefined if the folder does not
  * exist.
  */
-export function updateServiceFile(hub: OpenHub, project: string): string | undefined {
+export function updateServiceFile(hub: OpenHub, project: string, dryRun = false): string | undefined {
   const { folder } = filesOf(hub, project)
   // An empty or unreadable folder, or a dangling symlink, must be reported as an error and not treated as missing.
   if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) return undefined
-  write(folder, { ...readServiceFile(folder), ...declaredService(hub.hub, project) })
+  if (!dryRun) write(folder, { ...readServiceFile(folder), ...declaredService(hub.hub, project) })
   return folder
 }
 

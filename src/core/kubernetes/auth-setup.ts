@@ -24,6 +24,7 @@ import { connect } from '../runtime/connect.ts'
 import { type Endpoint, endpointOf, isLoopback } from '../runtime/endpoint.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import type { PreviewOptions } from '../runtime/preview.ts'
 import {
   type AuthMethod,
   type AuthSetupOptions,
@@ -114,7 +115,7 @@ async function stateOf(client: VaultClient, method: AuthMethod, signal: AbortSig
   return is('ready', `is already configured${typeof cluster === 'string' ? ` for ${visible(cluster)}` : ''}`)
 }
 
-interface SetUpOptions extends AuthSetupOptions, OperationOptions {
+interface SetUpOptions extends AuthSetupOptions, OperationOptions, PreviewOptions {
   /** Opens kubectl. Not called for the Kubernetes method if Vault runs inside the cluster. */
   readonly kubectl: () => Promise<Kubectl>
 }
@@ -127,7 +128,7 @@ interface SetUpOptions extends AuthSetupOptions, OperationOptions {
  */
 export async function setUpAuthMethod(hub: OpenHub, method: MethodState, options: SetUpOptions): Promise<string> {
   const { kind, mount, state } = method
-  const { observer, signal } = options
+  const { observer, signal, preview } = options
   const replaces = state === 'ready' && options.reconfigure === true
   if (state !== 'not-enabled' && state !== 'not-configured' && !replaces) throw refused(method.text)
   const endpoint = await endpointOf(hub)
@@ -135,6 +136,11 @@ export async function setUpAuthMethod(hub: OpenHub, method: MethodState, options
     await requirePermissions(client, method, signal)
     const { about, config, fallback } =
       kind === 'jwt' ? await jwtConfig(await options.kubectl()) : await kubernetesConfig(hub, endpoint, options)
+    if (preview !== undefined) {
+      if (state === 'not-enabled') preview(`enable auth/${mount} with type ${kind}`)
+      preview(`${replaces ? 'reconfigure' : 'configure'} auth/${mount} for ${about}`)
+      return about
+    }
     if (state === 'not-enabled') await enableAuth(client, mount, { type: kind }, signal)
     // Vault has no check-and-set for auth configuration, so check again right before writing.
     if (!replaces && (await isAuthConfigured(client, mount, signal)))
@@ -204,11 +210,19 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   // The dry run covers only cluster-scoped objects, because the namespace may not exist yet. A user who may bind a
   // cluster role can usually create the rest.
   await kubectl.run(['apply', '--filename=-', '--dry-run=server'], { public: manifestOf(REVIEWER_CLUSTER_OBJECTS) })
+  const about = `${host}, with the account ${REVIEWER.namespace}/${REVIEWER.name} of context ${kubectl.context}`
+  if (options.preview !== undefined) {
+    options.preview(
+      `apply the namespace ${REVIEWER.namespace}, with the service account ${REVIEWER.name}, its token Secret and its ClusterRoleBinding, in context ${kubectl.context}`,
+    )
+    // The reviewer's token does not exist until its Secret is created, so the configuration is unknown.
+    return { about, config: sensitive({}) }
+  }
   await kubectl.run(['apply', '--filename=-'], { public: manifestOf(REVIEWER_OBJECTS) })
   await kubectl.run(WAIT_FOR_TOKEN)
   const data = await readData(kubectl, REVIEWER.namespace, 'secret', REVIEWER.name)
   return {
-    about: `${host}, with the account ${REVIEWER.namespace}/${REVIEWER.name} of context ${kubectl.context}`,
+    about,
     config: data.map(({ token, 'ca.crt': ca }) => {
       if (!token || !ca)
         throw refused(`the token or the CA is missing from the Secret ${REVIEWER.namespace}/${REVIEWER.name}`)

@@ -9,7 +9,7 @@ import { readCredentials } from '../runtime/credential-files.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type HubPods, secretNameOf } from './hub-pods.ts'
 
-function rolesWithSecret({ roles, central, teams }: HubPods): HubRole[] {
+export function rolesWithSecret({ roles, central, teams }: HubPods): HubRole[] {
   const readers = [central, ...teams]
   return roles.filter((_, index) => readers[index]?.secret !== undefined)
 }
@@ -31,11 +31,12 @@ export function secretCommands(hub: OpenHub, pods: HubPods, namespace: string): 
  * Writes the folder for each role's Secret. Returns the roles that were skipped because this machine does not have
  * their credentials.
  */
-export function writeSecretFolders(hub: OpenHub, pods: HubPods, endpoint: AirflowEndpoint): HubRole[] {
+export function writeSecretFolders(hub: OpenHub, pods: HubPods, endpoint: AirflowEndpoint, dryRun = false): HubRole[] {
   return rolesWithSecret(pods).filter((role) => {
     const files = airflowCredentialFiles(hub, role)
     const credentials = role.login === undefined ? readCredentials(files) : undefined
     if (!existsSync(files.kwargs) || (role.login === undefined && credentials === undefined)) return true
+    if (dryRun) return false
     writePodFolder(files, settingsOptions(hub, role, endpoint), credentials)
     deliverPageLogin(hub, role)
     return false

@@ -20,7 +20,7 @@ import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { resolveIncluded, withoutBrokenReferences } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
 import { warnOfExpiringCredentials } from '../credentials/expiry-warnings.ts'
-import { withVault } from '../runtime/with-vault.ts'
+import { type VaultWork, withVault } from '../runtime/with-vault.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { warnOfWrittenExpiry } from './expiry.ts'
@@ -43,6 +43,8 @@ export interface PlanHubOptions extends OperationOptions {
    * yet. Default: none.
    */
   readonly adding?: readonly OptionalPart[] | undefined
+  /** Creates the Vault client. Defaults to logging in as the operator. */
+  readonly enter?: VaultWork<unknown>['enter']
 }
 
 /** Returns the plan for a hub without changing anything. @throws {HubReferenceError | CommandError | VaultError} */
@@ -55,6 +57,7 @@ export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<P
     signal,
     needsStore: 'unless-new',
     readOnly: true,
+    enter: options.enter,
     async work({ storeId }, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
       await warnOfExpiringCredentials(hub, wanted.access, storeId, observer)

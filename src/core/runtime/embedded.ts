@@ -35,6 +35,7 @@ import { userLockoutOf } from './user-lockout.ts'
 import { embeddedEndpoint, type Endpoint, notRunning } from './endpoint.ts'
 import type { Observer } from './observer.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { canListen } from './ports.ts'
 
 export interface Embedded {
   readonly endpoint: Endpoint
@@ -132,6 +133,13 @@ export async function startUnlisted(hub: OpenHub, observer: Observer): Promise<U
     asRoot: rootOf(server, { serverErrors, auditLog: run.auditLog, newToken }),
     close: () => server.close(),
   }
+}
+
+/** Throws the error that `startEmbedded` would throw if it cannot listen on `port`. @throws {ListenError} */
+export async function requireFreePort(port: number): Promise<void> {
+  if (await canListen(port)) return
+  const server = await startServer({ storage: { kind: 'memory' }, port })
+  await server.close()
 }
 
 export interface Unlisted extends Pick<Embedded, 'asRoot' | 'close'> {

@@ -82,18 +82,18 @@ export function prepareRunFolder(folder: RunFolder): void {
  * `COPY . .` would otherwise put the store and all credentials into the image. With `always`, writes `.dockerignore`
  * even if there is no Dockerfile yet.
  */
-export function keepOutOfImages(hubFolder: string, always = false): string[] {
+export function keepOutOfImages(hubFolder: string, always = false, dryRun = false): string[] {
   const names = existsSync(hubFolder) ? readdirSync(hubFolder) : []
-  return ignoreFilesOf(names, always).flatMap((name) => addToIgnoreFile(join(hubFolder, name)))
+  return ignoreFilesOf(names, always).flatMap((name) => addToIgnoreFile(join(hubFolder, name), dryRun))
 }
 
-/** Adds `.plenum` to a git or Docker ignore file. Returns the file's path if it changed. */
-export function addToIgnoreFile(path: string): string[] {
+/** Adds `.plenum` to a git or Docker ignore file. Returns the file's path if it changed (or would change). */
+export function addToIgnoreFile(path: string, dryRun = false): string[] {
   // Skip anything that is not a regular file, because a symlink could point outside the project.
   if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) return []
   const text = existsSync(path) ? readStoredFile(path, MAX_RECORD_SIZE).toString() : ''
   const added = withRunFolderIgnored(text).slice(text.length)
   if (added === '') return []
-  appendFileSync(path, added)
+  if (!dryRun) appendFileSync(path, added)
   return [path]
 }

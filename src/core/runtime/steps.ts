@@ -36,7 +36,7 @@ export interface AccessStep {
 
 export function atVault<T>(
   open: OpenHub,
-  { observer, signal }: PeopleOptions,
+  { observer, signal, preview }: PeopleOptions & PreviewOptions,
   work: (at: AtVault) => Promise<T>,
 ): Promise<T> {
   return withVault({
@@ -44,6 +44,7 @@ export function atVault<T>(
     observer,
     signal,
     needsStore: 'unless-new',
+    readOnly: preview !== undefined,
     work: (_, client) => work({ hub: open.hub, client, observer, signal }),
   })
 }

@@ -6,18 +6,23 @@ import { brokenReference, referenceUses } from '../../hub/index.ts'
 import { variablesOf } from './model/files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import type { Applied } from '../../core/reconcile/plan-and-apply.ts'
+import { type Applied, planHub } from '../../core/reconcile/plan-and-apply.ts'
 import { applyHub } from '../lifecycle/index.ts'
 import { requireNewest } from './repository.ts'
 import { jobBranch } from './runner.ts'
 import { type JobOptions, signedIn } from './sign-in.ts'
 
-/** @throws {HubReferenceError | CommandError | VaultError} */
-export async function applyMerged(open: OpenHub, options: JobOptions): Promise<Applied> {
+/** With `dryRun`, returns the plan without applying it. @throws {HubReferenceError | CommandError | VaultError} */
+export async function applyMerged(
+  open: OpenHub,
+  options: JobOptions & { readonly dryRun?: boolean | undefined },
+): Promise<Applied> {
   const { project, observer, signal } = options
   const hub = withVariablesChecked(open, project)
-  return signedIn(hub, 'apply', options, (enter) => {
+  return signedIn(hub, 'apply', options, async (enter) => {
     requireNewest(hub, jobBranch(hub.env))
+    if (options.dryRun === true)
+      return { plan: await planHub(hub, { project, observer, signal, enter }), applied: undefined }
     return applyHub(hub, { project, observer, signal, enter, approve: () => Promise.resolve(true) })
   })
 }

@@ -31,6 +31,8 @@ export interface WritePipelineOptions {
   readonly repository?: string | undefined
   readonly branch?: string | undefined
   readonly approle?: boolean | undefined
+  /** Returns the files in `written` without writing them. Default: false. */
+  readonly dryRun?: boolean | undefined
   /** Receives warnings about what the CI system cannot store or isolate. */
   readonly observer?: Observer
   /** Asks for confirmation before an existing file is replaced. The old file is saved with the suffix `.before`. */
@@ -76,9 +78,11 @@ export async function writePipeline(open: OpenHub, options: WritePipelineOptions
   const files = await replacing(edits, join(root, file), text, options)
   const main = system === 'gitlab' ? edits.text(join(root, '.gitlab-ci.yml')) : undefined
   if (main === '') files.set(join(root, '.gitlab-ci.yml'), gitlabRootText(name))
-  mkdirSync(dirname(join(root, file)), { recursive: true })
-  edits.write()
-  for (const [path, content] of files) writePublicFile(path, content)
+  if (options.dryRun !== true) {
+    mkdirSync(dirname(join(root, file)), { recursive: true })
+    edits.write()
+    for (const [path, content] of files) writePublicFile(path, content)
+  }
   warnOfLimits(open, system, variables, observer)
   warnOfUncommittedFiles(open, { project, observer })
   return {
@@ -163,13 +167,13 @@ async function replacing(
   edits: FileEdits,
   path: string,
   text: string,
-  { mayReplace }: WritePipelineOptions,
+  { mayReplace, dryRun }: WritePipelineOptions,
 ): Promise<Map<string, string>> {
   const files = new Map<string, string>()
   const old = edits.text(path)
   if (old.replaceAll('\r\n', '\n') === text) return files
   if (old === '') return files.set(path, text)
-  if (await mayReplace(shown(path))) return files.set(`${path}.before`, old).set(path, text)
+  if (dryRun === true || (await mayReplace(shown(path)))) return files.set(`${path}.before`, old).set(path, text)
   throw pipelineSetupError(
     `${shown(path)} already exists with different content, so nothing was written`,
     'pass --yes to replace it and save a copy',

@@ -5,6 +5,7 @@ import { baselineText, type DoctorFinding, withoutKnown } from './model/index.ts
 import { FileLimitError, readStoredFile, decodeLossy } from '../../base/text/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
+import { requireWritable } from '../../base/system/atomic-write.ts'
 
 export interface BaselineOptions {
   /**
@@ -13,6 +14,8 @@ export interface BaselineOptions {
    */
   readonly baseline?: string | false | undefined
   readonly writeBaseline?: boolean | undefined
+  /** Does not write the baseline, and returns `isOutdated` instead. Default: false. */
+  readonly dryRun?: boolean | undefined
 }
 
 /**
@@ -22,8 +25,8 @@ export interface BaselineOptions {
 export function applyBaseline(
   findings: readonly DoctorFinding[],
   folder: string,
-  { baseline, writeBaseline = false }: BaselineOptions,
-): { readonly findings: readonly DoctorFinding[]; readonly file?: string } {
+  { baseline, writeBaseline = false, dryRun = false }: BaselineOptions,
+): { readonly findings: readonly DoctorFinding[]; readonly file?: string; readonly isOutdated?: boolean } {
   if (baseline === false) {
     if (writeBaseline)
       throw usageError('--write-baseline cannot be used with --no-baseline', 'pass only one of these options')
@@ -46,7 +49,12 @@ export function applyBaseline(
   }
   if (writeBaseline) {
     if (isPresent) subtract()
-    writePublicFile(file, baselineText(findings))
+    const text = baselineText(findings)
+    if (dryRun) {
+      requireWritable(file)
+      return { findings: [], file, isOutdated: !isPresent || readBaseline(file) !== text }
+    }
+    writePublicFile(file, text)
   } else if (baseline === undefined && !isPresent) return { findings }
   return { findings: subtract(), file }
 }

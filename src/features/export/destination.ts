@@ -9,6 +9,8 @@ import { isUnignoredByGit, mayBeTracked } from '../../core/entries/env-files.ts'
 export interface Permissions {
   readonly overwrite?: boolean | undefined
   readonly allowTracked?: boolean | undefined
+  /** Checks a redirected file without changing its mode. Default: false. */
+  readonly dryRun?: boolean | undefined
   readonly processEnv: NodeJS.ProcessEnv
 }
 
@@ -49,7 +51,7 @@ export function protectRedirection(descriptor: number, permissions: Permissions)
       'cannot determine whether git would track the file that the output is redirected to',
       'use --out FILE',
     )
-  fchmodSync(descriptor, 0o600)
+  if (permissions.dryRun !== true) fchmodSync(descriptor, 0o600)
 }
 
 function checkGit(path: string, { allowTracked = false, processEnv }: Permissions): void {

@@ -21,6 +21,8 @@ import { denied } from '../../core/entries/refusals.ts'
 export interface ExportOptions extends OperationOptions, Omit<Scope, 'kinds'> {
   readonly format: ExportFormat
   readonly quoting?: EnvFormat | undefined
+  /** Reads a stopped embedded server's store without starting the server. Default: false. */
+  readonly dryRun?: boolean | undefined
 }
 
 export type Export = Formatted & Omit<Selection, 'entries'>
@@ -37,7 +39,7 @@ export async function exportEntries(hub: OpenHub, options: ExportOptions): Promi
   if (project !== undefined) requireProject(hub.hub, project)
   // Use a `change` session so that every read appears in the audit log. It starts a stopped server instead of reading a
   // copy of its store.
-  return inSession(hub, { observer, signal }, 'change', async (session) => {
+  return inSession(hub, { observer, signal, isDryRun: options.dryRun }, 'change', async (session) => {
     const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
     const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
     const read = await mapBounded(sorted, session.client.pace, (entry) => readItem(session, entry))

@@ -11,6 +11,8 @@ import { moveStores } from './move-store.ts'
 export interface AttachOptions extends EnvironmentOptions {
   /** Accept that the environment's store is missing, so that the next start creates an empty one. */
   readonly newStore?: boolean | undefined
+  /** Returns the outcome without changing anything. Default: false. */
+  readonly dryRun?: boolean | undefined
   /** Asks the user whether this folder may use a store that belongs to another folder. */
   readonly approve: (problem: string) => Promise<boolean>
 }
@@ -24,11 +26,12 @@ export type Attached =
  * @throws {CommandError | ProblemsError}
  */
 export async function attachStore(found: FoundHub, options: AttachOptions): Promise<Attached> {
+  const { dryRun = false } = options
   const open = (environment: string) => openHub({ ...options, hub: found.file, environment }, silent, 'unchecked')
   if (options.newStore === true) {
     const hub = open(options.environment)
     if (findMissingStore(hub) !== undefined) {
-      forgetStore(hub)
+      if (!dryRun) forgetStore(hub)
       return { outcome: 'reset' }
     }
   }
@@ -39,9 +42,9 @@ export async function attachStore(found: FoundHub, options: AttachOptions): Prom
   const location = locateStores(hub)
   if (location.kind === 'local' || location.kind === 'named') return { outcome: 'unchanged' }
   const { kind, name, named } = location
-  if (kind === 'unmoved') await moveStores(hub, name, named)
-  else if (await options.approve(describeUntrusted(hub.config, name))) allowStore(hub, name)
-  else return { outcome: 'declined' }
-  rememberLocation(open(environment))
+  if (kind === 'unmoved') await moveStores(hub, name, named, dryRun)
+  else if (!(await options.approve(describeUntrusted(hub.config, name)))) return { outcome: 'declined' }
+  else if (!dryRun) allowStore(hub, name)
+  if (!dryRun) rememberLocation(open(environment))
   return { outcome: kind === 'unmoved' ? 'moved' : 'shared', store: named }
 }

@@ -15,11 +15,14 @@ import { chooseVersions, versionsAt } from '../../sources/read/index.ts'
 import { type Facts, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { hubNameOf } from '../import/index.ts'
 import { type NewHub, newHubText } from './template.ts'
+import { requireWritable } from '../../base/system/atomic-write.ts'
 
 export interface InitOptions extends ProcessEnvOptions {
   /** The hub's name. By default it is derived from the folder name. */
   readonly name?: string | undefined
   readonly project: string
+  /** Returns the files to write without writing them. Default: false. */
+  readonly dryRun?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -78,7 +81,8 @@ export interface CreatedHub {
 }
 
 /** @throws {CommandError | ProblemsError} */
-export function createHub(draft: HubDraft, options: ProcessEnvOptions): CreatedHub {
+export function createHub(draft: HubDraft, options: Pick<InitOptions, 'processEnv' | 'dryRun'>): CreatedHub {
+  const { dryRun = false } = options
   const { folder, file } = draft
   const text = newHubText(draft)
   const { config, run } = openHubText(
@@ -88,12 +92,14 @@ export function createHub(draft: HubDraft, options: ProcessEnvOptions): CreatedH
     silent,
     'unchecked',
   )
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(file, text, { flag: 'wx' })
-  const files = [file, ...addToIgnoreFile(join(folder, '.gitignore')), ...keepOutOfImages(folder, true)]
+  if (!dryRun) {
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(file, text, { flag: 'wx' })
+  } else if (existsSync(folder)) requireWritable(file)
+  const files = [file, ...addToIgnoreFile(join(folder, '.gitignore'), dryRun), ...keepOutOfImages(folder, true, dryRun)]
   // Forget the stores recorded for this folder, so that the new hub does not report them as missing.
   const earlier = readKnownStores(config, { folder })?.folder
-  writeKnownStores(config, { folder }, undefined)
+  if (!dryRun) writeKnownStores(config, { folder }, undefined)
   const isKept = earlier !== undefined && earlier !== run.path && homesIn(earlier).some(hasStore)
   return { files, earlierStore: isKept ? basename(earlier) : undefined }
 }

@@ -19,13 +19,14 @@ const SERVER_FILES =
 const RECORD = /^(?:(?:destinations|revocations|unfinished-restore)\.(.+)\.json|restoring-(.+))$/
 
 /** Moves the stores to `to`, which is the folder of the store called `name`. @throws {CommandError} */
-export async function moveStores(hub: OpenHub, name: string, to: string): Promise<void> {
+export async function moveStores(hub: OpenHub, name: string, to: string, dryRun = false): Promise<void> {
   const from = hub.run.path
   if (existsSync(to))
     throw new CommandError('store-unmoved', `cannot move the store in ${shown(from)}: ${to} already exists`, {
       hint: `to keep both stores, change \`store\` in plenum.yaml\nto use the store at the destination, move ${shown(from)} out of this folder and run \`plenum init\` again`,
     })
   await requireStopped(hub)
+  if (dryRun) return
   const embedded = new Set([hub.stores.first, ...embeddedOf(hub.hub)])
   const moved = readdirSync(from).filter((file) => {
     const [, environment = '', restoring = ''] = RECORD.exec(file) ?? []

@@ -67,6 +67,8 @@ export interface AirflowConfig {
   readonly note: string | undefined
   /** For the Kubernetes formats: the roles that the pods log in with. */
   readonly roles?: readonly HubRole[]
+  /** For the Kubernetes formats: the folders that were written for the Secrets, or would be in a dry run. */
+  readonly folders?: readonly string[]
 }
 
 /** @throws {CommandError | AirflowSettingsError} */

@@ -14,15 +14,13 @@ import {
 import { isComplete, publishAfter } from '../../core/reconcile/publish.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type VaultWork, withVault } from '../../core/runtime/with-vault.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
 import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
-  /** Creates the Vault client. Defaults to logging in as the operator. */
-  readonly enter?: VaultWork<Applied>['enter']
   /** Called with the same login after the apply, if anything was changed. */
   readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
 }

@@ -15,10 +15,12 @@ export interface StoppedServer {
 
 /**
  * Stops a server that runs in another process, or returns undefined if none is running. Use `StartedHub.close` for a
- * server in this process.
+ * server in this process. With `dryRun`, returns the server without stopping it.
  * @throws {CommandError}
  */
-export async function bringDown(options: HubOptions): Promise<StoppedServer | undefined> {
+export async function bringDown(
+  options: HubOptions & { readonly dryRun?: boolean | undefined },
+): Promise<StoppedServer | undefined> {
   const folder = findRun(options)
   const running = await findRunning(folder)
   // The record of a moved server could come from an untrusted repository, so never send a signal to the PID in it.
@@ -28,10 +30,12 @@ export async function bringDown(options: HubOptions): Promise<StoppedServer | un
       hint: `run \`ps ${moved.pid}\` to confirm that the process is Plenum, then stop it with \`kill ${moved.pid}\``,
     })
   if (running === undefined) return undefined
+  const server = { pid: running.pid, data: folder.vault }
+  if (options.dryRun === true) return server
   process.kill(running.pid, 'SIGTERM')
   if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => !isAlive(running.pid))))
     throw new CommandError('down-timeout', `process ${running.pid} did not stop within ${TIMEOUT_MS / 1000} s`, {
       hint: `check ${shown(folder.serverLog)}, or force it to stop with \`kill -9 ${running.pid}\` (no acknowledged write is lost)`,
     })
-  return { pid: running.pid, data: folder.vault }
+  return server
 }

@@ -21,7 +21,8 @@ import { asTemporary } from '../../core/runtime/temporary-server.ts'
 import { inTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
-import { prepareHub } from './prepare-hub.ts'
+import { type PreparationPreview, prepareHub, previewPreparation } from './prepare-hub.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
 
 export interface HeldServer {
   readonly endpoint: Endpoint
@@ -33,6 +34,20 @@ export interface HeldServer {
 /** How often to check that the server is alive. Airflow's backend retries a refused connection for only 0.6 s. */
 const WATCH_MS = 25
 
+const STARTUP = { overwrite: false, keepsEntries: true, skipsAdvice: true, skipsIndex: true } as const
+
+/** Returns what `holdServer` would change in Vault. @throws {CommandError | VaultError} */
+export function previewHold(hub: OpenHub, { observer, signal }: OperationOptions): Promise<PreparationPreview> {
+  const resolved = resolveIncluded(hub)
+  return withVault({
+    hub,
+    observer,
+    signal,
+    readOnly: true,
+    work: (endpoint, client) => previewPreparation(hub, { ...STARTUP, resolved, endpoint, client, observer, signal }),
+  })
+}
+
 /**
  * Makes the server available and applies plenum.yaml as `up` does, but without deleting entries.
  * @throws {CommandError | VaultError}
@@ -41,13 +56,7 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
   const { observer, signal } = options
   const resolved = resolveIncluded(hub)
   const prepare = async (endpoint: Endpoint, client: VaultClient): Promise<UpReport> => {
-    const fixed = {
-      overwrite: false,
-      keepsEntries: true,
-      skipsAdvice: true,
-      skipsIndex: true,
-      approve: async () => true,
-    }
+    const fixed = { ...STARTUP, approve: async () => true }
     const report = await prepareHub(hub, { ...fixed, resolved, endpoint, client, observer, signal })
     if (report === undefined) throw new Error('an auto-approved plan was unexpectedly rejected')
     return report

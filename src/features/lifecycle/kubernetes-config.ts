@@ -3,12 +3,12 @@
  */
 import type { AirflowSetting } from '../../airflow/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
-import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
+import { airflowCredentialFiles, type AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
 import { whyNoSidecar } from '../../core/kubernetes/agent-sidecar.ts'
 import { hiddenOptions, BUILT_IN_VARIABLES_KEY, variableOfOption } from '../../core/kubernetes/chart.ts'
 import { routed } from '../../core/kubernetes/chart-values.ts'
 import { type HubPods, podsOf } from '../../core/kubernetes/hub-pods.ts'
-import { secretCommands, writeSecretFolders } from '../../core/kubernetes/pod-secrets.ts'
+import { rolesWithSecret, secretCommands, writeSecretFolders } from '../../core/kubernetes/pod-secrets.ts'
 import { resolveReleaseName, type ReleaseOptions, unadmittedAccounts } from '../../core/kubernetes/release.ts'
 import { renderChartValues, renderPatch, renderPodOverride } from '../../core/kubernetes/render.ts'
 import { SHARED_ONLY } from '../../core/kubernetes/team-policy.ts'
@@ -27,6 +27,8 @@ export interface KubernetesConfigOptions extends ReleaseOptions {
   /** For `patch`: the containers that run Airflow. Defaults to one container named `airflow`. */
   readonly container?: readonly string[] | undefined
   readonly initContainer?: readonly string[] | undefined
+  /** Does not write the folders for the Kubernetes Secrets. Default: false. */
+  readonly dryRun?: boolean | undefined
   readonly observer: Observer
 }
 
@@ -35,6 +37,8 @@ export interface KubernetesConfig {
   readonly settings: readonly AirflowSetting[]
   readonly notes: readonly string[]
   readonly roles?: readonly HubRole[]
+  /** The folders that the Kubernetes Secrets are created from. */
+  readonly folders: readonly string[]
 }
 
 /**
@@ -61,7 +65,10 @@ export function configureForKubernetes(
   const noAgent = format === 'pod-override' ? undefined : whyNoSidecar(hub, pods.roles)
   if (noAgent !== undefined) warn(observer, noAgent.text, noAgent.hint)
   const { name, namespace } = resolveReleaseName(hub, options)
-  const lacking = writeSecretFolders(hub, pods, endpoint).map(shortRoleName)
+  const lacking = writeSecretFolders(hub, pods, endpoint, options.dryRun).map(shortRoleName)
+  const folders = rolesWithSecret(pods)
+    .filter((one) => !lacking.includes(shortRoleName(one)))
+    .map((one) => airflowCredentialFiles(hub, one).pod)
   if (lacking.length > 0)
     warn(
       observer,
@@ -75,13 +82,13 @@ export function configureForKubernetes(
       : [['create the Secrets with these commands, and repeat them after each renewal:', ...commands].join('\n  ')]
   const values = options.executor === undefined ? {} : { executor: options.executor }
   const release = { name, values, airflowVersion: hub.hub.airflow.version }
-  if (format === 'patch') return { ...patchOf(pods, role, more, options), notes, roles: pods.roles }
+  if (format === 'patch') return { ...patchOf(pods, role, more, options), notes, folders, roles: pods.roles }
   if (format === 'pod-override') {
     const team = pods.teams.find((one) => one.project === project)
     if (team === undefined) throw usageError(`${project} reads only shared entries, so its tasks need no pod_override`)
     const how =
       "the pod template must provide the token and the CA certificate; `plenum airflow config helm` adds both to the chart's template"
-    return { text: renderPodOverride(routed(team, release)), settings: team.settings, notes: [...notes, how] }
+    return { text: renderPodOverride(routed(team, release)), settings: team.settings, notes: [...notes, how], folders }
   }
   for (const { role: own, accounts } of unadmittedAccounts(pods, release, namespace))
     warn(
@@ -100,6 +107,7 @@ export function configureForKubernetes(
     text: renderChartValues(pods, release),
     settings: pods.central.settings,
     notes: [...notes, ...ofTeams],
+    folders,
     roles: pods.roles,
   }
 }
@@ -109,7 +117,7 @@ function patchOf(
   { login, purpose }: HubRole,
   more: readonly AirflowSetting[],
   { container = [], initContainer = [] }: KubernetesConfigOptions,
-): Omit<KubernetesConfig, 'notes'> {
+): Omit<KubernetesConfig, 'notes' | 'folders'> {
   const settings = [...pods.central.settings, ...more]
   const named = login === undefined ? [] : serviceAccountsOf(login).filter(({ name }) => !name.includes('*'))
   const text = renderPatch(

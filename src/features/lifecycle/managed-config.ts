@@ -15,7 +15,12 @@ import {
 import { transportWarnings } from '../../airflow/settings.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { airflowCredentialFiles, settingsOptions } from '../../core/credentials/airflow-files.ts'
-import { type ManagedFiles, managedFiles, writeManagedFiles } from '../../core/credentials/managed-files.ts'
+import {
+  type ManagedFiles,
+  managedFiles,
+  outdatedManagedFiles,
+  writeManagedFiles,
+} from '../../core/credentials/managed-files.ts'
 import { type Endpoint, isDeclared, isLoopback, locateVault } from '../../core/runtime/endpoint.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
@@ -26,6 +31,8 @@ import { accessOf, type HubRole, roleOf, shortRoleName } from '../../hub/index.t
 export interface ManagedConfigOptions {
   readonly project?: string | undefined
   readonly process?: string | undefined
+  /** Returns `changes` instead of writing the files. Default: false. */
+  readonly dryRun?: boolean | undefined
   readonly observer: Observer
 }
 
@@ -40,6 +47,8 @@ export interface ManagedConfig {
   /** The private file that contains the settings, including the secret ID. */
   readonly file: string
   readonly steps: readonly LoadStep[]
+  /** In a dry run: the changes that would be made. */
+  readonly changes?: readonly string[]
 }
 
 const PROVIDER = 'apache-airflow-providers-hashicorp'
@@ -58,16 +67,27 @@ export async function configureManagedService(
   const files = airflowCredentialFiles(hub, role)
   const settings = settingsOptions(hub, role, endpoint)
   const caCert = endpoint.connection.caCert
-  prepareRunFolder(hub.run)
+  const { dryRun = false } = options
+  const content = { options: settings, credentials, caCert }
+  if (!dryRun) prepareRunFolder(hub.run)
   // `astro deploy` copies the project's folder into the image.
-  for (const file of service === 'astro' ? keepOutOfImages(join(hub.run.path, '..')) : [])
-    warn(options.observer, `added .plenum to ${shown(file)} to keep credentials out of images`)
-  writeManagedFiles(files, service, { options: settings, credentials, caCert })
+  const ignoreFiles = service === 'astro' ? keepOutOfImages(join(hub.run.path, '..'), false, dryRun) : []
+  if (!dryRun) {
+    for (const file of ignoreFiles)
+      warn(options.observer, `added .plenum to ${shown(file)} to keep credentials out of images`)
+    writeManagedFiles(files, service, content)
+  }
   for (const { text, hint } of warningsFor(hub, service, settings.address)) warn(options.observer, text, hint)
   const own = managedFiles(files, service)
   const { provider } = hub.hub.airflow
   const pin = `${PROVIDER}==${provider}${provider.split('.').length < 3 ? '.*' : ''}`
-  return { service, file: own.settings, steps: STEPS[service](own, pin, caCert !== undefined) }
+  const config = { service, file: own.settings, steps: STEPS[service](own, pin, caCert !== undefined) }
+  if (!dryRun) return config
+  const changes = [
+    ...ignoreFiles.map((file) => `add .plenum to ${shown(file)}`),
+    ...outdatedManagedFiles(files, service, content).map(({ action, path }) => `${action} ${shown(path)}`),
+  ]
+  return { ...config, changes }
 }
 
 function readerFor({ hub, target }: OpenHub, title: string, { project, process }: ManagedConfigOptions): HubRole {

@@ -11,7 +11,7 @@ import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unf
 import { airflowCredentialsDir, settingsFile } from '../../core/credentials/airflow-files.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
-import type { Change } from '../../core/plan/index.ts'
+import type { Change, Plan } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
@@ -29,6 +29,7 @@ import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type Approve, wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import { noteWritten } from '../../core/runtime/written.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
+import { previewCredentials } from '../../core/credentials/credentials.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]
@@ -45,9 +46,24 @@ export interface ReadyOptions extends OperationOptions {
   readonly approve: Approve
 }
 
-/** Runs the steps of `plenum up` on a running Vault. Returns `undefined` if the plan was not approved. */
-export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
-  const { endpoint, client, overwrite, atOnce, signal, approve } = options
+type PlanningOptions = Omit<ReadyOptions, 'approve'>
+
+export interface PreparationPreview {
+  readonly plan: Plan
+  /** The short names of the roles that would get a new secret ID. */
+  readonly issued: readonly string[]
+}
+
+/** Returns what `prepareHub` would change in Vault, without changing anything. */
+export async function previewPreparation(open: OpenHub, options: PlanningOptions): Promise<PreparationPreview> {
+  const { endpoint, client, signal } = options
+  const { hub, access, plan } = await planPreparation(open, options)
+  requireRoles(hub, plan)
+  return { plan, issued: await previewCredentials({ client, hub, access, endpoint, now: Date.now(), signal }, plan) }
+}
+
+async function planPreparation(open: OpenHub, options: PlanningOptions) {
+  const { endpoint, client, overwrite, atOnce, signal } = options
   const observer = withOneExpiryWarning(options.observer)
   await checkNamespace(open, endpoint, client, observer)
   const { hub, access, resolved } = await wantedOf(open, { resolved: options.resolved, client, observer, signal })
@@ -64,6 +80,13 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
   })
   const kept = new Set(options.keepsEntries === true ? whole.changes.filter(deletesEntry) : [])
   const plan = { ...whole, changes: whole.changes.filter((change) => !kept.has(change)) }
+  return { hub, access, resolved, observer, reads, kept, plan }
+}
+
+/** Runs the steps of `plenum up` on a running Vault. Returns `undefined` if the plan was not approved. */
+export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
+  const { endpoint, client, signal, approve } = options
+  const { hub, access, resolved, observer, reads, kept, plan } = await planPreparation(open, options)
   const idle = plan.changes.length === 0
   // The embedded server belongs to the current user, so `up` changes it without asking for confirmation.
   if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined

@@ -8,7 +8,7 @@ import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
 import { checkStore, findMissingStore, rememberStore } from '../../core/runtime/missing-store.ts'
 import { forgetStarter } from '../../core/runtime/on-demand.ts'
-import { prepareHub } from './prepare-hub.ts'
+import { type PreparationPreview, prepareHub, previewPreparation } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
 import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
@@ -20,7 +20,9 @@ import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { isTemporary } from '../../core/runtime/temporary-server.ts'
 import { inTurn } from '../../core/runtime/turn.ts'
+import type { VaultClient } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
 
 /** The Vault that `plenum up` will use. */
 export type UpPlace =
@@ -31,11 +33,15 @@ export type UpPlace =
 
 /**
  * Determines which Vault `plenum up` will use, without starting anything. `port` applies to the embedded server; see
- * `core/runtime/ports.ts` for its default.
+ * `core/runtime/ports.ts` for its default. With `dryRun`, nothing is recorded about the server.
  */
 export async function placeToBringUp(
   hub: OpenHub,
-  { port, observer }: { readonly port?: number | undefined; readonly observer: Observer },
+  {
+    port,
+    observer,
+    dryRun = false,
+  }: { readonly port?: number | undefined; readonly observer: Observer; readonly dryRun?: boolean | undefined },
 ): Promise<UpPlace> {
   if (hub.target.kind === 'remote') return { kind: 'there', endpoint: await endpointOf(hub), running: undefined }
   if (hub.env.get('VAULT_ADDR'))
@@ -51,8 +57,8 @@ export async function placeToBringUp(
       `the embedded server was started temporarily by another command (process ${running.pid}) and will stop when that command exits`,
       { hint: `wait for that command to exit, then run \`${commandLineFor('up', hub)}\` again` },
     )
-  forgetStarter(hub, 'run')
-  if (running !== undefined) rememberStore(hub, running.storeId, observer)
+  if (!dryRun) forgetStarter(hub, 'run')
+  if (!dryRun && running !== undefined) rememberStore(hub, running.storeId, observer)
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const settled = await settlePort(hub, port, observer)
   const listen = await containerAddress(hub.target, settled)
@@ -90,6 +96,25 @@ export async function bringUpThere(
   return withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
     prepareHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
   )
+}
+
+/**
+ * Returns what `bringUpThere` or `bringUpHere` would change in Vault. A stopped embedded server is not started.
+ * @throws {CommandError | VaultError}
+ */
+export async function previewUp(hub: OpenHub, place: UpPlace, options: UpOptions): Promise<PreparationPreview> {
+  const { overwrite = false, atOnce, observer, signal } = options
+  const resolved = resolveIncluded(hub)
+  const work = (endpoint: Endpoint, client: VaultClient) =>
+    previewPreparation(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal })
+  if (place.kind === 'there') {
+    const { endpoint } = place
+    return withClient(connect(hub, { as: 'operator', endpoint }), (client) => work(endpoint, client))
+  }
+  const { requireFreePort } = await import('../../core/runtime/embedded.ts')
+  await requireFreePort(place.port)
+  // Pass an empty environment, because `up` uses the embedded server even if VAULT_ADDR is set.
+  return withVault({ hub, observer, signal, env: {}, readOnly: true, work })
 }
 
 export interface StartedHub {

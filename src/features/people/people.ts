@@ -17,6 +17,7 @@ import {
 } from '../../core/people/person.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import {
   type AccessChanged,
   type AccessOptions,
@@ -32,14 +33,14 @@ import { deleteUser } from '../../vault/index.ts'
 import { planAdministratorRevocation } from './administrators.ts'
 import { planLinkRemoval } from './links.ts'
 
-export interface PersonOptions extends AccessOptions {
+export interface PersonOptions extends AccessOptions, PreviewOptions {
   /** How long a link is valid. Default: a day. */
   readonly validMs?: number | undefined
 }
 
 export interface PersonChanged extends AccessChanged, PersonOutcome {}
 
-export interface GroupOptions extends AccessOptions {
+export interface GroupOptions extends AccessOptions, PreviewOptions {
   /** The mount path under `auth/`. Defaults to Vault's only auth method of type `oidc`. */
   readonly oidcMount?: string | undefined
 }

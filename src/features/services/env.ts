@@ -20,11 +20,16 @@ export async function readVariables(choice: ServiceChoice, observer: Observer): 
   return variablesOf(secrets.fields(), choice.prefix)
 }
 
-/**
- * Writes an env file. An existing file is overwritten only if it is empty or was written by `plenum env`, because a
- * user's own `.env` may contain the only copy of a value.
- */
 export function writeEnvFile(path: string, text: Sensitive<string>): void {
+  checkEnvFile(path)
+  writePrivateFile(path, text.reveal())
+}
+
+/**
+ * Checks that an env file may be written. An existing file is overwritten only if it is empty or was written by
+ * `plenum env`, because a user's own `.env` may contain the only copy of a value.
+ */
+export function checkEnvFile(path: string): void {
   const existing = lstatSync(path, { throwIfNoEntry: false })
   const isFree =
     existing === undefined || (existing.isFile() && (existing.size === 0 || readBytes(path).indexOf(ENV_HEAD) === 0))
@@ -32,5 +37,4 @@ export function writeEnvFile(path: string, text: Sensitive<string>): void {
     throw new CommandError('file-unwritable', `${path} already exists and was not written by plenum env`, {
       hint: 'choose another file name, or move the existing file',
     })
-  writePrivateFile(path, text.reveal())
 }

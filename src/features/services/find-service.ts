@@ -23,6 +23,8 @@ export interface ServiceChoice extends HubOptions {
   readonly secret?: readonly string[] | undefined
   /** A prefix for every variable name. */
   readonly prefix?: string | undefined
+  /** Does not update an outdated `service.json`. Default: false. */
+  readonly dryRun?: boolean | undefined
 }
 
 export async function findService(choice: ServiceChoice, observer: Observer): Promise<FoundService> {
@@ -33,11 +35,12 @@ export async function findService(choice: ServiceChoice, observer: Observer): Pr
   const current = currentFolder(choice)
   if (current !== undefined) return inFolder(current, env)
   const { openHub } = await import('../../core/runtime/open-hub.ts')
-  const { chooseProject, updateServiceFile } = await import('../../core/credentials/service-file.ts')
+  const { chooseProject, declaredService, updateServiceFile } = await import('../../core/credentials/service-file.ts')
   const hub = openHub(choice, observer, 'unchecked')
   const project = chooseProject(hub.hub, choice.project)
-  const folder = updateServiceFile(hub, project)
-  if (folder !== undefined) return inFolder(folder, env)
+  const folder = updateServiceFile(hub, project, choice.dryRun)
+  if (folder !== undefined)
+    return inFolder(folder, env, choice.dryRun === true ? declaredService(hub.hub, project) : undefined)
   return (await import('./own-login.ts')).withOwnLogin(hub, project, observer)
 }
 

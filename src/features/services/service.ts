@@ -1,6 +1,6 @@
 /** The source of a project's secrets for `exec` and `env`: either its credential folder or the user's own login. */
-import { readServiceFile } from '../../vault/service-folder.ts'
-import { type FollowOptions, openSecrets, type ServiceSecrets } from '../../vault/service.ts'
+import { readServiceFile, type ServiceFile } from '../../vault/service-folder.ts'
+import { followFolder, type FollowOptions, type ServiceSecrets } from '../../vault/service.ts'
 
 export interface FoundService {
   /** The environment variables that contain an operator's credentials and must not be passed to the program. */
@@ -8,7 +8,13 @@ export interface FoundService {
   open(options: FollowOptions): Promise<ServiceSecrets>
 }
 
-export function inFolder(credentials: string, env: NodeJS.ProcessEnv): FoundService {
+/** If `declared` is set, it selects the secrets instead of the folder's `service.json`. */
+export function inFolder(
+  credentials: string,
+  env: NodeJS.ProcessEnv,
+  declared?: Omit<ServiceFile, 'format' | 'addresses'>,
+): FoundService {
   const { withheld } = readServiceFile(credentials)
-  return { withheld, open: (options) => openSecrets({ ...options, credentials, env }) }
+  const describe = () => declared ?? readServiceFile(credentials)
+  return { withheld, open: (options) => followFolder(credentials, describe, { ...options, env }) }
 }

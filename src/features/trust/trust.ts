@@ -9,10 +9,10 @@ export function listConsents(env: NodeJS.ProcessEnv): ConsentRecord[] {
 }
 
 /** Removes and returns the consent records of `folder` and its subfolders. The folder may no longer exist. */
-export function withdrawConsents(folder: string, env: NodeJS.ProcessEnv): ConsentRecord[] {
+export function withdrawConsents(folder: string, env: NodeJS.ProcessEnv, dryRun = false): ConsentRecord[] {
   const root = realPath(folder)
   const found = [...readConsents(configFolder({ env }))].filter(([, record]) => isInside(root, record.folder))
-  for (const [file] of found) rmSync(file, { force: true })
+  if (!dryRun) for (const [file] of found) rmSync(file, { force: true })
   return inOrder(found.map(([, record]) => record))
 }
 

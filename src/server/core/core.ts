@@ -83,6 +83,8 @@ export interface Core {
   initialize(options: InitializeOptions): Promise<{ readonly keys: readonly Buffer[]; readonly rootToken: string }>
   /** @throws if the key does not belong to this store, or if audit devices are enabled but none can be opened. */
   unsealWithKey(key: Buffer): Promise<void>
+  /** Checks the key without unsealing. @throws if the key does not belong to this store */
+  verifyKey(key: Buffer): void
   /** Number of key shares required to unseal. 0 while uninitialised. */
   readonly threshold: number
   /**
@@ -287,6 +289,7 @@ export function createCore(options: CoreOptions): Core {
       await seal.unsealWithKey(key)
       await startSession()
     },
+    verifyKey: (key) => seal.verifyKey(key),
     async generateRootToken(key) {
       if (session === undefined) throw new LogicalError('sealed', 'Vault is sealed', 'bare')
       seal.verifyKey(key)

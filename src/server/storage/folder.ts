@@ -23,7 +23,7 @@ import { checkDataFile, type DataFile, type StoreEntryCallback } from './data-fi
 import { StoreError, systemCode } from './errors.ts'
 import { freeBytes, makePrivateFile, makePrivateFolder, replaceFile } from './files.ts'
 import { type ContentSum, EMPTY_CONTENT_SUM } from './content-sum.ts'
-import { acquireLock, isLocked, type Lock } from './lock.ts'
+import { acquireLock, isLocked, type Lock, requireUnlocked } from './lock.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 const FORMAT = 'plenum-store'
@@ -107,6 +107,11 @@ function prepare(folder: string, lock: Lock): StoreFolder {
     },
     release: () => lock.release(),
   }
+}
+
+/** @throws {StoreError} `store-locked` if a running process has the store open */
+export function requireNotInUse(folder: string): void {
+  requireUnlocked(join(folder, LOCK_FILE))
 }
 
 /** Returns true if a running process has the store open. */

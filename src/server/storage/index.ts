@@ -1,6 +1,6 @@
 export { StoreError, type StoreErrorCode } from './errors.ts'
 export { freeBytes } from './files.ts'
-export { isStoreFolder } from './folder.ts'
+export { isStoreFolder, requireNotInUse } from './folder.ts'
 export { openLmdbStorage } from './lmdb.ts'
 export { MarkedEntries, MarkedEntryError } from './marked.ts'
 export { createMemoryStorage } from './memory.ts'

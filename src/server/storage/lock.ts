@@ -40,6 +40,12 @@ export function isLocked(path: string): boolean {
   return holder !== undefined && isAlive(holder.pid, holder.started)
 }
 
+/** Throws the error that `acquireLock` would throw, without taking the lock. @throws {StoreError} */
+export function requireUnlocked(path: string): void {
+  const held = readLock(path)
+  if (held !== undefined) refuseIfAlive(held, path)
+}
+
 function take(path: string, mine: string, shown: string): void {
   // The temporary name includes a random part, because threads of one process share a PID.
   const draft = `${path}.${process.pid}.${randomBytes(6).toString('hex')}.tmp`

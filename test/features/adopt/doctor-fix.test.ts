@@ -16,6 +16,8 @@ import {
   useProjects,
   YES,
 } from '../../support/adopt.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 
 useProjects()
 
@@ -70,6 +72,16 @@ it.each([
   expect(JSON.stringify(await fixFindings(folder, YES))).not.toContain('kanary')
   expect([...(await codes())]).toEqual([])
   expect((await fixFindings(folder, YES)).status).toBe('unchanged')
+})
+
+it('lists the fixes, the baseline and the SARIF log in a dry run', async () => {
+  const folder = project(FAULTY)
+  const preview = (line: string) =>
+    previewIn(folder, () => runPlenum(['doctor', '--no-tools', '--dry-run', ...line.split(' ')], { cwd: folder }))
+  expect(await preview('--fix --allow-dirty --yes')).toContain('would write compose.yaml\n')
+  expect(await preview('--write-baseline --sarif out.sarif')).toMatch(
+    /^would write plenum-baseline.json with \d+ findings\nwould write the SARIF log out.sarif\n$/,
+  )
 })
 
 it('keeps a key in a .env for its owner alone, and in none that git tracks', async () => {

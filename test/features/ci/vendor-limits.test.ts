@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 
 usePlaces()
 
@@ -46,6 +47,17 @@ function repository(references: readonly object[], teams?: string): Place {
 const named = (...names: string[]) => names.map((env) => ({ env }))
 const generate = (place: Place, system: string, env: Record<string, string> = {}) =>
   plenum(place, ['ci', system, '-e', 'prod', '--repository', 'acme/hub'], { env })
+
+it.each([
+  ['github', /^would write plenum.yaml\nwould write .github\/workflows\/\S+\n$/],
+  ['gitlab', /^would write plenum.yaml\n.*\nwould write .gitlab-ci.yml\n$/],
+])('lists the files for %s in a dry run, and replaces none', async (system, files) => {
+  const place = repository([])
+  const args = ['ci', system, '-e', 'prod', '--repository', 'acme/hub', '--dry-run']
+  expect(await previewIn(place.hub, () => plenum(place, args))).toMatch(files)
+  await generate(place, system)
+  expect(await previewIn(place.hub, () => plenum(place, [...args, '--branch', 'next']))).toContain('.before\n')
+})
 
 describe('GitHub', () => {
   it.each([

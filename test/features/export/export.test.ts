@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 
 useTeamsTarget()
 
@@ -60,6 +61,13 @@ describe('a hub whose teams are together', () => {
       region: 'north',
       symbols: 'AAPL',
     })
+  })
+
+  it('writes and prints no value in a dry run', async () => {
+    const preview = (args: string) => previewIn(hub.folder, () => run(hub, `${args} --dry-run`))
+    await run(hub, 'variables --trust')
+    expect(await preview('connections --out dry.json')).toBe('would write 6 connections to dry.json, in plaintext\n')
+    expect(await preview('connections')).toBe('would write 6 connections to stdout, in plaintext\n')
   })
 
   it('narrows to a project or to ids', async () => {

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { expectRefusal, newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 
 usePlaces()
 
@@ -75,6 +76,14 @@ describe('plenum init', () => {
     expectRefusal(await init(place), { message: /plenum adopt[^]*--yes/, status: 2 })
     expect(readdirSync(place.hub)).toEqual(['.env'])
     expect((await init(place, '--yes')).stderr).toMatch(/created hub[^]*plenum adopt/)
+  })
+
+  it('lists the files in a dry run, without --yes', async () => {
+    const place = folderWith({ '.env': 'AIRFLOW_CONN_DB=postgres://u:planted@h/d\n', '.gitignore': '.plenum\n' })
+    const preview = () => previewIn(dirname(place.hub), () => init(place, '--dry-run'))
+    expect(await preview()).toMatch(/^would write plenum.yaml for hub shop .*\nwould add .plenum to .dockerignore\n$/)
+    await init(place, '--yes')
+    expect(await preview()).toBe('')
   })
 
   it('says that it is inside another hub', async () => {

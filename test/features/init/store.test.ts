@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { describe, expect, it } from 'vitest'
 import { expectRefusal, newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 
 usePlaces()
 
@@ -170,6 +171,63 @@ it('adding the key moves all stores with init, and removing it starts no empty o
   expectRefusal(await apply(place, '-e', 'staging'), { message: /is in .*stores\/mine.*store-elsewhere/ })
   fs.cpSync(storeOf(place), place.run, { recursive: true })
   await expectValue(place, '-e', 'staging')
+})
+
+describe('a dry run', () => {
+  const preview = (place: Place, line: string) =>
+    previewIn(dirname(place.hub), () => plenum(place, [...line.split(' '), '--dry-run']))
+
+  it('of init does not move, share or forget a store', async () => {
+    const place = newPlace()
+    await add(place, 'region')
+    addKey(place)
+    expect(await preview(place, 'init')).toBe(`would move the store to ${storeOf(place)}\n`)
+    await plenum(place, ['init'])
+    expect(await preview(cloneOf(place), 'init --trust')).toContain('would let this folder read and change')
+    fs.rmSync(storeOf(place), { recursive: true })
+    expect(await preview(place, 'init --new-store')).toContain('would forget the missing store of dev')
+  })
+
+  it('of env, export or people does not start the server', async () => {
+    const place = await namedHub()
+    expect(await preview(place, 'env --format shell --out own.env')).toMatch(
+      /would start the embedded server[^]*would write the variables of project trading to own.env/,
+    )
+    expect(await preview(place, 'export variables region --out own.json')).toBe(
+      'would write 1 variable to own.json, in plaintext\n',
+    )
+    await apply(place)
+    expect(await preview(place, 'people add analyst --role read --all-projects')).toContain(
+      'would add the user analyst',
+    )
+  })
+
+  it('of up and down does not start, change or stop the server', async () => {
+    const place = newPlace()
+    expect(await preview(place, 'up --port 0 --detach')).toMatch(
+      /would create a store[^]*in the background\nwould apply \d+ changes[^]*secret ID for role airflow[^]*would write .plenum\/airflow.env/,
+    )
+    expect(await preview(place, 'down')).toBe('')
+    await plenum(place, [...UP, '--detach'])
+    try {
+      edit(place, 'AAPL,MSFT', 'AAPL')
+      fs.rmSync(join(place.run, 'credentials/dev/project-trading'), { recursive: true })
+      // The running server stores the token of each login, so only the credential folders can be compared.
+      const onRunning = (command: string) =>
+        previewIn(join(place.run, 'credentials'), () => plenum(place, [command, '--dry-run', '--json']))
+      expect(await onRunning('down')).toContain('stop the embedded server (process ')
+      expect(JSON.parse(await onRunning('up')).changes).toEqual([
+        'apply 1 change to environment dev',
+        'issue a secret ID for role project-trading',
+        expect.stringMatching(/^refresh /),
+      ])
+      const port = fs.readFileSync(join(place.run, 'port'), 'utf8').trim()
+      expect((await plenum(newPlace(), ['up', '--dry-run', '--port', port])).stderr).toContain('[listen-port-taken]')
+    } finally {
+      expect((await plenum(place, ['down'])).stderr).toContain('stopped')
+    }
+    expect(await preview(place, 'up')).toMatch(/\nwould start .*\nwould apply 1 change /)
+  })
 })
 
 describe('a store that is gone', () => {

@@ -291,6 +291,20 @@ describe("one team's broken reference", () => {
   })
 })
 
+it('shows the plan in a dry run of ci apply', async () => {
+  const quay = await new Quay('mine: { env: BARGE_KEY }').applied()
+  quay.commit().git('remote add origin .')
+  const { role_id, secret_id } = await quay.credentials('ci')
+  const job = { PLENUM_ROLE_ID: role_id, PLENUM_SECRET_ID: secret_id, CI_COMMIT_BRANCH: 'main', VAULT_TOKEN: undefined }
+  const { status, stdout } = await quay.run('ci apply --approle --dry-run', {
+    ...job,
+    CI: 'true',
+    HOIST_KEY: 'changed',
+  })
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/hoist[^]*would apply 1 change /)])
+  expect(await quay.value('cranes/hoist')).toBe('of-cranes')
+})
+
 describe("a pull request's plan", () => {
   const PLAN = 'ci plan --base main --offline'
 

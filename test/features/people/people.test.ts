@@ -12,6 +12,8 @@ import { deletePolicy, readAuthMounts, readPolicy, writePolicy } from '../../../
 import { agreeing, readable, tokenOf, unwrap } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
+import { join } from 'node:path'
 
 useTeamsTarget()
 
@@ -63,6 +65,24 @@ it('changes nothing without a yes', async () => {
     undefined,
     undefined,
   ])
+})
+
+it('lists the steps of each command in a dry run', async () => {
+  const token = await welcome(await change('previewed', EDIT))
+  const before = await listed('previewed')
+  for (const [line, step] of [
+    ['add newcomer --role read --all-projects', 'would add the user newcomer'],
+    ['change previewed --role review --all-projects', 'review'],
+    ['link previewed', 'link'],
+    ['remove previewed', 'would remove'],
+  ]) {
+    const env = { VAULT_TOKEN: operator, HOME: join(hub.folder, 'home') }
+    const ran = await runPlenum(`people ${line} --dry-run --yes`.split(' '), { cwd: hub.folder, env })
+    expect([ran.status, ran.stdout], ran.stderr).toEqual([0, expect.stringContaining(step)])
+    expect(ran.stdout).not.toContain('#wrap')
+  }
+  expect([await listed('newcomer'), await listed('previewed')]).toEqual([undefined, before])
+  expect(await readable(hub, token)).toEqual(['trading'])
 })
 
 it('gives one project, with a link that works once, and leaves nothing for a plan', async () => {

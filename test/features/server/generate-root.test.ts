@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer, writeKeyFile } from '../../../src/server/index.ts'
 import { sensitive, staticToken, VaultClient } from '../../../src/vault/index.ts'
 import { type Ran, runPlenum } from '../../support/plenum.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-generate-root-'))
 const data = join(work, 'vault')
@@ -68,6 +69,19 @@ beforeAll(async () => {
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
 describe('plenum server generate-root', () => {
+  it('checks the shares, the output file and the lock in a dry run', async () => {
+    const args = onStore('--dry-run', '--shares', file('dry.txt', shares))
+    expect(await previewIn(work, () => run(args))).toMatch(/^would create a root token .*\nwould print the token\n$/)
+    expect(await previewIn(work, () => run([...args, '--out', 'dry-token']))).toContain('write the token to dry-token')
+    expect((await run([...args, '--out', 'dry.txt'])).stderr).toContain('already exists')
+    const wrong = await run(onStore('--dry-run', '--shares', '-'), `${shares[0]}\n${foreignShareAt(1)}\n`)
+    expect(wrong.stderr).toContain('cannot unseal the store')
+    const server = await open()
+    const locked = await run(args)
+    await server.close()
+    expect(locked.stderr).toContain('[store-locked]')
+  })
+
   it('makes a root token from shares in files and on standard input, twice in a row', async () => {
     const first = await run(
       onStore('--shares', file('one.txt', [shares[0] ?? '', '']), '--shares', '-'),

@@ -28,6 +28,7 @@ import { expectRefusal, newPlace, plenum, usePlaces, work } from '../../support/
 import { embeddedOnly, field, openTarget, type Target } from '../../support/target.helper.ts'
 import { isRunning } from '../../support/is-running.helper.ts'
 import { PLENUM_IN_SHELL, startPlenum } from '../../support/plenum.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 
 usePlaces()
 
@@ -87,6 +88,17 @@ it("runs the example's service, with no value in any output, argument or file", 
   expect(
     stdout + stderr + files.map((one) => readFileSync(join(one.parentPath, one.name), 'utf8')).join(),
   ).not.toContain(CANARY)
+})
+
+it('writes no file and prints no value in a dry run of env', async () => {
+  const args = ['env', '--project', 'trading', '--format', 'shell', '--dry-run']
+  // An edit makes service.json outdated, so a real run would rewrite it.
+  appendFileSync(hubFile, '\n')
+  const preview = (...more: string[]) => previewIn(place.hub, () => plenum(place, [...args, ...more]))
+  expect(await preview('--out', 'dry.env')).toMatch(/^would write EXCHANGE_\w+.* to dry.env in shell format\n$/)
+  expect(await preview('--reveal')).toBe('')
+  for (const out of ['.env', 'missing/dry.env'])
+    expectRefusal(await plenum(place, [...args, '--out', out]), { message: /file-unwritable/ })
 })
 
 it("neither uses nor passes on an operator's login", async () => {

@@ -21,6 +21,7 @@ import * as COMMANDS from '../../../src/cli/commands.ts'
 import type { CommandSpec } from '../../../src/terminal/command.ts'
 import { certify } from '../../support/certificate.helper.ts'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 
 usePlaces()
 
@@ -177,6 +178,14 @@ describe('a Vault in plenum.yaml', () => {
     expect(await sentBy(place, 'uses')).toEqual([])
     expect(await sentBy(place, 'adopt --dry-run --yes')).toEqual(['planted-token'])
     expect(await sentBy(place, 'uses')).toEqual(['planted-token'])
+  })
+
+  it('stays trusted after a dry run of trust remove', async () => {
+    const place = clone()
+    await run(place, 'uses --trust')
+    expect(await previewIn(place.home, () => run(place, 'trust remove --dry-run'))).toContain(
+      `would stop trusting Vault at ${address()}`,
+    )
   })
 
   it('reads a stored record of version 1, and no other version', async () => {

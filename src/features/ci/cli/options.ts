@@ -1,5 +1,6 @@
 /** The options of `plenum ci`. */
 import type { Flags } from '../../../terminal/globals.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 const PROJECT = { '--project <name>': 'limit the pipeline to this project' } as const
 const APPROLE = { '--approle': 'log in with PLENUM_ROLE_ID and PLENUM_SECRET_ID instead of OIDC' } as const
@@ -13,6 +14,7 @@ export const WRITE_OPTIONS = {
   ...PROJECT,
   ...APPROLE,
   '-y, --yes': 'replace an existing pipeline file without prompting',
+  ...DRY_RUN,
 } as const
 export type WriteFlags = Flags<typeof WRITE_OPTIONS>
 
@@ -24,5 +26,5 @@ export const PLAN_OPTIONS = {
 } as const
 export type PlanFlags = Flags<typeof PLAN_OPTIONS>
 
-export const APPLY_OPTIONS = { ...PROJECT, ...APPROLE } as const
+export const APPLY_OPTIONS = { ...PROJECT, ...APPROLE, ...DRY_RUN } as const
 export type ApplyFlags = Flags<typeof APPLY_OPTIONS>

@@ -13,6 +13,8 @@ import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { reportApplied } from '../../../terminal/apply-report.ts'
 import type { ApplyFlags, PlanFlags, WriteFlags } from './options.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 type System = WritePipelineOptions['system']
 
@@ -25,6 +27,11 @@ export async function writeCommand(system: System, options: WriteFlags, screen: 
       options.yes === true ||
       (screen.interactive && (await confirmed(`Replace ${file}? A copy will be saved.`, screen.io))),
   })
+  if (options.dryRun === true)
+    return concludeDryRun(
+      screen,
+      made.written.map((file) => `write ${file}`),
+    )
   screen.print(made.written.map((file) => `wrote ${file}`).join('\n') || 'the pipeline is up to date')
   screen.say(
     [
@@ -77,11 +84,14 @@ export async function planCommand(options: PlanFlags, screen: Screen): Promise<n
 }
 
 export async function applyCommand(options: ApplyFlags, screen: Screen): Promise<number> {
-  const { project, approle } = options
+  const { project, approle, dryRun = false } = options
   const hub = openHub(options, screen, referencesOf(project))
   const observer = showingPlans(screen, true)
-  return reportApplied(
-    await interruptible((signal) => applyMerged(hub, { project, approle, observer, signal })),
-    screen,
-  )
+  const result = await interruptible((signal) => applyMerged(hub, { project, approle, dryRun, observer, signal }))
+  if (!dryRun) return reportApplied(result, screen)
+  const { plan } = result
+  observer.tell({ kind: 'planned', plan })
+  const count = plan.changes.length
+  const changes = count === 0 ? [] : [`apply ${plural(count, 'change')} to environment ${hub.environment}`]
+  return concludeDryRun(screen, changes, { plan: planDocument(plan) })
 }

@@ -9,12 +9,28 @@ import { writeSarif } from '../../../terminal/ci-report.ts'
 import { reportText } from './output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { DoctorFlags } from './options.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { requireWritable } from '../../../base/system/atomic-write.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export async function doctor(given: string | undefined, options: DoctorFlags, screen: Screen): Promise<number> {
   const folder = given ?? options.hub ?? '.'
-  if (options.fix === true) await fix(folder, options, screen)
+  const edited = options.fix === true ? await fix(folder, options, screen) : []
   const examined = await examine({ ...options, folder })
   const left = applyBaseline(examined.findings, folder, options)
+  if (options.dryRun === true) {
+    const { sarif } = options
+    if (sarif !== undefined) requireWritable(sarif)
+    // The fixes were not applied, so it is unknown which findings would remain.
+    const listed =
+      edited.length > 0 ? 'the findings that remain after the fixes' : plural(examined.findings.length, 'finding')
+    const writesBaseline = left.isOutdated === true || (options.writeBaseline === true && edited.length > 0)
+    return concludeDryRun(screen, [
+      ...edited.map((path) => `write ${path}`),
+      ...(writesBaseline ? [`write ${left.file} with ${listed}`] : []),
+      ...(sarif === undefined ? [] : [`write the SARIF log ${sarif}`]),
+    ])
+  }
   const findings = left.findings.map((found) => forDisplay(found, folder))
   const known = examined.findings.length - findings.length
   const report = { ...examined, findings, silenced: examined.silenced.length, known }
@@ -38,15 +54,18 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
 }
 
-/** Runs `--fix`. Prints to stderr so that stdout contains only the report. */
-async function fix(folder: string, options: DoctorFlags, screen: Screen): Promise<void> {
+/** Runs `--fix` and returns the files to edit. Prints to stderr so that stdout contains only the report. */
+async function fix(folder: string, options: DoctorFlags, screen: Screen): Promise<string[]> {
+  const { dryRun = false } = options
   const { fixFindings } = await import('../../adopt/index.ts')
-  const { status } = await fixFindings(folder, {
+  const { status, files } = await fixFindings(folder, {
     ...options,
     show: (proposal) => showProposal(proposal, screen, false),
-    approve: () => ask('Change these files?', options.yes, screen),
+    approve: async () => !dryRun && ask('Change these files?', options.yes, screen),
   })
-  screen.say(status === 'done' ? 'Files updated. Run `git diff` to review the changes.' : 'Nothing was changed.')
+  if (!dryRun)
+    screen.say(status === 'done' ? 'Files updated. Run `git diff` to review the changes.' : 'Nothing was changed.')
+  return files.map(({ path }) => path)
 }
 
 /**

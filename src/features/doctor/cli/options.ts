@@ -1,5 +1,6 @@
 /** The options of `plenum doctor`. */
 import type { Flags } from '../../../terminal/globals.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 export const DOCTOR_OPTIONS = {
   '--all': 'list every location, and include notes',
@@ -17,6 +18,7 @@ export const DOCTOR_OPTIONS = {
   '--dsn <url>': { help: "also check Airflow's database (prefer setting PLENUM_DOCTOR_DSN)", env: 'PLENUM_DOCTOR_DSN' },
   '--fix': 'first apply safe fixes that need no Vault, after confirmation',
   '-y, --yes': 'with --fix: skip the confirmation prompt',
+  ...DRY_RUN,
   '--allow-dirty': 'with --fix: edit files even if git cannot restore them',
   '--no-tools': 'do not run ruff, gitleaks or hadolint',
 } as const

@@ -10,6 +10,8 @@ import { checkFile, protectRedirection, refused, writeExport } from '../destinat
 import { type Export, exportEntries } from '../export.ts'
 import type { ExportFormat } from '../formats.ts'
 import type { ExportFlags } from './options.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { requireWritable } from '../../../base/system/atomic-write.ts'
 
 export async function exportCommand(
   options: ExportFlags,
@@ -17,7 +19,7 @@ export async function exportCommand(
   format: ExportFormat,
   ids: readonly string[],
 ): Promise<number> {
-  const { project, quoting } = options
+  const { project, quoting, dryRun = false } = options
   const out = options.out === '-' ? undefined : options.out
   if (quoting !== undefined && format !== 'dotenv')
     throw usageError('--quoting applies only to the dotenv format', 'omit --quoting')
@@ -26,13 +28,18 @@ export async function exportCommand(
   if (out === undefined) checkStdout(options, screen)
   else checkFile(out, options)
   const result = await interruptible((signal) =>
-    exportEntries(hub, { format, quoting, project, ids, observer: screen, signal }),
+    exportEntries(hub, { format, quoting, project, ids, dryRun, observer: screen, signal }),
   )
   const { text, ...report } = result
   const isOk = reportGaps(result, screen, project !== undefined)
   const isComplete = isOk && result.unseenFolders.length === 0
   // Write nothing if every entry failed, so that an empty export cannot replace a good one.
   const isWritten = isOk || result.exported.length > 0
+  if (isWritten && dryRun) {
+    if (out !== undefined) requireWritable(out)
+    const change = `write ${countsOf(result, format)} to ${out ?? 'stdout'}, in plaintext`
+    return concludeDryRun(screen, [change], { format, file: out, complete: isComplete, ...report })
+  }
   if (isWritten && out !== undefined) writeExport(out, text, options)
   else if (isWritten) {
     const plaintext = text.reveal()
@@ -75,10 +82,14 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
   return isOneProject && leftOut.length === 0
 }
 
-function summary({ exported }: Export, format: ExportFormat, out: string | undefined, isOk: boolean): string {
-  const counts = ['connection', 'variable']
+function countsOf({ exported }: Export, format: ExportFormat): string {
+  return ['connection', 'variable']
     .filter((kind) => format === 'dotenv' || format === `${kind}s`)
     .map((kind) => plural(exported.filter((one) => one.kind === kind).length, kind))
+    .join(' and ')
+}
+
+function summary(result: Export, format: ExportFormat, out: string | undefined, isOk: boolean): string {
   const where = out === undefined ? '.' : ` to ${out}, in plaintext.`
-  return `Exported ${counts.join(' and ')}${where}${isOk ? '' : ' The export is incomplete.'}`
+  return `Exported ${countsOf(result, format)}${where}${isOk ? '' : ' The export is incomplete.'}`
 }

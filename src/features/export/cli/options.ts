@@ -1,5 +1,6 @@
 /** The options of `plenum export`. */
 import type { Flags } from '../../../terminal/globals.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 export const EXPORT_OPTIONS = {
   '--project <name>': "only this project's entries",
@@ -11,5 +12,6 @@ export const EXPORT_OPTIONS = {
     help: 'quote dotenv values for one program (default: compatible with python-dotenv, Compose and shells)',
     choices: ['shell', 'compose', 'systemd'],
   },
+  ...DRY_RUN,
 } as const
 export type ExportFlags = Flags<typeof EXPORT_OPTIONS>

@@ -13,6 +13,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { type AttachOptions, attachStore } from '../attach-store.ts'
 import { createHub, draftHub, type HubDraft, type InitOptions } from '../create.ts'
 import type { FoundVersion } from '../template.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
 
 type Options = GlobalOptions & InitOptions & Pick<AttachOptions, 'newStore'> & { readonly yes?: boolean | undefined }
 
@@ -37,6 +38,14 @@ export async function init(options: Options, screen: Screen): Promise<number> {
   }
   const { files, earlierStore } = createHub(draft, options)
   const { name, project, versions, existing, outerHub } = draft
+  if (options.dryRun === true) {
+    const changes = files.map((one) =>
+      one === file
+        ? `write ${shown(file)} for hub ${name} with project ${project}, Airflow ${versions.airflow.version} and provider ${versions.provider.version}`
+        : `add .plenum to ${shown(one)}`,
+    )
+    return concludeDryRun(screen, changes, { file, hub: name, project, ...versions, files })
+  }
   screen.say(`created hub ${name} with project ${project}: ${files.map((one) => shown(one)).join(', ')}`)
   const rows = [versionRow('Airflow', versions.airflow), versionRow('HashiCorp provider', versions.provider)]
   screen.say(indented(rows))
@@ -55,6 +64,16 @@ export async function init(options: Options, screen: Screen): Promise<number> {
 async function initExisting(found: FoundHub, options: Options, screen: Screen): Promise<number> {
   const attached = await attachStore(found, { ...options, approve: (problem) => mayShare(problem, options, screen) })
   const store = 'store' in attached ? attached.store : ''
+  if (options.dryRun === true) {
+    const changes = {
+      unchanged: [],
+      declined: [],
+      reset: [`forget the missing store of ${options.environment}, so that it starts with an empty store`],
+      moved: [`move the store to ${store}`],
+      shared: [`let this folder read and change the secrets in the store in ${store}`],
+    }
+    return concludeDryRun(screen, changes[attached.outcome], { file: found.file })
+  }
   const messages = {
     unchanged: `${shown(found.file)} already exists; nothing was changed`,
     declined: 'nothing was changed',
@@ -72,21 +91,21 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
  * script would pass it.
  * @throws {CommandError}
  */
-async function mayShare(problem: string, { trust }: Options, screen: Screen): Promise<boolean> {
+async function mayShare(problem: string, { trust, dryRun }: Options, screen: Screen): Promise<boolean> {
   if (trust === true) return true
   if (!screen.interactive)
     throw new CommandError('store-untrusted', problem, {
       hint: 'to let this folder read and change its secrets, run `plenum init --trust`',
     })
   screen.sayAlways(problem)
-  return confirmed('Let this folder read and change the secrets in that store?', screen.io)
+  return dryRun === true || confirmed('Let this folder read and change the secrets in that store?', screen.io)
 }
 
 /**
  * Returns whether to create the hub, asking for confirmation inside another hub or an existing Airflow project.
  * @throws {CommandError} if confirmation is needed and there is no terminal
  */
-async function isWanted({ outerHub, existing }: HubDraft, { yes }: Options, screen: Screen): Promise<boolean> {
+async function isWanted({ outerHub, existing }: HubDraft, { yes, dryRun }: Options, screen: Screen): Promise<boolean> {
   if (yes === true || (outerHub === undefined && existing !== 'configured')) return true
   const [problem, advice] =
     outerHub === undefined
@@ -95,6 +114,10 @@ async function isWanted({ outerHub, existing }: HubDraft, { yes }: Options, scre
           `this folder is inside the hub defined by ${shown(outerHub)}`,
           'commands that you run here already use that hub',
         ]
+  if (dryRun === true) {
+    screen.warn(problem, advice)
+    return true
+  }
   if (!screen.interactive)
     throw new CommandError('apply-unconfirmed', problem, {
       hint: `${advice}\nto create an empty hub here anyway, pass --yes`,

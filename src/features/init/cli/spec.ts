@@ -1,5 +1,6 @@
 /** Defines `plenum init`. */
 import { defineCommand } from '../../../terminal/command.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 export const INIT_COMMAND = defineCommand({
   name: 'init',
@@ -11,6 +12,7 @@ export const INIT_COMMAND = defineCommand({
     '--project <name>': { help: 'name of the first project', default: 'main' },
     '--new-store': "start with an empty store if an existing hub's store is missing",
     '-y, --yes': 'create the hub even in an existing Airflow project or inside another hub',
+    ...DRY_RUN,
   },
   examples: ['plenum init', 'plenum init --name analytics --project reporting'],
   run: async (options, screen) => (await import('./init.ts')).init(options, screen),

@@ -10,6 +10,7 @@ import { usageError } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { prepareAuthMethods } from './auth-setup.ts'
 import type { AirflowConfigFlags } from './options.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
 
 export async function airflowConfig(
   options: AirflowConfigFlags,
@@ -28,12 +29,20 @@ export async function airflowConfig(
     settings,
     note,
     roles = [],
+    folders = [],
   } = await configureAirflow(hub, {
     ...options,
     format,
     process: options.for,
     observer: screen,
   })
+  if (options.dryRun === true) {
+    const changes = folders.map((folder) => `write the files for a Kubernetes Secret to ${shown(folder)}`)
+    const canSetUp =
+      !needsMethod || (await prepareAuthMethods(hub, roles, options, screen, (change) => changes.push(change)))
+    concludeDryRun(screen, changes)
+    return canSetUp ? 0 : 1
+  }
   const isSetUp = !needsMethod || (await prepareAuthMethods(hub, roles, options, screen))
   if (note !== undefined) screen.say(note)
   screen.verbatim(text.trimEnd())
@@ -44,6 +53,7 @@ export async function airflowConfig(
 async function managedConfig(options: AirflowConfigFlags, screen: Screen, service: ManagedService): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const config = await configureManagedService(hub, service, { ...options, process: options.for, observer: screen })
+  if (config.changes !== undefined) return concludeDryRun(screen, config.changes, { service, file: config.file })
   const title = SERVICE_TITLES[service]
   screen.say(`Wrote ${shown(config.file)}. It contains Airflow's secret ID: do not commit or share it.`)
   screen.say(`These steps follow the ${title} documentation and have not been tested against the service.`)

@@ -3,6 +3,7 @@ import { CommandError, describeFailure, usageError } from '../../../base/finding
 import { checkAuthMethods, type MethodState, setUpAuthMethod } from '../../../core/kubernetes/auth-setup.ts'
 import { type Kubectl, requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import type { Preview } from '../../../core/runtime/preview.ts'
 import type { HubRole } from '../../../hub/index.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -12,12 +13,14 @@ import type { AirflowConfigFlags } from './options.ts'
 
 /**
  * Checks the auth methods that the roles use. Returns false if `--setup` was passed and a method is still not set up.
+ * If `preview` is set, it receives the changes and none is made.
  */
 export function prepareAuthMethods(
   hub: OpenHub,
   roles: readonly HubRole[],
   flags: AirflowConfigFlags,
   screen: Screen,
+  preview?: Preview,
 ): Promise<boolean> {
   const { setup = false, kubernetesHost } = flags
   if (kubernetesHost !== undefined && !(URL.canParse(kubernetesHost) && kubernetesHost.startsWith('https://')))
@@ -27,7 +30,7 @@ export function prepareAuthMethods(
     if (setup && methods.length === 0) screen.say('nothing to set up: no role logs in with a service account')
     let isDone = true
     for (const method of methods) {
-      if (setup) isDone = (await setUp(hub, method, flags, screen, signal)) && isDone
+      if (setup) isDone = (await setUp(hub, method, flags, screen, signal, preview)) && isDone
       else if (method.state !== 'ready')
         screen.warn(method.text, method.state === 'other-type' ? OTHER_MOUNT : undefined)
     }
@@ -50,6 +53,7 @@ async function setUp(
   flags: AirflowConfigFlags,
   screen: Screen,
   signal: AbortSignal,
+  preview: Preview | undefined,
 ): Promise<boolean> {
   if (method.state === 'ready' && flags.overwrite !== true) {
     screen.say(
@@ -59,7 +63,11 @@ async function setUp(
   }
   if (method.state === 'ready') {
     screen.warn(`${method.text}. If that is a different cluster, it will no longer be able to log in after --overwrite`)
-    if (!(await confirmOrFail(`replace the configuration of auth/${method.mount}`, flags, screen))) return false
+    if (
+      preview === undefined &&
+      !(await confirmOrFail(`replace the configuration of auth/${method.mount}`, flags, screen))
+    )
+      return false
   }
   if (method.state === 'other-type') {
     screen.fail(method.text, OTHER_MOUNT, 'auth-setup-refused')
@@ -76,12 +84,14 @@ async function setUp(
       ...flags,
       reconfigure: flags.overwrite,
       kubectl,
+      preview,
       observer: screen,
       signal,
     })
-    screen.say(
-      `configured auth/${method.mount} for ${about}. Login was not tested: run \`plenum verify --kubectl\` to test it`,
-    )
+    if (preview === undefined)
+      screen.say(
+        `configured auth/${method.mount} for ${about}. Login was not tested: run \`plenum verify --kubectl\` to test it`,
+      )
     return true
   } catch (error) {
     signal.throwIfAborted()

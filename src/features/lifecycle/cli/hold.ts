@@ -1,7 +1,7 @@
 /** Starts the embedded server for the duration of one command, and reports what was applied at startup. */
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import { silent } from '../../../core/runtime/observer.ts'
-import { type HubOptions, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { type HubOptions, type OpenHub, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { findRunning } from '../../../core/runtime/running.ts'
 import { isTemporary } from '../../../core/runtime/temporary-server.ts'
 import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
@@ -9,6 +9,7 @@ import { applySummary } from '../../../terminal/apply-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { HeldServer } from '../hold-server.ts'
 import { upProblems } from './up-output.ts'
+import { showPreparation } from './up-preview.ts'
 
 /**
  * Makes the embedded server available until it is released. Returns undefined if the hub has no `store`, uses an
@@ -19,11 +20,26 @@ export async function holdOnDemand(
   signal: AbortSignal,
   observer: Screen,
 ): Promise<HeldServer | undefined> {
+  const hub = await hubToHold(options)
+  if (hub === undefined) return undefined
+  const { holdServer } = await import('../hold-server.ts')
+  return holdServer(hub, { observer, signal })
+}
+
+/** Prints the plan that `holdOnDemand` would apply, and returns all of its changes. Empty if it would do nothing. */
+export async function previewOnDemand(options: HubOptions, signal: AbortSignal, screen: Screen): Promise<string[]> {
+  const hub = await hubToHold(options)
+  if (hub === undefined) return []
+  const { previewHold } = await import('../hold-server.ts')
+  const start = (await findRunning(hub.run)) === undefined ? 'until the command exits' : undefined
+  return showPreparation(hub, await previewHold(hub, { observer: screen, signal }), start, screen)
+}
+
+async function hubToHold(options: HubOptions): Promise<OpenHub | undefined> {
   const hub = openHub(options, silent, 'unchecked')
   if (hub.hub.store === undefined || !usesEmbedded(hub)) return undefined
   if ((await findRunning(hub.run)) !== undefined && !isTemporary(hub)) return undefined
-  const { holdServer } = await import('../hold-server.ts')
-  return holdServer(reopenHub(hub, 'by-project'), { observer, signal })
+  return reopenHub(hub, 'by-project')
 }
 
 export function reportStartupApply(report: UpReport, screen: Screen): void {

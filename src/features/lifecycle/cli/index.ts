@@ -1,2 +1,2 @@
 /** The lifecycle CLI helpers that other features' commands use. */
-export { withServerOnDemand } from './on-demand.ts'
+export { previewServerOnDemand, withServerOnDemand } from './on-demand.ts'

@@ -19,8 +19,7 @@ export async function withServerOnDemand<T>(
   screen: Screen,
   work: (address: string | undefined) => Promise<T>,
 ): Promise<T> {
-  // Look for the `store` key with a regex, so that `plenum exec` can start services without loading the YAML parser.
-  if (!STORE_KEY.test(decodeLossy({ bytes: readBytes(findHub(options.hub).file) }))) return work(undefined)
+  if (!setsStore(options)) return work(undefined)
   const { holdOnDemand, reportStartupApply } = await import('./hold.ts')
   const held = await interruptible((signal) => holdOnDemand(options, signal, screen))
   try {
@@ -29,4 +28,16 @@ export async function withServerOnDemand<T>(
   } finally {
     await held?.release()
   }
+}
+
+/** Returns the changes that `withServerOnDemand` would make at startup. @throws {CommandError | VaultError} */
+export async function previewServerOnDemand(options: HubOptions, screen: Screen): Promise<string[]> {
+  if (!setsStore(options)) return []
+  const { previewOnDemand } = await import('./hold.ts')
+  return interruptible((signal) => previewOnDemand(options, signal, screen))
+}
+
+/** Looks for the `store` key with a regex, so that `plenum exec` can start services without loading the YAML parser. */
+function setsStore({ hub }: HubOptions): boolean {
+  return STORE_KEY.test(decodeLossy({ bytes: readBytes(findHub(hub).file) }))
 }

@@ -1,7 +1,7 @@
 /** The options of `plenum up`, `down`, `run`, `plan`, `apply`, `verify` and `airflow`. */
 import { parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { KUBECTL, RELEASE, YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, KUBECTL, RELEASE, YES } from '../../../terminal/shared-options.ts'
 
 const PORT = {
   '--port <port>': {
@@ -30,6 +30,7 @@ export const UP_OPTIONS = {
   ...PORT,
   '--detach': 'run in the background; `plenum down` stops it',
   ...YES,
+  ...DRY_RUN,
   ...OVERWRITE,
   ...AT_ONCE,
   // Internal: `--detach` passes this option to the child process, so that it sends its result to the parent.
@@ -89,6 +90,7 @@ export const AIRFLOW_CONFIG_OPTIONS = {
     formerly: '--reconfigure',
   },
   ...YES,
+  ...DRY_RUN,
   ...KUBECTL,
   '--vault-runs <where>': {
     help: 'with --setup: whether Vault runs in the cluster (default: inside for a .svc address)',

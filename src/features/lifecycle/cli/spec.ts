@@ -8,6 +8,7 @@ import {
   UP_OPTIONS,
   VERIFY_OPTIONS,
 } from './options.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 export const UP_COMMAND = defineCommand({
   name: 'up',
@@ -24,6 +25,7 @@ export const DOWN_COMMAND = defineCommand({
   summary: 'Stop the embedded server',
   description:
     "Stops this environment's embedded server. Its data remains on disk, encrypted. Run `plenum up` to start the server again.",
+  options: DRY_RUN,
   examples: ['plenum down', 'plenum down -e staging'],
   run: async (options, screen) => (await import('./down.ts')).down(options, screen),
 })

@@ -8,8 +8,8 @@ import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import { warnOfUntried } from '../../../core/reconcile/verify-roles.ts'
 import { untriedRoles, withoutUntried } from '../../../core/verify/index.ts'
 import { isAllWell, type UpReport } from '../../../core/reconcile/up-report.ts'
-import { bringUpHere, bringUpThere, placeToBringUp, type StartedHub } from '../up.ts'
-import { renderPlan } from '../../../core/plan/index.ts'
+import { bringUpHere, bringUpThere, placeToBringUp, previewUp, type StartedHub, type UpPlace } from '../up.ts'
+import { planDocument, renderPlan } from '../../../core/plan/index.ts'
 import { reportFailureToParent, reportToParent, startDetached, withWarningsToParent } from './detached.ts'
 import { keepHeapModest } from '../../../terminal/heap.ts'
 import { interruptible, watchInterruption } from '../../../terminal/interrupt.ts'
@@ -17,13 +17,17 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { DEV_WARNING, renderUp, upDocument, upProblems } from './up-output.ts'
 import { confirmApply } from '../../../terminal/apply-report.ts'
 import type { UpFlags } from './options.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { showPreparation } from './up-preview.ts'
+import { addressAt } from '../../../core/runtime/ports.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'by-project')
   // Resolve references first, so that a broken reference fails before anything is started.
   resolveIncluded(hub)
   screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
-  const place = await placeToBringUp(hub, { port: options.port, observer: screen })
+  const place = await placeToBringUp(hub, { port: options.port, observer: screen, dryRun: options.dryRun })
+  if (options.dryRun === true) return upDryRun(hub, place, options, screen)
   if (place.kind === 'there') {
     const { endpoint, running } = place
     if (running !== undefined)
@@ -39,6 +43,21 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
     await reportFailureToParent(error)
     throw error
   }
+}
+
+async function upDryRun(
+  hub: OpenHub,
+  place: UpPlace,
+  { overwrite, atOnce, detach }: UpFlags,
+  screen: Screen,
+): Promise<number> {
+  const preview = await interruptible((signal) =>
+    previewUp(hub, place, { overwrite, atOnce, observer: screen, signal }),
+  )
+  const start =
+    place.kind === 'here' ? `at ${addressAt(place.port)}${detach === true ? ' in the background' : ''}` : undefined
+  const changes = showPreparation(hub, preview, start, screen)
+  return concludeDryRun(screen, changes, { plan: planDocument(preview.plan) })
 }
 
 type UpHereOptions = UpFlags & { readonly port: number }

@@ -1,7 +1,7 @@
 /** The options of `plenum people`. */
 import { parseDuration } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 const ROLES = ['review', 'read', 'replace', 'edit'] as const
 const ROLE = {
@@ -28,13 +28,14 @@ export const ADD_OPTIONS = {
   ...PAGE_URL,
   '--valid <duration>': { ...VALID, conflicts: ['group'] },
   ...YES,
+  ...DRY_RUN,
 } as const
 export type AddFlags = Flags<typeof ADD_OPTIONS>
 
-export const CHANGE_OPTIONS = { ...ROLE, ...GROUP, ...PAGE_URL, ...YES } as const
+export const CHANGE_OPTIONS = { ...ROLE, ...GROUP, ...PAGE_URL, ...YES, ...DRY_RUN } as const
 
-export const LINK_OPTIONS = { ...PAGE_URL, '--valid <duration>': VALID, ...YES } as const
+export const LINK_OPTIONS = { ...PAGE_URL, '--valid <duration>': VALID, ...YES, ...DRY_RUN } as const
 export type LinkFlags = Flags<typeof LINK_OPTIONS>
 
-export const REMOVE_OPTIONS = { ...GROUP, ...YES } as const
+export const REMOVE_OPTIONS = { ...GROUP, ...YES, ...DRY_RUN } as const
 export type RemoveFlags = Flags<typeof REMOVE_OPTIONS>

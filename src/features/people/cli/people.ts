@@ -15,6 +15,7 @@ import type { AddFlags, LinkFlags, RemoveFlags } from './options.ts'
 import { table } from '../../../base/text/table.ts'
 import { isoMinute } from '../../../base/text/time.ts'
 import { inviteSteps } from './invite-text.ts'
+import { startDryRun } from '../../../terminal/dry-run.ts'
 
 type Changed = AccessChanged & Partial<PersonChanged>
 
@@ -58,13 +59,15 @@ export async function changeAccess(
   screen: Screen,
 ): Promise<number> {
   const { group = false, oidcMount, url, valid } = options
+  const dryRun = startDryRun(options, screen)
   const hub = openHub(options, screen, 'unchecked')
   const { link, ...changed } = await interruptible<Changed>((signal) => {
-    const how = { url, approve: approving(options, screen), observer: screen, signal }
+    const how = { url, preview: dryRun?.preview, approve: approving(options, screen), observer: screen, signal }
     return group && change.kind !== 'link'
       ? changeGroup(hub, name, change, { ...how, oidcMount })
       : changePerson(hub, name, change, { ...how, validMs: valid })
   })
+  if (dryRun !== undefined) return dryRun.conclude()
   const shown = link === undefined ? null : { url: link.url.reveal(), expires: new Date(link.expiresAt).toISOString() }
   screen.document({ ...changed, link: shown })
   if (link === undefined) screen.say(outcomeText(changed, name, group))

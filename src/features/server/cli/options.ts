@@ -1,6 +1,7 @@
 /** The options of `plenum server`. */
 import { parseMebibytes, parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 export const SERVER_OPTIONS = {
   '--port <port>': {
@@ -43,6 +44,7 @@ export const GENERATE_ROOT_OPTIONS = {
   '--shares <file>': { help: 'file with one unseal share per line, or - for stdin or a prompt', repeat: true },
   '--key-file <file>': 'key file created by `plenum up`, if not in the configuration folder',
   '--out <file>': 'write the token to this new file (0600) instead of printing it',
+  ...DRY_RUN,
 } as const
 /** Includes `dev` because Commander also passes the options of `plenum server` to its subcommands. */
 export type GenerateRootFlags = Flags<typeof GENERATE_ROOT_OPTIONS> & Pick<ServerFlags, 'dev'>

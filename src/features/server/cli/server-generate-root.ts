@@ -6,10 +6,10 @@
  * Invariant: the store's audit devices record the token before it is output. The token is written either to stdout or
  * to a new file with mode 0600, never both. The key is zeroed in memory afterwards.
  */
-import { closeSync, existsSync, fchmodSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, fchmodSync, fsyncSync, lstatSync, openSync, rmSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { type Core, isStoreFolder, openCore, readKeyFile } from '../../../server/index.ts'
+import { type Core, isStoreFolder, openCore, readKeyFile, readStored, requireNotInUse } from '../../../server/index.ts'
 import { configFolder } from '../../../core/runtime/config-folder.ts'
 import { CommandError, systemHint, usageError } from '../../../base/findings/failure.ts'
 import { findRun, nearestHub, hubNotFoundMessage, shown } from '../../../core/runtime/open-hub.ts'
@@ -18,6 +18,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { resolveServerSettings } from './settings.ts'
 import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/unseal-shares.ts'
 import type { GenerateRootFlags } from './options.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { requireWritable } from '../../../base/system/atomic-write.ts'
 
 /** The folder of an on-disk store, and the folders that may contain its audit logs. */
 interface StoreLocation {
@@ -29,6 +31,7 @@ export async function generateRoot(options: GenerateRootFlags, screen: Screen): 
   checkGenerateRootFlags(options)
   const location = resolveStoreLocation(options)
   if (!isStoreFolder(location.folder)) throw noStore(`no store found in ${shown(location.folder)}`)
+  if (options.dryRun === true) return previewRootToken(location, options, screen)
   const out = options.out === undefined ? undefined : new PrivateFile(resolve(options.out))
   try {
     const token = await createRootToken(location, options, screen)
@@ -65,12 +68,43 @@ async function createRootToken(
     auditPlace: { stdout: (text) => writeTo(screen.io.stderr, text), allowPrefix: true },
     report: (event) => screen.tell({ kind: 'server', event }),
   })
+  return withKey(core, folder, options, screen, async (found) => {
+    await tryKey(found, (key) => core.unsealWithKey(key))
+    return sensitive(await core.generateRootToken(found.key))
+  })
+}
+
+/** Checks the key against an in-memory copy of the store. The copy stays sealed, so no audit device is opened. */
+async function previewRootToken(
+  { folder }: StoreLocation,
+  options: GenerateRootFlags,
+  screen: Screen,
+): Promise<number> {
+  const out = options.out === undefined ? undefined : resolve(options.out)
+  if (out !== undefined) requireNewFile(out)
+  requireNotInUse(folder)
+  const core = openCore({ storage: { kind: 'memory', content: await readStored(folder) } })
+  await withKey(core, folder, options, screen, (found) => tryKey(found, async (key) => core.verifyKey(key)))
+  const changes = [
+    `create a root token in the store in ${shown(folder)}`,
+    out === undefined ? 'print the token' : `write the token to ${shown(out)}`,
+  ]
+  return concludeDryRun(screen, changes, { out })
+}
+
+/** Runs `use` with the store's unseal key, then zeroes the key and closes `core`. */
+async function withKey<T>(
+  core: Core,
+  folder: string,
+  options: GenerateRootFlags,
+  screen: Screen,
+  use: (found: FoundKey) => Promise<T>,
+): Promise<T> {
   try {
     if (!core.initialized) throw noStore(`the store in ${shown(folder)} was never initialised`)
     const found = await findKey(core, options, screen)
     try {
-      await unseal(core, found)
-      return sensitive(await core.generateRootToken(found.key))
+      return await use(found)
     } finally {
       found.key.fill(0)
     }
@@ -103,9 +137,9 @@ async function findKey(core: Core, { shares, keyFile }: GenerateRootFlags, scree
   )
 }
 
-async function unseal(core: Core, { key, from }: FoundKey): Promise<void> {
+async function tryKey({ key, from }: FoundKey, attempt: (key: Buffer) => Promise<void>): Promise<void> {
   try {
-    await core.unsealWithKey(key)
+    await attempt(key)
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'invalid-request')) throw cause
     throw wrongShares(`cannot unseal the store with ${from}`, cause)
@@ -174,6 +208,13 @@ class PrivateFile {
   discard(): void {
     rmSync(this.path, { force: true })
   }
+}
+
+/** Fails where `new PrivateFile(path)` would, without creating the file. @throws {CommandError} */
+function requireNewFile(path: string): void {
+  requireWritable(path)
+  if (lstatSync(path, { throwIfNoEntry: false }) !== undefined)
+    throw unwritable(path, Object.assign(new Error('EEXIST: file already exists'), { code: 'EEXIST' }))
 }
 
 function unwritable(path: string, cause: unknown): CommandError {

@@ -1,10 +1,14 @@
 /** `plenum env`: lists a project's variables, writes them to a file, or prints them. */
 import { usageError } from '../../../base/findings/failure.ts'
 import { envText } from '../env-text.ts'
-import { readVariables, writeEnvFile } from '../env.ts'
+import { checkEnvFile, readVariables, writeEnvFile } from '../env.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { EnvFlags } from './options.ts'
 import { withServer } from './with-server.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { requireWritable } from '../../../base/system/atomic-write.ts'
+import { previewServerOnDemand } from '../../lifecycle/cli/index.ts'
+import { silent } from '../../../core/runtime/observer.ts'
 
 export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options
@@ -18,6 +22,7 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
       '--format requires --out or --reveal',
       'pass --out FILE to write the values to a file, or --reveal to print them',
     )
+  if (options.dryRun === true) return previewEnv(options, screen)
   const variables = await withServer(options, screen, (address) => readVariables({ ...options, address }, screen))
   if (out !== undefined) {
     writeEnvFile(out, envText(variables, format))
@@ -36,4 +41,24 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
     })),
   })
   return 0
+}
+
+async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
+  const { format, out } = options
+  const startup = options.credentials ? [] : await previewServerOnDemand(options, screen)
+  // The variables cannot be read before an on-demand server has applied plenum.yaml and issued credentials.
+  const names = startup.length > 0 ? undefined : (await readVariables(options, screen)).map(({ name }) => name)
+  const what =
+    names === undefined ? `the variables of project ${await projectOf(options)}` : names.join(', ') || 'no variables'
+  if (out === undefined) return concludeDryRun(screen, startup)
+  checkEnvFile(out)
+  // Starting the server may create the file's folder, for example `.plenum`.
+  if (startup.length === 0) requireWritable(out)
+  return concludeDryRun(screen, [...startup, `write ${what} to ${out} in ${format} format`], { file: out })
+}
+
+async function projectOf(options: EnvFlags): Promise<string> {
+  const { openHub } = await import('../../../core/runtime/open-hub.ts')
+  const { chooseProject } = await import('../../../core/credentials/service-file.ts')
+  return chooseProject(openHub(options, silent, 'unchecked').hub, options.project)
 }

@@ -1,6 +1,7 @@
 /** The options of `plenum exec` and `plenum env`. */
 import { parseDuration } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 const CHOICE = {
   '--project <name>': "project whose secrets to use (default: the hub's only project)",
@@ -42,5 +43,6 @@ export const ENV_OPTIONS = {
   },
   '--out <file>': 'write the values to this file (0600)',
   '--reveal': { help: 'print the values IN PLAINTEXT', conflicts: ['out'] },
+  ...DRY_RUN,
 } as const
 export type EnvFlags = Flags<typeof ENV_OPTIONS>

@@ -1,5 +1,6 @@
 /** Defines `plenum trust`. */
 import { defineCommand } from '../../../terminal/command.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 export const TRUST_COMMAND = defineCommand({
   name: 'trust',
@@ -21,6 +22,7 @@ export const TRUST_COMMAND = defineCommand({
       description:
         'Stops trusting the addresses of the folder and all its subfolders. The next command that connects asks for confirmation again.',
       arguments: { '[folder]': "default: the hub's folder, or else the current folder" },
+      options: DRY_RUN,
       examples: ['plenum trust remove', 'plenum trust remove ~/src/etl'],
       run: async (options, screen, { folder }) => (await import('./trust.ts')).remove(folder, options, screen),
     }),

@@ -1,0 +1,28 @@
+/** The `--dry-run` output of `plenum up`, and of commands that start the embedded server on demand. */
+import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { plural } from '../../../base/text/plural.ts'
+import { renderPlan } from '../../../core/plan/index.ts'
+import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
+import { hasStore } from '../../../core/runtime/store-location.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import type { PreparationPreview } from '../prepare-hub.ts'
+
+/** Prints the plan and returns the changes to list. `start` completes the phrase "start the embedded server". */
+export function showPreparation(
+  { run, environment }: OpenHub,
+  { plan, issued }: PreparationPreview,
+  start: string | undefined,
+  screen: Screen,
+): string[] {
+  screen.print(screen.calls(renderPlan(plan, { paint: screen.paint, all: false, now: Date.now() })))
+  const settings = run.airflowEnv(environment)
+  const credentials = dirname(run.credentials(environment, 'airflow').folder)
+  return [
+    start !== undefined && !hasStore(run.home) && `create a store in ${shown(run.vault)}, and its unseal key`,
+    start !== undefined && `start the embedded server ${start}`,
+    plan.changes.length > 0 && `apply ${plural(plan.changes.length, 'change')} to environment ${environment}`,
+    ...issued.map((role) => `issue a secret ID for role ${role}`),
+    `${existsSync(settings) ? 'refresh' : 'write'} ${shown(settings)} and the credential folders in ${shown(credentials)}`,
+  ].filter((change) => change !== false)
+}
