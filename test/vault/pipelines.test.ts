@@ -1,4 +1,4 @@
-/** Sets pipelines up with the commands of docs/pipelines.md, and runs their jobs against a real Vault. */
+/** Sets pipelines up with the commands from the docs, and runs their jobs against a real Vault. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -18,7 +18,9 @@ usePlaces()
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/pipelines.md'), 'utf8')
+const page = ['guides/environments-and-ci.md', 'reference/pipelines.md']
+  .map((name) => readFileSync(join(import.meta.dirname, '../../docs', name), 'utf8'))
+  .join('\n')
 const [install, github, gitlab, offline, team, approle] = [...page.matchAll(/```sh\n([^`]+)```/g)].map(
   ([, commands = '']) => commands.replace(/oidc_discovery_url=\S+/, `jwt_validation_pubkeys=@${work}/issuer.pem`),
 )

@@ -109,7 +109,7 @@ it('serves the files, hub.json, and the page for each of its own addresses', asy
 })
 
 it('gives every answer the security headers that the manual names for other web servers', async () => {
-  const manual = readFileSync(join(import.meta.dirname, '../../../docs/people.md'), 'utf8')
+  const manual = readFileSync(join(import.meta.dirname, '../../../docs/reference/access.md'), 'utf8')
   const answers = await Promise.all(['/', '/ui/', '/v1/x', '/other'].map((path) => ask(path)))
   for (const [name, value] of Object.entries(SECURITY_HEADERS)) {
     expect(manual).toContain(`add_header ${name} "${value}" always;`)
