@@ -1,6 +1,6 @@
 /**
- * Runs the commands of docs/kubernetes.md on a repository with two teams, a real API server and a Vault with TLS. Then real
- * Airflow processes run with the variables, files and token of each workload that the release has.
+ * Runs the commands of docs/operate/kubernetes.md on a repository with two teams, a real API server and a Vault with TLS.
+ * Then real Airflow processes run with the variables, files and token of each workload that the release has.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -20,7 +20,7 @@ import { startRealServer } from '../support/real-server.helper.ts'
 import { CHART, type Cluster, type Manifest, NO_CLUSTER, startCluster } from './cluster.helper.ts'
 import { prepareContainer } from './pod.helper.ts'
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/kubernetes.md'), 'utf8')
+const page = readFileSync(join(import.meta.dirname, '../../docs/operate/kubernetes.md'), 'utf8')
 const [ADOPT = '', RELEASE = '', SWITCH = '', CONFIG = '', ...UNTESTED] = [
   ...page.matchAll(/^```sh\n([^]*?)^```$/gm),
 ].map(([, text]) => text)
@@ -179,7 +179,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-describe.sequential('docs/kubernetes.md', () => {
+describe.sequential('docs/operate/kubernetes.md', () => {
   it('gets from values to a release with adopt and helm upgrade', async ({ skip }) => {
     skip(missing !== undefined, missing)
     expect(UNTESTED).toEqual([])
