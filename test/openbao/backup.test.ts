@@ -1,6 +1,6 @@
 /** Backups of real OpenBao nodes: their proof, one entry out of them, and everything into new nodes. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { findBackup, openBackup } from '../../src/features/backup/find.ts'
 import { connect } from '../../src/core/runtime/connect.ts'
@@ -12,7 +12,8 @@ import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import * as vault from '../../src/vault/index.ts'
 import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../support/backup.helper.ts'
-import { newPlace, usePlaces, work } from '../support/hub-place.helper.ts'
+import { newPlace, plenum, usePlaces, work } from '../support/hub-place.helper.ts'
+import { previewIn } from '../support/dry-run.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
 import { startNodes } from '../support/nodes.helper.ts'
 import { withClient } from '../../src/vault/with-client.ts'
@@ -53,13 +54,23 @@ async function production(seal: 'static' | 'shamir') {
     for (const { name } of folder.nodes) rmSync(join(folder.path, name, 'data'), { recursive: true })
     for (const { name } of folder.nodes) await nodes.start(name)
   }
-  return { ...backups, hub, endpoint: cluster.endpoint, keys, root, rootToken, temporary, loseNodes }
+  // A dry run connects only to a trusted server.
+  await plenum(place, ['cluster', 'status', '-e', 'prod', '--trust'], { env: { VAULT_TOKEN: rootToken.reveal() } })
+  const preview = (line: string) =>
+    previewIn(dirname(place.hub), () =>
+      plenum(place, `backup ${line} -e prod --dry-run`.split(' '), {
+        env: { VAULT_TOKEN: rootToken.reveal(), PLENUM_OPENBAO: PROGRAMS.openbao },
+      }),
+    )
+  return { ...backups, preview, hub, endpoint: cluster.endpoint, keys, root, rootToken, temporary, loseNodes }
 }
 
 it(
   'proves with nobody there, and brings one entry back after every credential has changed',
   async () => {
-    const { hub, how, root, endpoint, warnings, temporary } = await production('static')
+    const { hub, how, root, endpoint, warnings, temporary, preview, identity, recipient } = await production('static')
+    expect(await preview('setup')).toContain(`would create policy ${ROLE}`)
+    expect(await vault.readPolicy(root, ROLE)).toBeUndefined()
     for (const { name, policy, settings } of timerRoles(hub)) {
       await vault.writePolicy(root, name, policy)
       await root.request('POST', `auth/approle/role/${name}`, { body: settings })
@@ -85,6 +96,13 @@ it(
       last: { name: backup.name },
       proven: { name: backup.name },
     })
+
+    const state = () => Promise.all([allBut(root, ''), vault.listSecretIds(root, 'approle', ROLE)])
+    const before = await state()
+    const from = `--from ${how.place} --identity ${identity}`
+    expect(await preview(`--to ${how.place} --recipient ${recipient}`)).toContain('would record the backup in Vault')
+    expect(await preview(`restore ${from} --overwrite --recipient ${recipient}`)).toContain('would replace ALL data')
+    expect(await state()).toEqual(before)
 
     // The login in the backup is worthless here, and the role can neither write, nor restore, nor multiply.
     const { login = timer, snapshot } = await openBackup(hub, await findBackup(hub, how), how)
@@ -119,7 +137,7 @@ it(
 it(
   'needs shares for a proof and a restore, and finishes a restore that wrong ones have stopped',
   async () => {
-    const { hub, how, root, rootToken, keys, warnings, loseNodes } = await production('shamir')
+    const { hub, how, root, rootToken, keys, warnings, loseNodes, preview, identity } = await production('shamir')
     expect((await takeBackup(hub, how)).backup.proof).toBeUndefined()
     expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-unproven' }))
     await expect(proveBackup(hub, { ...how, shares: keys.slice(2) })).rejects.toThrow('needs 2 of its unseal shares')
@@ -135,6 +153,12 @@ it(
     const before = await allBut(root, 'plenum/demo/backup')
     await revoke(hub, 'role:airflow', how)
     await loseNodes()
+    const shares = join(work, 'shares')
+    writeFileSync(shares, keys.map((key) => key.reveal()).join('\n'))
+    expect(await preview(`restore --from ${how.place} --identity ${identity} --shares ${shares}`)).toMatch(
+      /into the new nodes\nwould block again.*role:airflow/,
+    )
+    expect((await vault.sealStatus(root)).initialized).toBe(false)
     const wrong = ['01', '02'].map((byte) => sensitive(byte.repeat(33)))
     await expect(restoreBackup(hub, { ...how, shares: wrong })).rejects.toMatchObject({ code: 'backup-locked' })
     // The restored nodes do not know the token, so the revocation has to wait for another login.

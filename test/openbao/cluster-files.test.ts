@@ -13,6 +13,8 @@ import { renewCertificates } from '../../src/features/cluster/renew-certificates
 import { issueCertificate } from '../../src/base/system/issue-certificate.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
+import { previewIn } from '../support/dry-run.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
 import { freeNodes, startNodes } from '../support/nodes.helper.ts'
 
 vi.stubEnv('PLENUM_OPENBAO', PROGRAMS.openbao)
@@ -84,6 +86,20 @@ describe('the files of a cluster', () => {
 })
 
 describe('a rehearsal', () => {
+  it('is not configured, downloaded or started by a dry run', async () => {
+    const home = mkdtempSync(join(base, 'preview-'))
+    const preview = (words: string, env = {}) =>
+      previewIn(home, () =>
+        runPlenum(`cluster ${words} --dir local --dry-run`.split(' '), { cwd: home, env: { HOME: home, ...env } }),
+      )
+    expect(await preview('config --compose')).toContain('would write local/compose.yaml')
+    expect(await preview('up', { PATH: home })).toMatch(/write local.cluster.json\nwould download[^]*start bao-3/)
+    writeClusterFiles(await planClusterFiles({ ...at(''), dir: join(home, 'local'), node: await freeNodes(1) }))
+    expect(await preview('up', { PLENUM_OPENBAO: PROGRAMS.openbao })).toMatch(/^would start bao-1 at /)
+    expect(await preview('down')).toBe('')
+    expect(await preview('config')).toBe('')
+  })
+
   it('says why a node does not come up, starts it once, and stops no other process', async () => {
     const node = await freeNodes(1)
     const other = await startNodes(1, { node })

@@ -35,6 +35,7 @@ import {
   writePolicy,
 } from '../../src/vault/index.ts'
 import { failureOf, type KeyedCluster, keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
+import { previewIn } from '../support/dry-run.helper.ts'
 import { startOidcIssuer } from '../vault/oidc.helper.ts'
 
 async function signIn(hub, how) {
@@ -47,6 +48,7 @@ const EDIT = { kind: 'add', right: 'edit', projects: 'all' } as const
 let c: KeyedCluster
 
 const read = (path: string): string => readFileSync(c.at(path), 'utf8')
+const preview = (words: string, input?: string) => previewIn(c.at(''), () => c.run(`${words} --dry-run`, input))
 const held = (path: string): string => read(`.plenum/credentials/prod/${path}`)
 const as = (role: string) =>
   appRoleToken({
@@ -115,6 +117,16 @@ describe('a node with Shamir shares', () => {
     await c.restart('bao-1', () => good, 'node.pem')
   })
 
+  it('is not initialised by a dry run', async () => {
+    // A dry run connects only to a trusted server.
+    await c.run('status --trust')
+    const init = 'init --holder a.pub --holder b.pub --holder c.pub'
+    expect(await preview(init)).toMatch(/3 unseal key shares and a threshold of 2[^]*share-3.pgp[^]*root-token.age/)
+    expect((await c.run(`${init} --keys old --dry-run`)).stderr).toContain('[cluster-keys-present]')
+    expect(await c.run(`${init} --keys a.pub/keys --dry-run`)).toMatchObject({ status: 1 })
+    expect((await c.run('unseal --identity a.key --dry-run')).stderr).toContain('[cluster-uninitialised]')
+  })
+
   it('is initialised once, and each holder opens one share', async () => {
     expect(await c.run('init --holder a.pub --holder b.pub --holder c.pub')).toMatchObject({ status: 0 })
     expect(await failureOf(initCluster(c.hub, c.how()))).toMatch(/^cluster-initialised/)
@@ -127,6 +139,7 @@ describe('a node with Shamir shares', () => {
 
   it('takes its shares from one holder after the other, and refuses wrong ones', async () => {
     await c.restart('bao-1')
+    expect(await preview('unseal --identity b.key --identity c.key')).toMatch(/submit 2 key shares .* needs 2 more/)
     const first = () => failureOf(unsealCluster(c.hub, { ...c.how(), shares: c.identities('a') }))
     expect(await first()).toMatch(/^cluster-sealed.*1 of 2/)
     expect(await first()).toMatch(/^cluster-sealed.*1 of 2/)
@@ -146,6 +159,17 @@ describe('a node with Shamir shares', () => {
       /^call-wrong/,
     )
     expect(writes).toEqual([])
+  })
+
+  it('is not hardened by a dry run, which prints no root token', async () => {
+    const harden = () => preview('harden --identity a.key --password-file - --yes', PASSWORD)
+    const steps = await harden()
+    expect(steps).toMatch(/would make admin an administrator[^]*revoke the root token/)
+    expect(await harden()).toBe(steps)
+    expect(await preview('root-token --identity a.key')).toBe(
+      'would print the initial root token, which is still valid\n',
+    )
+    expect(await preview('unseal')).toBe('')
   })
 
   it('is hardened by repeated runs that break after each write, and gets no value', async () => {
@@ -213,8 +237,22 @@ describe('a node with Shamir shares', () => {
     expect((await clusterStatus(c.hub, c.how())).errors).toMatchObject([{ code: 'credentials-ending' }])
     expect((await renewCredentials(c.hub, c.how())).denied).toEqual(['airflow'])
     expect(await c.run('login --password-file -', `${PASSWORD}\r\n`)).toMatchObject({ status: 0, stdout: '' })
+    for (const command of ['renew', 'harden'])
+      expect(await preview(command)).toContain('would issue a secret ID for role plenum-keys-airflow')
     expect((await renewCredentials(c.hub, c.how())).issued).toEqual(['airflow'])
     expect(held('airflow/backend_kwargs.json')).toContain(held('airflow/secret_id'))
+  })
+
+  it('keeps its files, certificates, tokens and process in a dry run', async () => {
+    expect(await preview('config --new-ca --yes')).toMatch(
+      /would replace cluster.prod.ca.pem[^]*credential folder of ci/,
+    )
+    expect(await preview('renew --force --deploy false')).toMatch(/certificate of bao-1[^]*--deploy command for bao-1/)
+    expect(await preview('renew --schedule cron')).toContain('would write schedule/plenum-renew')
+    expect(await preview('down')).toMatch(/^would stop bao-1 \(PID \d+\)/)
+    expect(await preview('root-token --generate --identity a.key --identity b.key')).toContain('from 2 key shares')
+    expect((await c.run('root-token --generate --identity a.key --dry-run')).stderr).toContain('[unseal-shares]')
+    expect(await clusterStatus(c.hub, c.how())).toMatchObject({ rootTokens: 0, errors: [] })
   })
 
   it('makes a root token for a quorum, and keeps it while the administrator is too weak', async () => {
@@ -233,6 +271,9 @@ describe('a node with Shamir shares', () => {
 
   it('has a way back when the password is lost', async () => {
     await logOut(c.hub, c.how())
+    expect(await preview('harden --password-file -', PASSWORD)).toContain('if they are out of date')
+    const generate = await c.run('root-token --generate --identity a.key --identity c.key --dry-run')
+    expect(generate.stderr).toContain('[cluster-root-refused]')
     expect(await failureOf(newRootToken(c.hub, c.how()))).toMatch(/^cluster-root-refused/)
     await c.restart('bao-1', (text) =>
       text.replace('listener "tcp" {', '$&\n  disable_unauthed_generate_root_endpoints = false'),

@@ -209,6 +209,6 @@ export async function removeStored(place: Destination, backup: Backup): Promise<
   return snapshot
 }
 
-function fileOf({ name, encryption }: Backup): string {
+export function fileOf({ name, encryption }: Backup): string {
   return `${name}.snap.${encryption}`
 }

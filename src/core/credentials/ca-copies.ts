@@ -28,9 +28,16 @@ export function writeCaCopy({ folder, caFile }: CredentialFiles, pem: string | u
 
 /**
  * Adds the CA `next` to each copy that contains `previous`, so that clients keep working while the nodes switch CAs. A
- * later `writeCaCopy` leaves only the new CA in the file. Returns the roles whose folders changed.
+ * later `writeCaCopy` leaves only the new CA in the file. Returns the roles whose folders changed, or in a dry
+ * run would change.
  */
-export function addCaToCopies(hubFolder: string, environment: string, previous: string, next: string): string[] {
+export function addCaToCopies(
+  hubFolder: string,
+  environment: string,
+  previous: string,
+  next: string,
+  isDryRun = false,
+): string[] {
   const parent = join(runPath(hubFolder), 'credentials', environment)
   const roles = existsSync(parent) ? readdirSync(parent).sort() : []
   return roles.filter((role) => {
@@ -39,6 +46,7 @@ export function addCaToCopies(hubFolder: string, environment: string, previous: 
       const text = existsSync(file) ? readStoredFile(file).toString() : ''
       return text.includes(previous.trim()) && !text.includes(next.trim()) ? { file, text } : []
     })
+    if (isDryRun) return outdated.length > 0
     for (const { file, text } of outdated) {
       const { mode, uid, gid } = statSync(file)
       writePrivateFile(file, `${next.trimEnd()}\n${text}`, mode & 0o777)

@@ -61,7 +61,7 @@ export interface IssuedCredentials {
   readonly kept: readonly string[]
 }
 
-export interface IssueOptions {
+export interface IssueOptions extends PreviewOptions {
   readonly client: VaultClient
   readonly hub: OpenHub
   readonly access: HubAccess
@@ -138,7 +138,7 @@ export function issueChange({ name }: Pick<HubRole, 'name'>, { folder }: Credent
 export async function issueOne(
   role: Pick<HubRole, 'name'>,
   files: CredentialFiles,
-  { client, hub, endpoint, clusterId, now, signal, preview }: Omit<IssueOptions, 'access'> & PreviewOptions,
+  { client, hub, endpoint, clusterId, now, signal, preview }: Omit<IssueOptions, 'access'>,
   unwanted?: string,
 ): Promise<boolean> {
   const mount = AUTH_MOUNT

@@ -16,6 +16,7 @@ import type { Session } from '../../core/entries/find.ts'
 import { readRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { revokedNames } from '../revoke/index.ts'
 import { type BackupPlaceOptions, placeOf } from './find.ts'
@@ -32,11 +33,34 @@ export interface StartedRestore {
 /** Runs `work` against the Vault that is about to be replaced. */
 type WithReplaced = <T>(work: (session: Session) => Promise<T>) => Promise<T>
 
+/** Returns a function that runs read-only work against the hub's current Vault. */
+export function readOnlySession(hub: OpenHub, { observer, signal }: OperationOptions): WithReplaced {
+  return (work) =>
+    withVault({
+      hub,
+      observer,
+      readOnly: true,
+      work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
+    })
+}
+
+/** Writes the marker file for a full restore. */
+export async function beginRestore(
+  hub: OpenHub,
+  backup: Backup,
+  options: OperationOptions,
+  withReplaced?: WithReplaced,
+): Promise<StartedRestore> {
+  const started = await planRestore(hub, backup, options, withReplaced)
+  writeUnfinishedRestore(hub, started.restore)
+  return started
+}
+
 /**
- * Writes the marker file for a full restore, including the revocations that an earlier, unfinished restore saved. An
+ * Returns the marker for a full restore, including the revocations that an earlier, unfinished restore saved. An
  * unreadable store only causes a warning, because it may be the reason for the restore.
  */
-export async function beginRestore(
+export async function planRestore(
   hub: OpenHub,
   { name, origin }: Backup,
   options: OperationOptions,
@@ -62,21 +86,29 @@ export async function beginRestore(
     revoked: [...new Set([...(earlier?.revoked ?? []), ...(replaced?.revoked ?? [])])],
     replacedAt: isCurrent ? Date.now() : earlier?.replacedAt,
   }
-  writeUnfinishedRestore(hub, restore)
   return { restore, digests: replaced?.digests }
 }
 
 /**
- * Writes the marker file for the restore of a single entry. `inBackup` is the revocation log in the snapshot. Only a
- * revocation of the entry or of its project is repeated, because a removal is what this restore is meant to undo.
- * Returns a function that reverts the marker, for use if the restore ends up writing nothing.
+ * Writes the marker file for the restore of a single entry. Returns a function that reverts the marker, for use if the
+ * restore ends up writing nothing.
  */
-export async function beginEntryRestore(
+export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () => void {
+  const earlier = readUnfinishedRestore(hub)
+  writeUnfinishedRestore(hub, planned)
+  return () => (earlier === undefined ? removeUnfinishedRestore(hub) : writeUnfinishedRestore(hub, earlier))
+}
+
+/**
+ * Returns the marker for the restore of a single entry. `inBackup` is the revocation log in the snapshot. Only a
+ * revocation of the entry or of its project is repeated, because a removal is what this restore is meant to undo.
+ */
+export async function planEntryRestore(
   session: Session,
   backup: Backup,
   { restored, inBackup }: { readonly restored: Entry; readonly inBackup: readonly RevocationEvent[] },
   options: BackupPlaceOptions,
-): Promise<() => void> {
+): Promise<UnfinishedRestore> {
   const all = mergeEvents(
     (await readStoredLog(placeOf(session, options), backup)).events,
     (await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(session))) ?? [],
@@ -99,8 +131,7 @@ export async function beginEntryRestore(
   const isAlone = earlier === undefined || earlier.entries !== undefined
   const entries = [...new Set([...(earlier?.entries ?? []), entry])]
   const own = { name: backup.name, entries, isInstalled: false, events: [], replacedAt: Date.now() }
-  writeUnfinishedRestore(session, { ...(isAlone ? own : earlier), revoked })
-  return () => (earlier === undefined ? removeUnfinishedRestore(session) : writeUnfinishedRestore(session, earlier))
+  return { ...(isAlone ? own : earlier), revoked }
 }
 
 async function unlessUnreadable<T>(

@@ -12,9 +12,10 @@ import {
   eventsAfter,
   mergeEvents,
   type Revocation,
+  type RevocationEvent,
   targetsOf,
 } from '../../core/backups/revocation-events.ts'
-import { logFileOf, readStoredLog } from '../../core/backups/revocation-log.ts'
+import { logFileOf, readStoredLog, type StoredLog } from '../../core/backups/revocation-log.ts'
 import { addToVaultLog, readVaultLog } from '../../core/backups/vault-log.ts'
 import { changeBackupState, readBackupState } from '../../core/backups/state.ts'
 import type { Backup } from '../../core/backups/stored.ts'
@@ -55,7 +56,7 @@ export async function finishRestore(
   const revocationLog = coverageOf({ file, stored, backup, replacedAt: restore.replacedAt }, Date.now())
   for (const gap of revocationLog.gaps) warn(observer, gap, undefined, 'revocation-log-gap')
 
-  const all = { ...restore, events: restore.entries === undefined ? mergeEvents(stored.events, restore.events) : [] }
+  const all = withStoredEvents(restore, stored)
   const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
   let isCompared = false
   const work = async (session: Session): Promise<void> => {
@@ -95,13 +96,42 @@ export async function finishRestore(
     outcome.unfinished = reasonOf(error)
     // Vault's copy of the log is unavailable, so timestamps are the only way to find the events after the backup.
     if (!isCompared)
-      for (const target of targetsOf(all.events.filter(({ at }) => at >= backup.takenAt)))
+      for (const target of targetsOf(eventsDatedAfter(all, backup)))
         warn(
           observer,
           `OPEN: ${describeRevocation(target)} after the backup, but may be usable again until the restore is finished`,
         )
   }
   return { revocationLog, ...outcome }
+}
+
+/**
+ * Returns the changes that `finishRestore` would make. The restored Vault does not exist yet, so the events after the
+ * backup are found by their timestamps.
+ */
+export async function previewFinish(
+  hub: OpenHub,
+  backup: Backup,
+  restore: UnfinishedRestore,
+  options: RestoreBackupOptions,
+): Promise<string[]> {
+  const all = withStoredEvents(restore, await readStoredLog(placeOf(hub, options), backup))
+  const revoked = all.revoked.map((name): Revocation => ({ kind: 'revoked', name }))
+  const action = options.leaveOpen === true ? 'leave open' : 'block again'
+  return [
+    ...targetsOf([...eventsDatedAfter(all, backup), ...revoked])
+      .filter(({ kind }) => kind !== 'renamed-entry')
+      .map((target) => `${action}, if the restore makes it usable: ${describeRevocation(target)}`),
+    ...rotatedNames(hub, restore).map((name) => `test ${visible(name)} against its provider`),
+  ]
+}
+
+function withStoredEvents(restore: UnfinishedRestore, stored: StoredLog): UnfinishedRestore {
+  return { ...restore, events: restore.entries === undefined ? mergeEvents(stored.events, restore.events) : [] }
+}
+
+function eventsDatedAfter({ events }: UnfinishedRestore, { takenAt }: Backup): RevocationEvent[] {
+  return events.filter(({ at }) => at >= takenAt)
 }
 
 /**

@@ -8,7 +8,7 @@ import { warn } from '../../core/runtime/observer.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import type { Destination } from '../../core/backups/destination.ts'
 import { type Dated, isInFuture, newestFirst } from '../../core/backups/order.ts'
-import { type BackupState, changeBackupState, stateWrittenAt } from '../../core/backups/state.ts'
+import { type BackupState, changeBackupState, readBackupState, stateWrittenAt } from '../../core/backups/state.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 
 /**
@@ -23,11 +23,16 @@ type Outcome =
 /**
  * Rewrites the record unchanged, and returns it with the server's timestamp for that write. A snapshot that contains
  * this write also contains all earlier writes. `markedAt` is undefined if Vault rejects the write, which `record`
- * reports later.
+ * reports later. A dry run only reads the record.
  */
-export async function mark({ client, hub }: Session): Promise<{ state: BackupState; markedAt: number | undefined }> {
+export async function mark({
+  client,
+  hub,
+  isDryRun,
+}: Session): Promise<{ state: BackupState; markedAt: number | undefined }> {
   let state: BackupState = {}
   try {
+    if (isDryRun === true) return { state: await readBackupState(client, hub), markedAt: undefined }
     await changeBackupState(client, hub, (present) => (state = present))
     return { state, markedAt: await stateWrittenAt(client, hub) }
   } catch (error) {

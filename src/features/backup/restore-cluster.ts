@@ -26,7 +26,7 @@ import { type Fetched, listDescribed, placeOf } from './find.ts'
 import { dropFirstKeys, saveFirstKeys, readFirstKeys } from './first-keys.ts'
 import { initialiseFor, install, isWrongShares, serveInstalled } from './install.ts'
 import { sharesOf } from './keys.ts'
-import type { Replaced, RestoreBackupOptions } from './restore-options.ts'
+import type { Replaced, RestoreBackupOptions, RestoreRun } from './restore-options.ts'
 import { enginesOf } from './scratch-program.ts'
 import { withScratch } from './scratch.ts'
 import { recipientsOf, save } from './take.ts'
@@ -45,7 +45,7 @@ export async function isInitialised(hub: OpenHub, options: RestoreBackupOptions)
   return (await readNodeStates(await findCluster(hub, options))).some(({ state }) => state !== 'uninitialised')
 }
 
-export async function restoreInto(hub: OpenHub, fetched: Fetched, given: RestoreBackupOptions): Promise<Replaced> {
+export async function restoreInto(hub: OpenHub, fetched: Fetched, given: RestoreRun): Promise<Replaced> {
   const { backup, snapshot } = fetched
   const { name } = backup
   const cluster = await findCluster(hub, given)
@@ -165,7 +165,7 @@ async function nodesWithSnapshot(
   return holders.some(({ state }) => state === 'active') ? 'most' : 'few'
 }
 
-async function replace(cluster: FoundCluster, fetched: Fetched, options: RestoreBackupOptions): Promise<Replaced> {
+async function replace(cluster: FoundCluster, fetched: Fetched, options: RestoreRun): Promise<Replaced> {
   const { hub, endpoint, observer, signal } = cluster
   const { name } = fetched.backup
   const recipients = await recipientsOf(options)
@@ -179,8 +179,9 @@ async function replace(cluster: FoundCluster, fetched: Fetched, options: Restore
     const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, await enginesOf(session), options))]
     if ((await sealStatus(client, signal)).clusterId !== fetched.backup.origin)
       warn(observer, `${name} was taken from a different cluster than the one it would replace`)
-    if (!(await options.approve(steps, endpoint.address))) return { outcome: 'declined', name, notes: [] }
-    await withScratch(session, fetched, options, async () => undefined)
+    const isApproved = await options.approve(steps, endpoint.address)
+    if (isApproved || options.isDryRun) await withScratch(session, fetched, options, async () => undefined)
+    if (!isApproved) return { outcome: 'declined', name, notes: [] }
     const { backup: before } = await save(session, place, recipients, await listDescribed(hub, options), true)
     const { restore, digests } = await beginRestore(hub, fetched.backup, options, (work) => work(session))
     await install(cluster, fetched, tokensFor(hub, { as: 'operator', endpoint }), before.markedAt)

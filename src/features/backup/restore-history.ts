@@ -22,9 +22,9 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { readVaultLog } from '../../core/backups/vault-log.ts'
-import { beginEntryRestore } from './begin-restore.ts'
+import { beginEntryRestore, planEntryRestore } from './begin-restore.ts'
 import type { Fetched } from './find.ts'
-import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
+import type { Replaced, RestoreRun } from './restore-options.ts'
 import { originOf } from '../../hub/change-records.ts'
 import { withScratch } from './scratch.ts'
 import { BackupError } from '../../core/backups/errors.ts'
@@ -37,27 +37,18 @@ interface Version {
   readonly digest: string
 }
 
-export function restoreHistory(
-  hub: OpenHub,
-  fetched: Fetched,
-  id: string,
-  options: RestoreBackupOptions,
-): Promise<BackupRestored> {
+export function restoreHistory(hub: OpenHub, fetched: Fetched, id: string, options: RestoreRun): Promise<Replaced> {
   const { observer, signal } = options
   return withVault({
     hub,
     observer,
+    readOnly: options.isDryRun,
     work: (endpoint, client) =>
       restore({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }, fetched, id, options),
   })
 }
 
-async function restore(
-  session: Session,
-  fetched: Fetched,
-  id: string,
-  options: RestoreBackupOptions,
-): Promise<BackupRestored> {
+async function restore(session: Session, fetched: Fetched, id: string, options: RestoreRun): Promise<Replaced> {
   const { name } = fetched.backup
   const key = fingerprintKey()
   const { old, saved, inBackup } = await withScratch(session, fetched, options, async (client) => {
@@ -74,8 +65,16 @@ async function restore(
   await requireChangeable(session, entry)
   const present = await digestedVersions(session, entry, key)
   const wanted = versionsToWrite(saved, isLive(entry.stored) ? present : [...present, { digest: undefined }])
-  const begin = () => beginEntryRestore(session, fetched.backup, { restored: old, inBackup }, options)
+  const plan = () => planEntryRestore(session, fetched.backup, { restored: old, inBackup }, options)
+  const begin = async () => beginEntryRestore(session, await plan())
+  const preview = async (steps: readonly string[]): Promise<Replaced> => {
+    const { copies = [] } = await withStoredCopies(session, entry)
+    const synced = copies.map((path) => `update the copy at ${visible(path)} if it differs from the original`)
+    await options.approve([...steps, ...synced], session.endpoint.address)
+    return { outcome: 'declined', name, notes: [], planned: await plan() }
+  }
   if (wanted.length === 0 && entry.stored?.customMetadata[TIMER_DUE] === undefined) {
+    if (options.isDryRun) return preview([])
     await begin()
     return { outcome: 'unchanged', name, notes: await finishCopies(session, entry) }
   }
@@ -87,6 +86,7 @@ async function restore(
   const expiry = expiryWarning(kvState(entry.path, entry.stored), kvState(old.path, old.stored))
   if (expiry !== undefined) warn(session.observer, expiry)
   const head = `restore ${titleOf(entry)} from ${name}, keeping all its current versions`
+  if (options.isDryRun) return preview([head, ...steps])
   if (!(await options.approve([head, ...steps], session.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
   const current = isLive(entry.stored) ? present.at(-1)?.data : undefined

@@ -1,4 +1,5 @@
 /** The options and the result that all kinds of restore share. */
+import type { UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import type { RevokedRecords } from '../../core/replaced/index.ts'
 import type { LoginCheck } from '../rotate/index.ts'
 import type { Coverage } from './model/coverage.ts'
@@ -17,6 +18,11 @@ export interface RestoreBackupOptions extends StoredBackupOptions {
   readonly leaveOpen?: boolean | undefined
   /** Asks for confirmation. Called before anything is changed, and again before revocations are repeated. */
   readonly approve: (steps: readonly string[], address: string) => Promise<boolean>
+}
+
+/** The options of the steps that a restore and its preview share. In a dry run, `approve` must return false. */
+export interface RestoreRun extends RestoreBackupOptions {
+  readonly isDryRun: boolean
 }
 
 export interface ShutOut {
@@ -54,4 +60,6 @@ export interface BackupRestored extends Partial<AfterRestore> {
 /** The result of replacing a store, plus the digests that `finishRestore` merges into the restored Vault. */
 export interface Replaced extends BackupRestored {
   readonly digests?: RevokedRecords | undefined
+  /** Set only in a dry run of an entry's restore: the marker that the restore would write. */
+  readonly planned?: UnfinishedRestore
 }

@@ -14,13 +14,11 @@ import { addressAt, readPort, rememberPort } from '../../core/runtime/ports.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { ensureStoresFile } from '../../core/runtime/stores.ts'
 import { waitForOthersTurn } from '../../core/runtime/turn.ts'
-import { withVault } from '../../core/runtime/with-vault.ts'
 import { readUnfinishedRestore, writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
-import type { Session } from '../../core/entries/find.ts'
-import { beginRestore } from './begin-restore.ts'
+import { beginRestore, readOnlySession } from './begin-restore.ts'
 import { readDeclared, warnIfIncomplete } from './declared.ts'
 import type { Fetched } from './find.ts'
-import type { Replaced, RestoreBackupOptions } from './restore-options.ts'
+import type { Replaced, RestoreRun } from './restore-options.ts'
 import { withScratchStore } from './scratch-store.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 
@@ -28,7 +26,7 @@ export async function isInitialised({ run }: OpenHub): Promise<boolean> {
   return existsSync(run.vault)
 }
 
-export async function restoreInto(hub: OpenHub, fetched: Fetched, options: RestoreBackupOptions): Promise<Replaced> {
+export async function restoreInto(hub: OpenHub, fetched: Fetched, options: RestoreRun): Promise<Replaced> {
   const { backup, snapshot } = fetched
   const { run } = hub
   if (backup.server !== 'plenum')
@@ -65,7 +63,8 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   })
   warnIfIncomplete(options.observer, backup.name, declared)
   const moved = aside === undefined ? [] : [`move the current store to ${shown(aside)}`]
-  if (!(await options.approve([...moved, `restore everything from ${backup.name}`], shown(run.vault))))
+  const copied = options.isDryRun && seal !== keyFile ? [`copy the unseal key to ${shown(keyFile)}`] : []
+  if (!(await options.approve([...copied, ...moved, `restore everything from ${backup.name}`], shown(run.vault))))
     return { outcome: 'declined', name: backup.name, notes: [] }
   const key = readKeyFile(seal, backup.origin)
   writeKeyFile(keyFile, key, backup.origin)
@@ -74,15 +73,8 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   ensureStoresFile(run.data, hub.stores)
   const draft = `${run.vault}.new`
   await build(draft, snapshot)
-  const { observer, signal } = options
-  const withReplaced = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
-    withVault({
-      hub,
-      observer,
-      readOnly: true,
-      work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
-    })
-  const { restore, digests } = await beginRestore(hub, backup, options, aside === undefined ? undefined : withReplaced)
+  const withReplaced = aside === undefined ? undefined : readOnlySession(hub, options)
+  const { restore, digests } = await beginRestore(hub, backup, options, withReplaced)
   await waitForOthersTurn(hub, options)
   await requireStopped(hub)
   const port = readPort(run) ?? backup.port

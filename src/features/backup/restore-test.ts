@@ -24,7 +24,27 @@ import { type Backup, writeDescription } from '../../core/backups/stored.ts'
 const FAULTS_SHOWN = 10
 
 /** Runs a restore test, and returns the backup with the result in `proof`. */
-export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+export function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+  return testStored(hub, { ...options, isDryRun: false })
+}
+
+/** Runs a restore test without recording its result, and returns the changes that recording it would make. */
+export async function previewRestoreTest(
+  hub: OpenHub,
+  options: StoredBackupOptions,
+): Promise<{ tested: Backup; changes: string[] }> {
+  const tested = await testStored(hub, { ...options, isDryRun: true })
+  const changes = [
+    `mark ${tested.name}.json in ${placeOf(hub, options).address} as verified`,
+    `record in Vault that ${tested.name} passed its restore test`,
+  ]
+  return { tested, changes }
+}
+
+async function testStored(
+  hub: OpenHub,
+  options: StoredBackupOptions & { readonly isDryRun: boolean },
+): Promise<Backup> {
   requireExistingStore(hub)
   const place = placeOf(hub, options)
   const backup = await findBackup(hub, options)
@@ -53,6 +73,7 @@ export async function prove(session: Session, place: Destination, fetched: Fetch
       // The operator's token of `plenum up` cannot list the whole mount, so compare against a copy of the store.
       return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
     })
+    if (session.isDryRun === true) return { ...backup, proof }
     await writeDescription(place, { ...backup, proof })
     await record(session, place, backup, { kind: 'proven' })
     return { ...backup, proof }
@@ -68,6 +89,7 @@ function isFaultOfBackup(error: unknown): boolean {
 
 async function recordFailure(session: Session, place: Destination, backup: Backup, error: unknown): Promise<void> {
   warn(session.observer, `the restore test of ${backup.name} failed; the backup remains in ${place.address}`)
+  if (session.isDryRun === true) return
   await record(session, place, backup, { kind: 'failed', code: describeFailure(error).problems[0]?.code ?? 'internal' })
   // Clear the earlier test result, so that retention no longer treats this backup as verified.
   if (isFaultOfBackup(error)) await writeDescription(place, { ...backup, proof: undefined })

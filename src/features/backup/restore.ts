@@ -1,27 +1,66 @@
 /** `plenum backup restore`: fetches the backup, restores one entry, the embedded store or a cluster, and finishes up. */
 import { visible } from '../../base/sensitive/index.ts'
 import type { Backup } from '../../core/backups/stored.ts'
-import { readUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
+import { readUnfinishedRestore, type UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { warnIfIncomplete } from './declared.ts'
 import { findBackup, openBackup } from './find.ts'
-import type { BackupRestored, Replaced, RestoreBackupOptions } from './restore-options.ts'
+import type { BackupRestored, Replaced, RestoreBackupOptions, RestoreRun } from './restore-options.ts'
 import { isEmbedded, requireExistingStore } from './running-vault.ts'
 
 const NEXT = 'next: `plenum login --admin`, `plenum cluster renew`, `plenum verify`, and a new backup'
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
-  const backup = await findBackup(hub, { ...options, name: options.name ?? nameToResume(hub, options) }, 'restore')
-  const { digests, ...done }: Replaced = await (options.entry === undefined
-    ? restoreAll(hub, backup, options)
-    : restoreEntry(hub, backup, options.entry, options))
+  const backup = await backupToRestore(hub, options)
+  const { digests, ...done } = await restoreData(hub, backup, { ...options, isDryRun: false })
   const restore = done.outcome === 'declined' ? undefined : readUnfinishedRestore(hub)
   if (restore === undefined) return done
   const { finishRestore } = await import('./finish-restore.ts')
   const after = await finishRestore(hub, backup, { restore, digests }, options)
   const isClusterReady = after.unfinished === null && options.entry === undefined && !isEmbedded(hub)
   return { ...done, ...after, notes: isClusterReady ? [...done.notes, NEXT] : done.notes }
+}
+
+/** Returns the name of the backup that `restoreBackup` would restore, and the changes that it would make. */
+export async function previewRestore(
+  hub: OpenHub,
+  given: Omit<RestoreBackupOptions, 'approve'>,
+): Promise<{ name: string; changes: string[] }> {
+  const changes: string[] = []
+  const approve = async (steps: readonly string[]): Promise<boolean> => {
+    changes.push(...steps)
+    return false
+  }
+  const options = { ...given, approve, isDryRun: true }
+  const backup = await backupToRestore(hub, options)
+  const { outcome, planned } = await restoreData(hub, backup, options)
+  const isResumed = outcome === 'restored'
+  if (isResumed) changes.push(`finish the restore of ${backup.name}, whose data an earlier run has already restored`)
+  const restore = planned ?? (isResumed ? readUnfinishedRestore(hub) : await planFullRestore(hub, backup, options))
+  const { previewFinish } = await import('./finish-restore.ts')
+  if (restore !== undefined) changes.push(...(await previewFinish(hub, backup, restore, options)))
+  return { name: backup.name, changes }
+}
+
+async function planFullRestore(hub: OpenHub, backup: Backup, options: RestoreRun): Promise<UnfinishedRestore> {
+  const { planRestore, readOnlySession } = await import('./begin-restore.ts')
+  const isReplaced = options.replace === true && (await (await restorerOf(hub)).isInitialised(hub, options))
+  return (await planRestore(hub, backup, options, isReplaced ? readOnlySession(hub, options) : undefined)).restore
+}
+
+function backupToRestore(hub: OpenHub, options: RestoreBackupOptions): Promise<Backup> {
+  return findBackup(hub, { ...options, name: options.name ?? nameToResume(hub, options) }, 'restore')
+}
+
+function restoreData(hub: OpenHub, backup: Backup, options: RestoreRun): Promise<Replaced> {
+  return options.entry === undefined
+    ? restoreAll(hub, backup, options)
+    : restoreEntry(hub, backup, options.entry, options)
+}
+
+function restorerOf(hub: OpenHub) {
+  return isEmbedded(hub) ? import('./restore-store.ts') : import('./restore-cluster.ts')
 }
 
 /**
@@ -44,22 +83,15 @@ function nameToResume(hub: OpenHub, { entry, observer }: RestoreBackupOptions): 
   return earlier.name
 }
 
-async function restoreEntry(
-  hub: OpenHub,
-  backup: Backup,
-  id: string,
-  options: RestoreBackupOptions,
-): Promise<BackupRestored> {
+async function restoreEntry(hub: OpenHub, backup: Backup, id: string, options: RestoreRun): Promise<Replaced> {
   requireExistingStore(hub)
   const { restoreHistory } = await import('./restore-history.ts')
   return restoreHistory(hub, await openBackup(hub, backup, options), id, options)
 }
 
-async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOptions): Promise<Replaced> {
+async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreRun): Promise<Replaced> {
   const { name } = backup
-  const { restoreInto, isInitialised } = await (isEmbedded(hub)
-    ? import('./restore-store.ts')
-    : import('./restore-cluster.ts'))
+  const { restoreInto, isInitialised } = await restorerOf(hub)
   const earlier = readUnfinishedRestore(hub)
   if (earlier?.name === name && earlier.isInstalled && (await isInitialised(hub, options)))
     return {

@@ -20,14 +20,16 @@ import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
  */
 export function asBackup<T>(
   hub: OpenHub,
-  { observer, signal }: EntryOptions,
+  { observer, signal, isDryRun }: EntryOptions,
   work: (session: Session) => Promise<T>,
 ): Promise<T> {
   return withVault({
     hub,
     observer,
     as: 'backup',
-    work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
+    readOnly: isDryRun,
+    work: (endpoint, client) =>
+      work({ ...hub, observer, signal, isDryRun, endpoint, client, mount: hub.hub.vault.mount }),
   })
 }
 
@@ -46,7 +48,7 @@ export async function takeSnapshot(session: Session): Promise<{ snapshot: Buffer
     const { snapshotOfStore } = await import('../../core/runtime/embedded.ts')
     return { snapshot: await snapshotOfStore(session, observer), login: undefined }
   }
-  const login = await makeLogin(session)
+  const login = session.isDryRun === true ? undefined : await makeLogin(session)
   try {
     const snapshot = await saveSnapshot(client, signal)
     if (await isCompleteSnapshot(snapshot)) return { snapshot, login }

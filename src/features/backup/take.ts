@@ -30,12 +30,12 @@ import { BackupError, reasonOf } from '../../core/backups/errors.ts'
 import type { Destination } from '../../core/backups/destination.ts'
 import { rememberDestination } from '../../core/backups/known-destinations.ts'
 import { misdated, nextSequence } from '../../core/backups/order.ts'
-import { addToStoredLog, readLocalLog } from '../../core/backups/revocation-log.ts'
+import { addToStoredLog, logFileOf, readLocalLog } from '../../core/backups/revocation-log.ts'
 import { readVaultLog } from '../../core/backups/vault-log.ts'
 import type { BackupState } from '../../core/backups/state.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
 import { isRestoreTestDue, backupsToRemove } from './model/retention.ts'
-import { type Backup, backupName, removeStored, store } from '../../core/backups/stored.ts'
+import { type Backup, backupName, fileOf, removeStored, store } from '../../core/backups/stored.ts'
 
 export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
   /** The keys to encrypt for: `age1…` recipients, or files of public age or PGP keys. */
@@ -62,7 +62,57 @@ export interface BackupTaken {
   }
 }
 
-export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<BackupTaken> {
+/** A new backup, and the decisions that follow from it. */
+interface NewBackup {
+  readonly place: Destination
+  readonly saved: Fetched
+  /** The newest earlier backup that is intact, correctly dated and verified. */
+  readonly proven: Backup | undefined
+  readonly isTestDue: boolean
+  /** Returns the backups to remove. `backup` is the new one, with the result of its restore test if there was one. */
+  readonly expiredBy: (backup: Backup) => Backup[]
+}
+
+export function takeBackup(hub: OpenHub, options: BackupOptions): Promise<BackupTaken> {
+  return withNewBackup(hub, { ...options, isDryRun: false }, async (session, taken) => {
+    const { place, saved, proven } = taken
+    let { backup } = saved
+    await record(session, place, backup, { kind: 'taken', proven })
+    if (options.prove === true) backup = await runRequestedRestoreTest(session, place, saved, options)
+    else if (taken.isTestDue) backup = await runDueRestoreTest(session, place, saved, options)
+    const pruned = await prune(place, backup, taken.expiredBy(backup))
+    return { backup, place: place.address, ...pruned, ...leftOutOf(hub, backup) }
+  })
+}
+
+/** Returns the changes that `takeBackup` would make. The snapshot is taken in memory and is not tested. */
+export function previewBackup(hub: OpenHub, options: BackupOptions): Promise<string[]> {
+  return withNewBackup(hub, { ...options, isDryRun: true }, async ({ endpoint }, taken) => {
+    const {
+      place,
+      saved: { backup },
+      expiredBy,
+    } = taken
+    const isTested = options.prove === true || taken.isTestDue
+    const always = expiredBy(backup)
+    const proof = { at: backup.takenAt, entries: 0, versions: 0, changedSince: 0 }
+    return [
+      `write ${fileOf(backup)} and ${backup.name}.json to ${place.address}, encrypted for ${backup.recipients.join(', ')}`,
+      `update the revocation log ${logFileOf(backup)} in ${place.address}`,
+      `record the backup in ${endpoint.kind === 'embedded' ? 'the embedded store' : `Vault at ${endpoint.address}`}`,
+      ...(isTested ? ['run a restore test on the new backup'] : []),
+      ...(isTested ? expiredBy({ ...backup, proof }) : always).map(
+        ({ name }) => `remove ${name}${always.some((one) => one.name === name) ? '' : ' if the restore test passes'}`,
+      ),
+    ]
+  })
+}
+
+async function withNewBackup<T>(
+  hub: OpenHub,
+  options: BackupOptions & { readonly isDryRun: boolean },
+  finish: (session: Session, taken: NewBackup) => Promise<T>,
+): Promise<T> {
   const { keep = 30, proveEvery = 7 } = options
   const recipients = await recipientsOf(options)
   const place = placeOf(hub, options)
@@ -78,7 +128,7 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
   const earlier = listing.described
   return asBackup(hub, options, async (session) => {
     const saved = await save(session, place, recipients, listing)
-    let { backup } = saved
+    const { backup } = saved
     const older = earlier.filter(({ origin }) => origin === backup.origin)
     const isRestoring = isRestoringHere || saved.state.restoreUnfinished === true
     if (isRestoring && !isRestoringHere) warnOfRestore(options)
@@ -90,12 +140,13 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
     const usable = older.flatMap((one) =>
       one.file !== 'ok' ? [] : wrong.has(one) ? { ...one, proof: undefined } : one,
     )
-    await record(session, place, backup, { kind: 'taken', proven: usable.find(({ proof }) => proof !== undefined) })
-    if (options.prove === true) backup = await runRequestedRestoreTest(session, place, saved, options)
-    else if (isRestoreTestDue([backup, ...usable], proveEvery))
-      backup = await runDueRestoreTest(session, place, saved, options)
-    const old = isRestoring ? [] : backupsToRemove([{ ...backup, file: 'ok' as const }, ...older], keep)
-    return { backup, place: place.address, ...(await prune(place, backup, old)), ...leftOutOf(hub, backup) }
+    return finish(session, {
+      place,
+      saved,
+      proven: usable.find(({ proof }) => proof !== undefined),
+      isTestDue: isRestoreTestDue([backup, ...usable], proveEvery),
+      expiredBy: (latest) => (isRestoring ? [] : backupsToRemove([{ ...latest, file: 'ok' as const }, ...older], keep)),
+    })
   })
 }
 
@@ -148,6 +199,7 @@ export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'reci
 
 /**
  * Takes a snapshot, encrypts it and stores it. The returned `state` is Vault's record of backups from before this one.
+ * In a dry run, nothing is stored.
  */
 export async function save(
   session: Session,
@@ -186,10 +238,13 @@ export async function save(
     declared: declared && { total: declared.total, missing: declared.missing },
     login: login === undefined ? undefined : (await encryptFor(recipients, encodeLogin(login))).toString('base64'),
   }
-  await store(place, backup, encrypted)
+  const isStored = session.isDryRun !== true
+  if (isStored) await store(place, backup, encrypted)
   if (replaced === undefined) warnIfIncomplete(session.observer, backup.name, declared)
-  rememberDestination(session, place)
-  await copyRevocationLog(session, place, earlier)
+  if (isStored) {
+    rememberDestination(session, place)
+    await copyRevocationLog(session, place, earlier)
+  }
   return { backup, snapshot, login, state }
 }
 

@@ -111,10 +111,26 @@ export function writeClusterFiles({ path, cluster, files }: ClusterFiles): void 
  * updated roles.
  */
 export function trustNewCa(options: ConfigOptions): string[] {
-  const hub = options.hub === undefined ? nearestHub() : findHub(options.hub)
-  if (hub === undefined) return []
   const { caFile } = requireClusterFolder(options)
-  return addCaToCopies(hub.folder, options.environment, readText(`${caFile}.before`), readText(caFile))
+  return addCaToRoles(options, readText(`${caFile}.before`), readText(caFile), false)
+}
+
+/** Returns the changes that `writeClusterFiles` and `trustNewCa` would make. */
+export function previewClusterFiles({ path, cluster, files }: ClusterFiles, options: ConfigOptions): string[] {
+  const ca = files.find(({ name, change }) => name === cluster.caFile && change === 'replaced')
+  const roles = ca === undefined ? [] : addCaToRoles(options, readText(resolve(path, ca.name)), ca.text.reveal(), true)
+  return [
+    ...files.flatMap(({ name, change }) => {
+      const file = shown(resolve(path, name))
+      return { new: [`write ${file}`], replaced: [`replace ${file}, saving it as ${file}.before`], none: [] }[change]
+    }),
+    ...roles.map((role) => `add the new CA to the credential folder of ${role}`),
+  ]
+}
+
+function addCaToRoles(options: ConfigOptions, previous: string, next: string, isDryRun: boolean): string[] {
+  const hub = options.hub === undefined ? nearestHub() : findHub(options.hub)
+  return hub === undefined ? [] : addCaToCopies(hub.folder, options.environment, previous, next, isDryRun)
 }
 
 /**

@@ -50,9 +50,14 @@ export async function programForTestCluster(
   env: NodeJS.ProcessEnv,
   observer: Observer,
 ): Promise<string> {
+  const found = await findUnlessDownloadable(server, env)
+  return found ?? downloadOpenBao(env, observer, explainMissingProgram(server, env).hint)
+}
+
+/** Returns the server binary, or undefined if it must be downloaded. @throws {CommandError} if that is not possible */
+export async function findUnlessDownloadable(server: Server, env: NodeJS.ProcessEnv): Promise<string | undefined> {
   const found = await findProgram(server, env)
-  if (found !== undefined) return found
+  if (found !== undefined || (server === 'openbao' && !env[PROGRAMS.openbao.variable])) return found
   const { reason, hint } = explainMissingProgram(server, env)
-  if (server === 'openbao' && !env[PROGRAMS.openbao.variable]) return downloadOpenBao(env, observer, hint)
   throw new CommandError(server === 'vault' ? 'cluster-no-vault' : 'cluster-no-openbao', reason, { hint })
 }

@@ -11,8 +11,8 @@ import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { freePorts } from '../../core/runtime/ports.ts'
 import { checkClusterFiles } from './check-files.ts'
-import { planClusterFiles, writeClusterFiles } from './configure.ts'
-import { programForTestCluster } from './find-program.ts'
+import { type ClusterFiles, planClusterFiles, previewClusterFiles, writeClusterFiles } from './configure.ts'
+import { findUnlessDownloadable, programForTestCluster } from './find-program.ts'
 import {
   type ClusterFolder,
   type ClusterOptions,
@@ -22,6 +22,7 @@ import {
   sealVariables,
 } from '../../core/cluster/folder.ts'
 import { configFlag, startNode } from './node-process.ts'
+import { previewDownload } from './openbao-wheel.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
@@ -49,12 +50,12 @@ export interface LocalCluster {
  * loopback.
  */
 export async function startRehearsal(options: LocalClusterOptions, observer: Observer): Promise<LocalCluster> {
-  const isNew = options.node === undefined && readClusterFolder(options) === undefined
-  if (isNew) writeClusterFiles(await planClusterFiles({ ...options, node: await loopbackNodes(3, FIRST_PORT) }))
+  const planned = await planMissingFolder(options)
+  const isNew = planned !== undefined
+  if (isNew) writeClusterFiles(planned)
   const folder = requireClusterFolder(options)
   const chosen = choose(folder, options)
-  // Only warn, because recovering from a lost root token temporarily needs a setting that the check rejects.
-  for (const { message, hint, code } of checkClusterFiles(options).problems) warn(observer, message, hint, code)
+  warnOfProblems(options, observer)
   const processEnv = processEnvOf(options)
   const program = await programForTestCluster(folder.server, processEnv, observer)
   const results = await Promise.allSettled(
@@ -68,6 +69,47 @@ export async function startRehearsal(options: LocalClusterOptions, observer: Obs
   const problems = results.flatMap((one) => (one.status === 'rejected' ? describeFailure(one.reason).problems : []))
   if (problems.length > 0) throw new ProblemsError(problems)
   return { folder, isNew, nodes: results.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : [])) }
+}
+
+/** Returns the changes that `startRehearsal` would make. */
+export async function previewStart(options: LocalClusterOptions, observer: Observer): Promise<string[]> {
+  const planned = await planMissingFolder(options)
+  const folder = planned === undefined ? requireClusterFolder(options) : { ...planned.cluster, path: planned.path }
+  const stopped = choose(folder, options).filter(
+    (node) => planned !== undefined || runningPid(folder, node) === undefined,
+  )
+  if (planned === undefined) warnOfProblems(options, observer)
+  const processEnv = processEnvOf(options)
+  const program = await findUnlessDownloadable(folder.server, processEnv)
+  return [
+    ...(planned === undefined ? [] : previewClusterFiles(planned, options)),
+    ...(program === undefined ? [previewDownload(processEnv)] : []),
+    ...stopped.map(
+      ({ name, address }) => `start ${name} at ${address}${program === undefined ? '' : ` with ${program}`}`,
+    ),
+  ]
+}
+
+/** Plans a cluster of three nodes on loopback. Returns undefined if the folder exists or specific nodes are requested. */
+async function planMissingFolder(options: LocalClusterOptions): Promise<ClusterFiles | undefined> {
+  if (options.node !== undefined || readClusterFolder(options) !== undefined) return undefined
+  return planClusterFiles({ ...options, node: await loopbackNodes(3, FIRST_PORT) })
+}
+
+/** Only warns, because recovering from a lost root token temporarily needs a setting that the check rejects. */
+function warnOfProblems(options: LocalClusterOptions, observer: Observer): void {
+  for (const { message, hint, code } of checkClusterFiles(options).problems) warn(observer, message, hint, code)
+}
+
+/** Returns the changes that `stopRehearsal` would make. */
+export function previewStop(options: LocalClusterOptions): string[] {
+  const folder = requireClusterFolder(options)
+  return choose(folder, options).flatMap((node) => {
+    const pid = runningPid(folder, node)
+    if (pid !== undefined) return `stop ${node.name} (PID ${pid}), keeping its data`
+    const file = join(homeOf(folder, node), 'server.pid')
+    return existsSync(file) ? `remove the stale ${shown(file)}` : []
+  })
 }
 
 /** Stops the nodes without deleting their data. The leader transfers leadership before it exits. */

@@ -16,6 +16,7 @@ import { runningPid } from './local-cluster.ts'
 import { servedCertificate } from '../../core/cluster/served-certificate.ts'
 import { run } from '../../base/system/run.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
 const DAY_MS = 86_400_000
@@ -25,7 +26,7 @@ const REPORT_EXPIRY_WITHIN_MS = 14 * DAY_MS
 const TIMEOUT_MS = 60_000
 const DEPLOY_MS = 600_000
 
-export interface CertificateOptions extends ProcessEnvOptions {
+export interface CertificateOptions extends ProcessEnvOptions, PreviewOptions {
   readonly force?: boolean | undefined
   /** A shell command that copies one node's certificate to its machine. */
   readonly deploy?: string | undefined
@@ -61,12 +62,20 @@ async function renewNode(
   options: CertificateOptions,
   { nodes, problems }: RenewedCertificates,
 ): Promise<void> {
-  const { force = false, deploy, wait = TIMEOUT_MS, signal } = options
+  const { force = false, deploy, wait = TIMEOUT_MS, signal, preview } = options
   signal?.throwIfAborted()
   const { name, address } = node
   const home = join(folder.path, name)
   const served = await servedBy(folder, node)
-  const { fingerprint256: wanted, validTo } = await currentCertificate(folder, node, force)
+  const file = join(home, 'node.pem')
+  const { stored, certificate } = await currentCertificate(folder, node, force)
+  if (certificate !== stored) {
+    if (preview === undefined) {
+      writePublicFile(`${file}.before`, stored)
+      writePublicFile(file, certificate)
+    } else preview(`renew the certificate of ${name} in ${shown(file)}`)
+  }
+  const { fingerprint256: wanted, validTo } = new X509Certificate(certificate)
   const code = 'cluster-certificate-not-served'
   if (served === 'silent') {
     problems.push({
@@ -78,10 +87,8 @@ async function renewNode(
   }
   if (served !== wanted) {
     const pid = runningPid(folder, node)
-    const message = `${name} is not serving the certificate ${shown(join(home, 'node.pem'))}`
-    if (deploy !== undefined) await runDeploy(deploy, node, home, processEnvOf(options))
-    else if (pid !== undefined) process.kill(pid, 'SIGHUP')
-    else if (!isOnLoopback(node) && folder.platform !== 'compose') {
+    const message = `${name} is not serving the certificate ${shown(file)}`
+    if (deploy === undefined && pid === undefined && !isOnLoopback(node) && folder.platform !== 'compose') {
       problems.push({
         code,
         message,
@@ -89,6 +96,14 @@ async function renewNode(
       })
       return
     }
+    if (preview !== undefined) {
+      if (deploy !== undefined) preview(`run the --deploy command for ${name}`)
+      else if (pid !== undefined) preview(`send SIGHUP to ${name} (PID ${pid}), so that it loads its certificate`)
+      else preview(`wait for ${name} to load its certificate`)
+      return
+    }
+    if (deploy !== undefined) await runDeploy(deploy, node, home, processEnvOf(options))
+    else if (pid !== undefined) process.kill(pid, 'SIGHUP')
     const isServed = async () => (await servedBy(folder, node)) === wanted
     if (!(await waitUntil({ waitMs: wait, intervalMs: 200, signal }, isServed)))
       throw new CommandError(code, message, { hint: "check the node's log; the remaining nodes were not changed" })
@@ -103,8 +118,12 @@ async function renewNode(
     })
 }
 
-/** Returns the certificate in the node's folder, after reissuing it if it is due for renewal. */
-async function currentCertificate(folder: ClusterFolder, node: ClusterNode, force: boolean): Promise<X509Certificate> {
+/** Returns the certificate stored in the node's folder, and the one to serve, which is new if a renewal is due. */
+async function currentCertificate(
+  folder: ClusterFolder,
+  node: ClusterNode,
+  force: boolean,
+): Promise<{ stored: string; certificate: string }> {
   const file = join(folder.path, node.name, 'node.pem')
   const key = readExistingKeyFile(join(folder.path, node.name, 'node.key'))
   const tls = { certificate: readExistingKeyFile(file), key, ca: readExistingKeyFile(folder.caFile) }
@@ -122,11 +141,7 @@ async function currentCertificate(folder: ClusterFolder, node: ClusterNode, forc
         )
       : tls.certificate
   requireUsable(folder, node, { ...tls, certificate })
-  if (certificate !== tls.certificate) {
-    writePublicFile(`${file}.before`, tls.certificate)
-    writePublicFile(file, certificate)
-  }
-  return new X509Certificate(certificate)
+  return { stored: tls.certificate, certificate }
 }
 
 /** Returns the fingerprint of the certificate that the node serves, or the reason why it could not be read. */

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFile
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { readKnownDestinations, rememberDestination } from '../../../src/core/backups/known-destinations.ts'
 import { logRevocation } from '../../../src/core/backups/log-revocation.ts'
@@ -18,6 +18,7 @@ import { restoreBackup, silent, takeBackup } from '../../../src/features/index.t
 import { objectPath } from '../../../src/hub/index.ts'
 import * as vault from '../../../src/vault/index.ts'
 import { backupsOf, REPORT, textsIn, valuesOf, writeValues } from '../../support/backup.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 import { goodPlace, newPlace, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
 
 useGoodPlace()
@@ -276,4 +277,22 @@ it('reads what version 1 has stored', async () => {
   expect(readLocalLog(stored)).toEqual(events)
   expect(readUnfinishedRestore(stored)).toMatchObject({ isInstalled: true, events, revoked: ['role:ci'] })
   expect(readKnownDestinations(stored)).toMatchObject([{ address: 's3://safe' }])
+})
+
+it('lists what a restore would block again in a dry run, also when it resumes a restore', async () => {
+  const { place, how, open, run, restore } = await running()
+  await takeBackup(open(), how)
+  await run('revoke role:project-trading --yes')
+  await run('down')
+  const preview = (more: string) =>
+    previewIn(dirname(place.hub), () => plenum(place, `${restore} ${more} --dry-run`.split(' ')))
+  const blocked = /would block again.*role:project-trading was revoked/
+  expect(await preview('--overwrite')).toMatch(blocked)
+  expect(await preview('--overwrite --leave-open')).toMatch(/would leave open.*role:project-trading/)
+
+  const answers = [true, false]
+  await restoreBackup(open(), { ...how, replace: true, approve: async () => answers.shift() === true })
+  const resumed = await preview('--yes')
+  expect(resumed).toContain('would finish the restore')
+  expect(resumed).toMatch(blocked)
 })

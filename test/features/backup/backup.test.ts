@@ -9,7 +9,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
 import { serveInMemoryCopy } from '../../../src/core/runtime/embedded.ts'
@@ -19,6 +19,7 @@ import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { deleteSecretVersion, removeSecret, type VaultClient, writeSecret } from '../../../src/vault/index.ts'
 import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../../support/backup.helper.ts'
 import { goodPlace, keyFile, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
+import { previewIn } from '../../support/dry-run.helper.ts'
 import { compareMounts } from '../../../src/features/backup/model/compare.ts'
 import { checkBackup } from '../../../src/features/monitor/authenticated-checks.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
@@ -286,6 +287,39 @@ it('backs up a running hub from the command line, and restores it where nothing 
   expect(await withVault({ hub, port: 0, observer: silent, work: (_, client) => valuesOf(client, REPORT) })).toEqual([
     1, 2, 3, 4,
   ])
+})
+
+it('names the changes of a backup, a restore test and a restore in a dry run', async () => {
+  const { place, hub, how, recipient, identity, inVault } = await laptop()
+  const run = (line: string) => plenum(place, `backup ${line} --dry-run`.split(' '))
+  const preview = (line: string) => previewIn(dirname(place.hub), () => run(line))
+  const take = `--to ${how.place} --recipient ${recipient} --keep 1`
+  expect(await preview(take)).toMatch(/^would write demo-dev-\S+snap.age [^]*would run a restore test/)
+  expect(await preview(`${take} --schedule cron`)).toContain('would write schedule/plenum-backup')
+
+  const { name: proven } = (await takeBackup(hub, how)).backup
+  const { name } = (await takeBackup(hub, how)).backup
+  expect((await preview(take)).match(/would remove.*/g)).toEqual([`would remove ${name}`])
+  expect(await preview(`${take} --prove`)).toContain(`would remove ${proven} if the restore test passes`)
+
+  const from = `--from ${how.place} --identity ${identity}`
+  expect(await preview(`prove ${from}`)).toContain(`would mark ${name}.json`)
+  expect(await preview(`restore ${from} --entry ${entry}`)).toBe('')
+  await inVault((client) => writeValues(client, REPORT, 5, 5))
+  expect(await preview(`restore ${from} --entry ${entry} --yes`)).toMatch(/would write version 4 .* as version \d/)
+  expect(JSON.parse(await preview(`restore ${from} --overwrite --yes --json`))).toMatchObject({
+    dryRun: true,
+    changes: [expect.stringContaining('move the current store'), `restore everything from ${name}`],
+  })
+  expect(await run(`restore ${from}`)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('already has a store'),
+  })
+  expect(await run(`list --from ${how.place}`)).toMatchObject({ status: 2 })
+
+  truncateSync(join(how.place, `${name}.snap.age`), 1000)
+  expect((await run(`prove ${from}`)).stderr).toContain('[backup-damaged]')
+  expect((await inVault((client) => readBackupState(client, hub.hub))).failed).toBeUndefined()
 })
 
 it('reads what version 1 has stored', async () => {

@@ -2,12 +2,12 @@
 import { listChecked, type ListedBackup, placeOf } from '../find.ts'
 import { warnIfGone } from '../gone.ts'
 import { originNoun } from '../model/choice.ts'
-import { proveBackup } from '../restore-test.ts'
+import { previewRestoreTest, proveBackup } from '../restore-test.ts'
 import type { BackupRestored } from '../restore-options.ts'
-import { restoreBackup } from '../restore.ts'
+import { previewRestore, restoreBackup } from '../restore.ts'
 import { readOrigin, readRecordOfBackups } from '../running-vault.ts'
 import { setUpBackup, setUpBackupAccount } from '../setup.ts'
-import { type BackupOptions, type BackupTaken, recipientsOf, takeBackup } from '../take.ts'
+import { type BackupOptions, type BackupTaken, previewBackup, recipientsOf, takeBackup } from '../take.ts'
 import { isAgeRecipient } from '../../../base/encryption/encrypt.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -16,13 +16,14 @@ import type { PlatformLogin } from '../../../hub/index.ts'
 import { type Observer, silent } from '../../../core/runtime/observer.ts'
 import { openHub, type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
+import { concludeDryRun, startDryRun } from '../../../terminal/dry-run.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import type { Preview } from '../../../core/runtime/preview.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
-import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags } from './options.ts'
+import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags, SetupFlags } from './options.ts'
 import { isoMinute } from '../../../base/text/time.ts'
 
 type Backup = BackupTaken['backup']
@@ -60,6 +61,7 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
       screen,
     )
   }
+  if (flags.dryRun === true) return concludeDryRun(screen, await run(flags, flags.to, screen, previewBackup))
   const taken = await run(flags, flags.to, screen, takeBackup)
   screen.print(taken.backup.name)
   screen.say(`stored ${sizeOf(taken.backup)} in ${taken.place}; ${describeRestoreTest(taken.backup)}`)
@@ -87,9 +89,11 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
   return 0
 }
 
-export async function setup(options: GlobalOptions, screen: Screen): Promise<number> {
+export async function setup(options: SetupFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
-  const done = await interruptible((signal) => setUpBackup(hub, { observer: screen, signal }))
+  const dryRun = startDryRun(options, screen)
+  const done = await interruptible((signal) => setUpBackup(hub, { observer: screen, signal, preview: dryRun?.preview }))
+  if (dryRun !== undefined) return dryRun.conclude(done)
   screen.say(`backups log in as ${done.role}, with the credentials in ${shown(done.folder)}`)
   screen.document(done)
   return 0
@@ -156,6 +160,13 @@ function stateOf(one: ListedBackup): string {
 }
 
 export async function prove(name: string | undefined, flags: ProveFlags, screen: Screen): Promise<number> {
+  if (flags.dryRun === true) {
+    const { tested, changes } = await run(flags, flags.from, screen, (hub, options) =>
+      previewRestoreTest(hub, { ...options, name }),
+    )
+    screen.say(`${tested.name}  ${describeRestoreTest(tested)}`)
+    return concludeDryRun(screen, changes, { backup: published(tested) })
+  }
   const proven = await run(flags, flags.from, screen, (hub, options) => proveBackup(hub, { ...options, name }))
   screen.print(`${proven.name}  ${describeRestoreTest(proven)}`)
   screen.document({ backup: published(proven) })
@@ -163,6 +174,12 @@ export async function prove(name: string | undefined, flags: ProveFlags, screen:
 }
 
 export async function restore(name: string | undefined, flags: RestoreFlags, screen: Screen): Promise<number> {
+  if (flags.dryRun === true) {
+    const { changes, ...details } = await run(flags, flags.from, screen, (hub, options) =>
+      previewRestore(hub, { ...options, name, replace: flags.overwrite }),
+    )
+    return concludeDryRun(screen, changes, details)
+  }
   const approve = approving(flags, screen)
   const done = await run(flags, flags.from, screen, (hub, options) =>
     restoreBackup(hub, { ...options, name, approve, replace: flags.overwrite }),

@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { REPLACE_ROLE, scheduleOptions } from '../../../terminal/schedule.ts'
-import { YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 function parseNumber(text: string): number {
   if (/^\d{1,6}$/.test(text)) return Number(text)
@@ -48,13 +48,16 @@ export const BACKUP_OPTIONS = {
   ...KEYS,
   ...scheduleOptions(),
   ...REPLACE_ROLE,
+  ...DRY_RUN,
 } as const
 export type BackupFlags = Flags<typeof BACKUP_OPTIONS>
+
+export type SetupFlags = Flags<typeof DRY_RUN>
 
 export const LIST_OPTIONS = { ...FROM, ...SIZE_ONLY } as const
 export type ListFlags = Flags<typeof LIST_OPTIONS>
 
-export const PROVE_OPTIONS = { ...FROM, ...ENCRYPTION, ...AT, ...KEYS } as const
+export const PROVE_OPTIONS = { ...FROM, ...ENCRYPTION, ...AT, ...KEYS, ...DRY_RUN } as const
 export type ProveFlags = Flags<typeof PROVE_OPTIONS>
 
 export const RESTORE_OPTIONS = {
@@ -71,5 +74,6 @@ export const RESTORE_OPTIONS = {
   '--leave-open': 'skip blocking what was revoked, removed or retired after the backup, so it WORKS AGAIN',
   ...KEYS,
   ...YES,
+  ...DRY_RUN,
 } as const
 export type RestoreFlags = Flags<typeof RESTORE_OPTIONS>

@@ -1,5 +1,6 @@
 /** Defines `plenum backup`. */
 import { defineCommand } from '../../../terminal/command.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 import { BACKUP_OPTIONS, LIST_OPTIONS, PROVE_OPTIONS, RESTORE_OPTIONS } from './options.ts'
 
 const commands = () => import('./backup.ts')
@@ -23,6 +24,7 @@ export const BACKUP_COMMAND = defineCommand({
       summary: 'Create a login for unattended backups',
       description:
         "Creates the `backup` role and stores its credentials on this machine. The role can take snapshots of the whole Vault and read every value in the hub's mount. Needs an operator's token. `plenum cluster harden` does the same for a cluster.",
+      options: DRY_RUN,
       examples: ['plenum backup setup -e prod'],
       run: async (options, screen) => (await commands()).setup(options, screen),
     }),

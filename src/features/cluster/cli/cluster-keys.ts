@@ -1,16 +1,17 @@
 /** `plenum cluster init`, `unseal`, `harden` and `root-token`. */
 import type { OidcClient } from '../keys/harden-steps.ts'
 import { hardenCluster } from '../keys/harden.ts'
-import { initCluster } from '../keys/init.ts'
+import { initCluster, previewInit } from '../keys/init.ts'
 import type { KeyFile } from '../keys/key-files.ts'
 import type { NodesOptions } from '../keys/nodes.ts'
-import { firstRootToken, newRootToken } from '../keys/root-token.ts'
+import { firstRootToken, newRootToken, previewNewRootToken } from '../keys/root-token.ts'
 import { DEFAULT_ADMIN } from '../keys/administrator.ts'
-import { unsealCluster } from '../keys/unseal.ts'
+import { previewUnseal, unsealCluster } from '../keys/unseal.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { readVaultEnvironment } from '../../../vault/index.ts'
 import { identitiesOf, passwordOf, secretIn, sharesOf } from './key-input.ts'
+import { concludeDryRun, startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
@@ -29,6 +30,11 @@ export function atNodes<T>(
 
 export async function init(flags: InitFlags, screen: Screen): Promise<number> {
   const { holder: holders, threshold, rootHolder } = flags
+  if (flags.dryRun === true)
+    return concludeDryRun(
+      screen,
+      await atNodes(flags, screen, (hub, how) => previewInit(hub, { ...how, holders, threshold, rootHolder })),
+    )
   const done = await atNodes(flags, screen, (hub, how) =>
     initCluster(hub, { ...how, holders, threshold, rootHolder, handOut: (files) => showKeys(files, screen) }),
   )
@@ -56,6 +62,11 @@ function showKeys(files: readonly KeyFile[], screen: Screen): void {
 }
 
 export async function unseal(flags: UnsealFlags, screen: Screen): Promise<number> {
+  if (flags.dryRun === true)
+    return concludeDryRun(
+      screen,
+      await atNodes(flags, screen, (hub, how) => previewUnseal(hub, { ...how, shares: sharesOf(flags, screen) })),
+    )
   const done = await atNodes(flags, screen, (hub, how) =>
     unsealCluster(hub, { ...how, shares: sharesOf(flags, screen) }),
   )
@@ -68,6 +79,7 @@ export async function unseal(flags: UnsealFlags, screen: Screen): Promise<number
 
 export async function harden(flags: HardenFlags, screen: Screen): Promise<number> {
   const { admin = DEFAULT_ADMIN, passwordFile, rateLimit } = flags
+  const dryRun = startDryRun(flags, screen)
   const done = await atNodes(flags, screen, async (hub, how) =>
     hardenCluster(hub, {
       ...how,
@@ -77,8 +89,10 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
       rateLimit,
       oidc: await oidcOf(flags, screen, how.signal),
       approve: approving(flags, screen),
+      preview: dryRun?.preview,
     }),
   )
+  if (dryRun !== undefined) return dryRun.conclude()
   screen.document(done)
   if (done.issued.length > 0)
     screen.say(`new credentials in .plenum/credentials/${flags.environment}: ${done.issued.join(', ')}`)
@@ -110,11 +124,17 @@ async function oidcOf(
 }
 
 export async function rootToken(flags: RootTokenFlags, screen: Screen): Promise<number> {
+  if (flags.dryRun === true && flags.generate === true)
+    return concludeDryRun(
+      screen,
+      await atNodes(flags, screen, (hub, how) => previewNewRootToken(hub, { ...how, shares: sharesOf(flags, screen) })),
+    )
   const token = await atNodes(flags, screen, (hub, how) =>
     flags.generate === true
       ? newRootToken(hub, { ...how, shares: sharesOf(flags, screen) })
       : firstRootToken(hub, { ...how, identities: identitiesOf(flags, screen) }),
   )
+  if (flags.dryRun === true) return concludeDryRun(screen, ['print the initial root token, which is still valid'])
   screen.document({ token: token.reveal() })
   screen.print(token.reveal())
   screen.say(

@@ -1,10 +1,11 @@
 /** `plenum cluster config`, `check`, `up` and `down`: manage the cluster's files and its nodes on this machine. */
 import { checkClusterFiles } from '../check-files.ts'
-import { planClusterFiles, trustNewCa, writeClusterFiles } from '../configure.ts'
+import { planClusterFiles, previewClusterFiles, trustNewCa, writeClusterFiles } from '../configure.ts'
 import { environmentText, requireClusterFolder } from '../../../core/cluster/folder.ts'
-import { startRehearsal, stopRehearsal } from '../local-cluster.ts'
+import { previewStart, previewStop, startRehearsal, stopRehearsal } from '../local-cluster.ts'
 import { ProblemsError } from '../../../base/findings/failure.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { CheckFlags, ConfigFlags, LocalFlags } from './options.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
@@ -15,6 +16,8 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   const where = shown(planned.path)
   const written = files.filter(({ change }) => change !== 'none').map(({ name }) => name)
   const replaced = files.filter(({ change }) => change === 'replaced').map(({ name }) => name)
+  if (options.dryRun === true)
+    return concludeDryRun(screen, previewClusterFiles(planned, options), { folder: planned.path, cluster })
   if (replaced.length > 0) {
     screen.sayAlways(
       [`these files in ${where} will be replaced (each is saved as NAME.before):`, ...replaced].join('\n  '),
@@ -61,6 +64,7 @@ export function check(options: CheckFlags, screen: Screen, named: readonly strin
 }
 
 export async function up(options: LocalFlags, screen: Screen): Promise<number> {
+  if (options.dryRun === true) return concludeDryRun(screen, await previewStart(options, screen))
   const { folder, isNew, nodes } = await startRehearsal(options, screen)
   for (const { name, address, changed } of nodes)
     screen.say(`${name} ${changed ? 'started' : 'is already running'} at ${address}`)
@@ -73,6 +77,7 @@ export async function up(options: LocalFlags, screen: Screen): Promise<number> {
 }
 
 export async function down(options: LocalFlags, screen: Screen): Promise<number> {
+  if (options.dryRun === true) return concludeDryRun(screen, previewStop(options))
   const nodes = await stopRehearsal(options)
   for (const { name, changed } of nodes)
     screen.say(`${name} ${changed ? 'stopped; its data was not deleted' : 'is not running'}`)

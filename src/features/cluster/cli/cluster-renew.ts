@@ -2,6 +2,7 @@
 import { renewCluster } from '../renew.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { printRenewal } from '../../credentials/cli/index.ts'
+import { startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { hardenedLogin, RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -20,9 +21,16 @@ export async function renew(options: RenewFlags, screen: Screen): Promise<number
       screen,
     )
   const hub = openHub(options, screen, 'unchecked')
+  const dryRun = startDryRun(options, screen)
   const { nodes, credentials, problems } = await interruptible((signal) =>
-    renewCluster(hub, { ...options, observer: screen, signal }),
+    renewCluster(hub, { ...options, observer: screen, signal, preview: dryRun?.preview }),
   )
+  const status = problems.length + (credentials?.denied.length ?? 0) === 0 ? 0 : 1
+  if (dryRun !== undefined) {
+    for (const { message, hint, code } of problems) screen.fail(message, hint, code)
+    dryRun.conclude({ errors: problems })
+    return status
+  }
   for (const { name, renewed, ends } of nodes)
     screen.say(
       `${name} ${renewed ? 'serves a new' : 'keeps its current'} certificate, valid until ${ends.slice(0, 10)}`,
@@ -30,5 +38,5 @@ export async function renew(options: RenewFlags, screen: Screen): Promise<number
   if (credentials !== undefined) printRenewal(credentials, screen)
   for (const { message, hint, code } of problems) screen.fail(message, hint, code)
   screen.document({ certificates: nodes, credentials, errors: problems })
-  return problems.length + (credentials?.denied.length ?? 0) === 0 ? 0 : 1
+  return status
 }

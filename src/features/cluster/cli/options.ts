@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander'
 import { parseDuration } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { scheduleOptions } from '../../../terminal/schedule.ts'
-import { YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 const DIR = { '--dir <folder>': "the cluster's folder (default: cluster/ENV in the hub)" } as const
 const NODE = { '--node <name>': { help: 'act only on this node, e.g. bao-2', repeat: true } } as const
@@ -51,6 +51,7 @@ export const CONFIG_OPTIONS = {
   '--new-seal-key': 'replace the key of the static seal; each node needs a restart',
   ...DIR,
   '-y, --yes': 'replace files without prompting',
+  ...DRY_RUN,
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>
 
@@ -60,7 +61,7 @@ export const CHECK_OPTIONS = {
 } as const
 export type CheckFlags = Flags<typeof CHECK_OPTIONS>
 
-export const LOCAL_OPTIONS = { ...NODE, ...DIR } as const
+export const LOCAL_OPTIONS = { ...NODE, ...DIR, ...DRY_RUN } as const
 export type LocalFlags = Flags<typeof LOCAL_OPTIONS>
 
 export const RENEW_OPTIONS = {
@@ -73,6 +74,7 @@ export const RENEW_OPTIONS = {
   },
   ...DIR,
   ...scheduleOptions(),
+  ...DRY_RUN,
 } as const
 export type RenewFlags = Flags<typeof RENEW_OPTIONS>
 
@@ -91,10 +93,11 @@ export const INIT_OPTIONS = {
   ...KEYS,
   ...ANY_DIR,
   ...WAIT,
+  ...DRY_RUN,
 } as const
 export type InitFlags = Flags<typeof INIT_OPTIONS>
 
-export const UNSEAL_OPTIONS = { ...SHARES, ...IDENTITY, ...KEYS, ...ANY_DIR, ...WAIT } as const
+export const UNSEAL_OPTIONS = { ...SHARES, ...IDENTITY, ...KEYS, ...ANY_DIR, ...WAIT, ...DRY_RUN } as const
 export type UnsealFlags = Flags<typeof UNSEAL_OPTIONS>
 
 export const HARDEN_OPTIONS = {
@@ -107,6 +110,7 @@ export const HARDEN_OPTIONS = {
   ...KEYS,
   ...ANY_DIR,
   ...YES,
+  ...DRY_RUN,
 } as const
 export type HardenFlags = Flags<typeof HARDEN_OPTIONS>
 
@@ -122,5 +126,6 @@ export const ROOT_TOKEN_OPTIONS = {
   ...IDENTITY,
   ...KEYS,
   ...ANY_DIR,
+  ...DRY_RUN,
 } as const
 export type RootTokenFlags = Flags<typeof ROOT_TOKEN_OPTIONS>

@@ -10,13 +10,14 @@ import { accessOf } from '../../../hub/index.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { listRootTokens, readAuthMounts, staticToken, type TokenProvider } from '../../../vault/index.ts'
-import { issueOne, issuerId } from '../../../core/credentials/credentials.ts'
+import { issueCredentials, issueOne, issuerId } from '../../../core/credentials/credentials.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../../core/runtime/steps.ts'
+import type { Preview, PreviewOptions } from '../../../core/runtime/preview.ts'
 import { publishHub } from '../../../core/reconcile/publish.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
 import { administrator, type AdministratorOptions, administratorSteps } from './administrator.ts'
@@ -42,10 +43,14 @@ import {
   throwIfProblems,
 } from './nodes.ts'
 import { lookupClusterToken, currentTokens } from './root-token.ts'
-import { startPasswordSession } from '../../../core/runtime/new-session.ts'
+import { passwordSession, startPasswordSession } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
-export interface HardenOptions extends NodesOptions, AdministratorOptions, Pick<AccessOptions, 'approve'> {
+export interface HardenOptions
+  extends NodesOptions,
+    AdministratorOptions,
+    PreviewOptions,
+    Pick<AccessOptions, 'approve'> {
   /** Private keys that decrypt the root token from `init`. Default: use the same token as other commands. */
   readonly identities?: Identities | undefined
   /** The maximum number of requests per second from one address. */
@@ -81,7 +86,9 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
     ]
     const last = await administratorSteps(at, root, options)
     const isIdle = [...forHub, ...last].every(({ says }) => says.length === 0)
-    let issued = isIdle ? await setUpCluster(at) : []
+    const { preview } = options
+    if (isIdle && preview !== undefined) await previewSetUp(at, preview)
+    let issued = isIdle && preview === undefined ? await setUpCluster(at) : []
     const setUpStep = step(
       !isIdle,
       "write the user policies, any missing credentials, and Airflow's settings",
@@ -89,7 +96,15 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
         issued = await setUpCluster(at)
       },
     )
-    const changed = await executeAccessSteps({ ...at, hub: hub.hub }, [...forHub, setUpStep, ...last], options)
+    const approve: HardenOptions['approve'] = async (steps, address) => {
+      if (preview === undefined) return options.approve(steps, address)
+      for (const one of steps) preview(one)
+      return false
+    }
+    const changed = await executeAccessSteps({ ...at, hub: hub.hub }, [...forHub, setUpStep, ...last], {
+      ...options,
+      approve,
+    })
     // Probe each node, so that a later access review can distinguish an idle standby from a missing audit log.
     if (changed.outcome === 'changed') await probeNodes(hub, signal)
     for (const { message, hint, code } of rootProblems(otherRoots)) warn(observer, message, hint, code)
@@ -120,7 +135,8 @@ async function logInToHarden(
     const info = await lookupClusterToken(cluster, tokens)
     if (info !== undefined) return { tokens, isRoot: info.policies.includes('root') }
   }
-  const { token } = await startPasswordSession(cluster, administrator(admin), await password(false))
+  const logIn = options.preview === undefined ? startPasswordSession : passwordSession
+  const { token } = await logIn(cluster, administrator(admin), await password(false))
   return { tokens: staticToken(token), isRoot: false }
 }
 
@@ -129,7 +145,21 @@ async function setUpCluster(at: Hardening): Promise<string[]> {
   await publishHub(hub.hub, { ...at, target: hub.target })
   const { credentials, settings } = await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), at)
   for (const warning of settings.warnings) warn(observer, warning)
-  const issued = [...credentials.issued]
+  return [...credentials.issued, ...(await issueTimerCredentials(at))]
+}
+
+/** Reports the changes that `setUpCluster` would make. The hub's roles must already exist. */
+async function previewSetUp(at: Hardening, preview: Preview): Promise<void> {
+  const { hub, endpoint } = at
+  const access = accessOf(hub.hub, hub.target)
+  await issueCredentials({ ...at, access, clusterId: await issuerId(endpoint), now: Date.now(), preview })
+  await issueTimerCredentials({ ...at, preview })
+  preview("update the user policies, the catalog and Airflow's settings if they are out of date")
+}
+
+async function issueTimerCredentials(at: Hardening & PreviewOptions): Promise<string[]> {
+  const { hub } = at
+  const issued: string[] = []
   const clusterId = await issuerId(at.endpoint)
   for (const role of clusterTimerRoles(hub))
     if (await issueOne(role, hub.run.credentials(hub.environment, role.short), { ...at, clusterId, now: Date.now() }))

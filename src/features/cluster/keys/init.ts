@@ -18,9 +18,9 @@ import {
 } from '../../../vault/index.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
-import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { forgetSession } from '../../../core/runtime/saved-session.ts'
-import { type KeyFile, prepareKeyFolder, writeKeyFile } from './key-files.ts'
+import { checkKeyFolder, type KeyFile, keyFileOf, prepareKeyFolder, writeKeyFile } from './key-files.ts'
 import {
   type NodesOptions,
   findOwnCluster,
@@ -53,6 +53,8 @@ export interface InitOptions extends NodesOptions {
   readonly handOut: (files: readonly KeyFile[]) => void
 }
 
+type InitInput = Omit<InitOptions, 'handOut'>
+
 export interface Initialised extends KeySplit {
   /** Recovery shares cannot unseal a node. They can only generate a root token. */
   readonly kind: 'unseal' | 'recovery'
@@ -67,11 +69,7 @@ interface Keys {
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export async function initCluster(hub: OpenHub, options: InitOptions): Promise<Initialised> {
-  const split = splitOf(options)
-  const holders = await Promise.all(options.holders.map(readHolder))
-  const rootHolder = await readHolder(options.rootHolder ?? options.holders[0] ?? '')
-  const cluster = await findOwnCluster(hub, options)
-  const first = await findFirst(cluster)
+  const { split, holders, rootHolder, cluster, first } = await planInit(hub, options)
   prepareKeyFolder(cluster.keys)
 
   const { keys, rootToken } = await makeKeys(cluster, first, split)
@@ -89,10 +87,44 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
       cluster,
       rootToken === undefined ? tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint }) : staticToken(rootToken),
     )
-  return { ...split, kind: first.seal?.type === 'shamir' ? 'unseal' : 'recovery', files, nodes: cluster.addresses }
+  return { ...split, kind: shareKindOf(first), files, nodes: cluster.addresses }
 }
 
-function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 2) + 1 }: InitOptions): KeySplit {
+/** Returns the changes that `initCluster` would make. @throws {CommandError | ProblemsError | VaultError} */
+export async function previewInit(hub: OpenHub, options: InitInput): Promise<string[]> {
+  const { split, holders, rootHolder, cluster, first } = await planInit(hub, options)
+  checkKeyFolder(cluster.keys)
+  const isNew = first.seal?.initialized !== true
+  // A cluster that initialised itself creates recovery keys only after a login, so fail if there is none.
+  if (!isNew) tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint })
+  const shares = `${split.shares} ${shareKindOf(first)} key shares and a threshold of ${split.threshold}`
+  const files = [
+    ...holders.map((holder, at) => keyFileOf(cluster.keys, `share-${at + 1}`, holder)),
+    ...(isNew ? [keyFileOf(cluster.keys, 'root-token', rootHolder)] : []),
+  ]
+  return [
+    isNew
+      ? `initialise ${first.address} with ${shares}`
+      : `set up the initialised cluster at ${first.address} with ${shares}`,
+    ...files.map(({ file, holder }) => `write ${shown(file)}, encrypted for ${holder.join(', ')}`),
+    ...(isNew ? [`unseal ${cluster.addresses.join(', ')}`] : []),
+  ]
+}
+
+async function planInit(hub: OpenHub, options: InitInput) {
+  const split = splitOf(options)
+  const holders = await Promise.all(options.holders.map(readHolder))
+  const rootHolder = await readHolder(options.rootHolder ?? options.holders[0] ?? '')
+  const cluster = await findOwnCluster(hub, options)
+  const first = await findFirst(cluster)
+  return { split, holders, rootHolder, cluster, first }
+}
+
+function shareKindOf({ seal }: NodeState): Initialised['kind'] {
+  return seal?.type === 'shamir' ? 'unseal' : 'recovery'
+}
+
+function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 2) + 1 }: InitInput): KeySplit {
   if (shares > 0 && shares < 256 && threshold <= shares && threshold >= Math.min(2, shares))
     return { shares, threshold }
   throw usageError(

@@ -8,8 +8,8 @@
  * - A key that cannot be written is returned to the caller, still encrypted, because a cluster returns its keys only
  *   once.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { decryptWith, encryptFor, type Identities, kindOf, type Recipient } from '../../../base/encryption/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { readWithinLimit } from '../../../base/text/index.ts'
@@ -29,10 +29,7 @@ type Kind = 'share' | 'root-token'
 /** Checks that the folder is writable and contains no older keys, before any key is generated. */
 export function prepareKeyFolder(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
-  if (filesOf(folder, 'share').length + filesOf(folder, 'root-token').length > 0)
-    throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
-      hint: "keep those keys for that cluster's backups, and choose another folder with --keys",
-    })
+  requireNoKeys(folder)
   const isEmpty = readdirSync(folder).length === 0
   const trial = join(folder, `.trial-${process.pid}`)
   try {
@@ -43,14 +40,33 @@ export function prepareKeyFolder(folder: string): void {
   if (isEmpty) writeFileSync(join(folder, '.gitignore'), '*\n')
 }
 
+/** Like `prepareKeyFolder`, but writes nothing, so it cannot detect a full disk. */
+export function checkKeyFolder(folder: string): void {
+  let nearest = folder
+  while (!existsSync(nearest)) nearest = dirname(nearest)
+  // The trailing slash makes the check fail if the path is a file.
+  accessSync(`${nearest}/`, constants.W_OK)
+  requireNoKeys(folder)
+}
+
+function requireNoKeys(folder: string): void {
+  if (filesOf(folder, 'share').length + filesOf(folder, 'root-token').length > 0)
+    throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
+      hint: "keep those keys for that cluster's backups, and choose another folder with --keys",
+    })
+}
+
+export function keyFileOf(folder: string, name: string, recipients: readonly Recipient[]): KeyFile {
+  return { file: join(folder, `${name}.${kindOf(recipients)}`), holder: recipients.map(({ id }) => id) }
+}
+
 export async function writeKeyFile(
   folder: string,
   name: string,
   recipients: readonly Recipient[],
   key: Sensitive<string>,
 ): Promise<KeyFile> {
-  const file = join(folder, `${name}.${kindOf(recipients)}`)
-  const holder = recipients.map(({ id }) => id)
+  const { file, holder } = keyFileOf(folder, name, recipients)
   const message = await encryptFor(recipients, Buffer.from(`${key.reveal()}\n`), { armor: true })
   try {
     writeFileSync(file, message, { mode: 0o600, flag: 'wx', flush: true })

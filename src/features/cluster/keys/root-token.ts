@@ -14,6 +14,8 @@ import {
   type TokenProvider,
   VaultError,
 } from '../../../vault/index.ts'
+import { plural } from '../../../base/text/plural.ts'
+import { requestVault } from '../../../vault/typed-request.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
@@ -45,7 +47,30 @@ export async function firstRootToken(
 }
 
 /** @throws {CommandError | ProblemsError | VaultError} */
-export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise<Sensitive<string>> {
+export function newRootToken(hub: OpenHub, options: ShareOptions): Promise<Sensitive<string>> {
+  return withRootGeneration(hub, options, generateRoot)
+}
+
+/**
+ * Returns the change that `newRootToken` would make. The shares are counted but not submitted, so wrong shares are not
+ * detected.
+ * @throws {CommandError | ProblemsError | VaultError}
+ */
+export function previewNewRootToken(hub: OpenHub, options: ShareOptions): Promise<string[]> {
+  return withRootGeneration(hub, options, async (client, api, shares, threshold) => {
+    // Reading the status shows whether this login may use the endpoint, without starting an attempt.
+    await requestVault(client, 'GET', `sys/${api}/attempt`)
+    if (shares.length < threshold) return undefined
+    return [`generate a root token at ${client.address} from ${plural(threshold, 'key share')}, and print it`]
+  })
+}
+
+/** Runs `generate` with each endpoint until one is available. `generate` returns undefined if it needs more shares. */
+async function withRootGeneration<T>(
+  hub: OpenHub,
+  options: ShareOptions,
+  generate: (...call: [...Parameters<typeof generateRoot>, threshold: number]) => Promise<T | undefined>,
+): Promise<T> {
   const cluster = await findOwnCluster(hub, options)
   const nodes = await readNodeStates(cluster)
   const node = nodes.find(({ state }) => state === 'active') ?? nodes.find(({ state }) => state === 'standby')
@@ -60,10 +85,10 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const tokens = isExpired ? noToken : current
   for (const api of ['generate-root-token', 'generate-root'] as const) {
     try {
-      const token = await withClient(openNode(cluster, node.address, tokens), (client) =>
-        generateRoot(client, api, shares),
+      const result = await withClient(openNode(cluster, node.address, tokens), (client) =>
+        generate(client, api, shares, threshold),
       )
-      if (token !== undefined) return token
+      if (result !== undefined) return result
     } catch (error) {
       if (error instanceof VaultError && [403, 404, 405].includes(error.status ?? 0)) continue
       explainWrongShares(error)

@@ -6,6 +6,7 @@ import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { joinRaft, unseal, type VaultClient, VaultError } from '../../../vault/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
+import { plural } from '../../../base/text/plural.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { openKeyFiles } from './key-files.ts'
@@ -49,6 +50,38 @@ export async function unsealCluster(hub: OpenHub, options: ShareOptions): Promis
   return putIntoService(cluster, sharesFrom(cluster, options))
 }
 
+/**
+ * Returns the changes that `unsealCluster` would make. The shares are read but not submitted, so wrong shares are not
+ * detected.
+ * @throws {ProblemsError} if a node is not serving and there is nothing to do about it
+ */
+export async function previewUnseal(hub: OpenHub, options: ShareOptions): Promise<string[]> {
+  const cluster = await findOwnCluster(hub, options)
+  const isFixable = (node: NodeState, all: readonly NodeState[]): boolean =>
+    sharesLacking(node) > 0 || (node.state === 'uninitialised' && all.some(({ seal }) => seal?.initialized === true))
+  const nodes = await watchNodes(
+    cluster,
+    () => readNodeStates(cluster),
+    (seen) => isSettled(seen) || seen.some((node) => hasBadCertificate(node) || isFixable(node, seen)),
+  )
+  const fixable = nodes.filter((node) => isFixable(node, nodes))
+  const needed = Math.max(...nodes.map(sharesLacking))
+  const { length: count } = needed > 0 ? await sharesFrom(cluster, options)(needed) : []
+  if (fixable.length === 0 || (needed > 0 && count === 0)) throwIfProblems(problemsOfNodes(nodes))
+  for (const { message, hint, code } of problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
+    warn(cluster.observer, message, hint, code)
+  return fixable.map((node) =>
+    node.state === 'uninitialised'
+      ? `join ${node.address} to the cluster and unseal it`
+      : `submit ${plural(count, 'key share')} to ${node.address}, which needs ${sharesLacking(node)} more to unseal`,
+  )
+}
+
+/** Checks whether waiting is pointless, because all nodes are serving or none is initialised. */
+function isSettled(nodes: readonly NodeState[]): boolean {
+  return nodes.every(({ state }) => state === 'uninitialised') || problemsOfNodes(nodes).length === 0
+}
+
 export function sharesFrom({ keys }: FoundCluster, { shares }: ShareOptions): ShareProvider {
   return typeof shares === 'function' ? shares : () => openKeyFiles(keys, 'share', shares)
 }
@@ -88,7 +121,7 @@ export async function putIntoService(cluster: FoundCluster, giveShares: SharePro
   const isStuck = (node: NodeState): boolean =>
     hasBadCertificate(node) || (given.has(node.address) && (node.seal?.progress ?? 0) > 0)
   const nodes = await watchNodes(cluster, advance, (seen) => {
-    if (seen.every(({ state }) => state === 'uninitialised') || problemsOfNodes(seen).length === 0) return true
+    if (isSettled(seen)) return true
     return seen.some(isStuck) || shares?.length === 0
   })
   throwIfProblems(problemsOfNodes(nodes))
