@@ -1,4 +1,4 @@
-/** Runs the commands of docs/upgrade-cluster.md on a rehearsal, and `plenum cluster renew` after them. */
+/** Runs the upgrade commands of docs/reference/servers.md on a local test cluster, then `plenum cluster renew`. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -46,7 +46,8 @@ it('a cluster is upgraded as the page says, and keeps its data', { timeout: 400_
     plenum cluster init -e rehearsal --holder ${await identityToRecipient(identity)}
     plenum cluster harden -e rehearsal --identity holder.key --password-file password --yes`)
 
-  const page = readFileSync(join(root, 'docs/upgrade-cluster.md'), 'utf8')
+  const sections = readFileSync(join(root, 'docs/reference/servers.md'), 'utf8').split(/^## /m)
+  const page = sections.find((section) => section.startsWith('Upgrade a cluster')) ?? ''
   for (const [, commands = ''] of page.matchAll(/```sh\n([^`]+)```/g)) await shell(commands)
   expect(readFileSync(join(hub, 'upgraded'), 'utf8')).toBe('bao-3\nbao-2\nbao-1\n')
 

@@ -1,7 +1,8 @@
 /**
- * Follows docs/production.md and docs/audit-logs.md with the example hub. The operator, three nodes, the balancer and a real
- * Airflow each have a machine that shares no folder with the others. Between the steps the leader is killed in the middle of a
- * command, while Airflow reads. `npm run soak -- production` kills it in more places, and also runs HashiCorp Vault.
+ * Follows docs/operate/cluster.md, and the scripts of docs/reference/servers.md, with the example hub.
+ * The operator, three nodes, the balancer and a real Airflow each have a machine that shares no folder with the others.
+ * Between the steps the leader is killed in the middle of a command, while Airflow reads.
+ * `npm run soak -- production` kills it in more places, and also runs HashiCorp Vault.
  */
 import {
   cpSync,
@@ -52,18 +53,20 @@ function forServer(commands: string): string {
     .replaceAll(/--prove|backup restore/g, `$&${SHARES}`)
 }
 
-function blocksOf(page: string): string[] {
-  const text = readFileSync(join(root, 'docs', page), 'utf8')
+/** Returns the shell blocks of a page, or only those of the section with this heading. */
+function blocksOf(page: string, heading = ''): string[] {
+  const sections = readFileSync(join(root, 'docs', page), 'utf8').split(/^## /m)
+  const text = sections.filter((section) => section.startsWith(heading)).join('')
   return [...text.matchAll(/```sh\n([^`]+)```/g)].map(([, commands = '']) => forServer(commands))
 }
 
 const [names = '', keys, install, harden, move, backups, checks = '', destroy, restore, ...others] =
-  blocksOf('production.md')
-const [fetchScript = '', setUpFetch, drill, ...moreOnLogs] = blocksOf('audit-logs.md')
+  blocksOf('operate/cluster.md')
+const [fetchScript = '', setUpFetch, drill, ...moreOnLogs] = blocksOf('reference/servers.md', 'Copy the audit logs')
 const review = checks.replace('# exits with status 1', '&& exit 9')
 /** The commands of `checks` that are repeated later. */
 const [fetchLogs = '', , , shortReview = '', monitor = ''] = checks.split('\n')
-const scriptWith = (text: string) => blocksOf('cluster.md').find((block) => block.includes(text)) ?? ''
+const scriptWith = (text: string) => blocksOf('reference/servers.md').find((block) => block.includes(text)) ?? ''
 
 let machines: Machine[] = []
 let operator: Machine

@@ -83,9 +83,9 @@ it("verifies with a real Airflow on the operator's machine", async ({ skip }) =>
   expect(stdout + stderr).toContain('return the same result in the real VaultBackend')
 })
 
-it('serves the compose example of docs/your-own-vault.md', async ({ skip }) => {
+it('serves the compose example of docs/reference/existing-vault.md', async ({ skip }) => {
   skip(NO_COMPOSE !== undefined || !hasPython, NO_COMPOSE ?? 'Airflow is not installed')
-  const page = readFileSync(join(import.meta.dirname, '../../docs/your-own-vault.md'), 'utf8')
+  const page = readFileSync(join(import.meta.dirname, '../../docs/reference/existing-vault.md'), 'utf8')
   const example = parse(/^services:\n[^`]+/m.exec(page)?.[0] ?? '')
   example.services.airflow.image = 'apache/airflow'
   writeFileSync(join(hub, 'compose.yaml'), stringify(example))

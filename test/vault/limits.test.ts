@@ -119,7 +119,7 @@ describe('delete_version_after', () => {
     await expireAfter('720h')
     await hub.ok('apply --yes')
     await expireAfter('0s')
-    const manual = readFileSync(new URL('../../docs/your-own-vault.md', import.meta.url), 'utf8')
+    const manual = readFileSync(new URL('../../docs/reference/existing-vault.md', import.meta.url), 'utf8')
     const script = /^clear_dates\(\)[^]*?(?=```)/m.exec(manual)?.[0].replaceAll('secret/', 'hubs/')
     const clear = (folders: string) =>
       hub.administer('sh', [], `export VAULT_TOKEN=${hub.token}\n${script?.replace(/airflow\/conn.*my-hub/, folders)}`)

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of docs/one-machine.md with HashiCorp's `vault` command, on a `plenum server` that has the certificate
- * and the configuration of docs/install-server.md. The test replaces the machine's paths, the port and what a person types.
+ * Runs the commands of docs/operate/single-server.md with HashiCorp's `vault` command, on a `plenum server` that has the
+ * guide's certificate and configuration. The test replaces the machine's paths, the port and what a person types.
  */
 import { execFile, spawnSync } from 'node:child_process'
 import {
@@ -31,8 +31,11 @@ afterAll(async () => {
   rmSync(work, { recursive: true })
 })
 
-function blocksOf(name: string, language: string, port: number): string[] {
-  const page = readFileSync(join(import.meta.dirname, '../../docs', name), 'utf8')
+/** Returns the guide's code blocks in a language, from a heading to the end of the page. */
+function blocksOf(heading: string, language: string, port: number): string[] {
+  const guide = readFileSync(join(import.meta.dirname, '../../docs/operate/single-server.md'), 'utf8')
+  const page = guide
+    .slice(guide.indexOf(`## ${heading}\n`))
     .replaceAll(/\/(?:etc|var\/lib|var\/log)\/(?:plenum|airflow)/g, (path) => work + path)
     .replaceAll(':8200', `:${port}`)
   return [...page.matchAll(/^```(\w*).*\n([^]*?)^```$/gm)].flatMap(([, kind, text = '']) =>
@@ -58,9 +61,9 @@ it('ends with a tested backup, a timer, a service and no alert', { timeout: 240_
   symlinkSync(PROGRAMS.vault, at('bin/vault'))
   writeFileSync(at('bin/plenum'), `#!/bin/sh\nexec ${PLENUM_IN_SHELL} "$@"\n`, { mode: 0o700 })
   const install = (language: string, start: string) =>
-    blocksOf('install-server.md', language, port).find((text) => text.startsWith(start)) ?? 'false'
+    blocksOf('Install the server', language, port).find((text) => text.startsWith(start)) ?? 'false'
   const [hub = '', people, backups, endOfRoot, airflow, settings, review, monitor, ...later] = blocksOf(
-    'one-machine.md',
+    'Connect the hub',
     'sh',
     port,
   )
@@ -71,8 +74,7 @@ it('ends with a tested backup, a timer, a service and no alert', { timeout: 240_
     expect(ran.stdout + ran.stderr).not.toContain('canary')
     return ran
   }
-  // The rest of the page moves an embedded store.
-  expect(later).toHaveLength(2)
+  expect(later).toEqual([])
 
   await shell(install('sh', 'openssl').replace(/^chown .*/m, ''))
   writeFileSync(at('etc/plenum/server.hcl'), install('hcl', 'storage'))
@@ -83,10 +85,10 @@ it('ends with a tested backup, a timer, a service and no alert', { timeout: 240_
   writeFileSync(at('shares'), shares.join('\n'), { mode: 0o600 })
   writeFileSync(at('root-token'), keys.root_token)
   const unseal = shares.map((share) => `vault operator unseal ${share}`).join('\n')
-  await shell(install('', 'vault operator unseal').replace(/^.*/, unseal))
+  await shell(install('sh', 'vault operator unseal').replace(/^.*/, unseal))
   expect(statSync(at('var/log/plenum/audit.log')).mode & 0o777).toBe(0o640)
 
-  const [environments] = blocksOf('one-machine.md', 'yaml', port)
+  const [environments] = blocksOf('Connect the hub', 'yaml', port)
   const projects = 'projects:\n  my_team:\n    variables:\n      my_team_key: { env: KEY }\n'
   writeFileSync(
     at('hub/plenum.yaml'),

@@ -22,7 +22,7 @@ it('gives a root token to an administrator, and to the shares alone by following
   const refused = await c.run(GENERATE)
   const [, setting = 'none'] = /`([^`]+)` at the top level/.exec(refused.stderr) ?? []
   expect([refused.status, refused.stderr.includes('disable_unauthed')]).toEqual([1, false])
-  expect(readFileSync(new URL('../../docs/cluster-keys.md', import.meta.url), 'utf8')).toContain(setting)
+  expect(readFileSync(new URL('../../docs/reference/servers.md', import.meta.url), 'utf8')).toContain(setting)
   await c.restart('vault-1', (text) => `${text}\n${setting}\n`)
   await unsealCluster(c.hub, c.how())
   expect(await c.run('check')).toMatchObject({ status: 1 })
