@@ -1,5 +1,5 @@
 /**
- * Runs the examples of docs/dags.md, exactly as the page has them: its plenum.yaml, its DAG, and its commands in a shell,
+ * Runs the examples of docs/guides/dags.md exactly as written: its plenum.yaml, its DAG, and its commands in a shell,
  * with a database and an API that the DAG's connections lead to. What each task got must be what Plenum wrote to Vault.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -14,7 +14,7 @@ import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airf
 import { hubFolder } from './hub.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
-const page = readFileSync(join(root, 'docs/dags.md'), 'utf8')
+const page = readFileSync(join(root, 'docs/guides/dags.md'), 'utf8')
 
 /** The code blocks that are marked with exactly this. */
 const blocks = (info: string): string[] =>
@@ -104,7 +104,7 @@ function shell(line: AirflowLine, script: string): Promise<Ran> {
   return run('sh', ['-e', '-c', script], { cwd: work, env: { ...hub.env, ...airflow, PATH: folders.join(delimiter) } })
 }
 
-describe.each(AIRFLOW_LINES)('docs/dags.md with Airflow %s', (line) => {
+describe.each(AIRFLOW_LINES)('docs/guides/dags.md with Airflow %s', (line) => {
   it('gives the tasks what Plenum wrote to Vault', async () => {
     const more = MORE.replace('CALLS', JSON.stringify(CALLS[line]))
     writeFileSync(join(work, 'dags/shop.py'), [importsOf(line), tasks, dag + more].join('\n\n'))
@@ -128,7 +128,7 @@ describe.each(AIRFLOW_LINES)('docs/dags.md with Airflow %s', (line) => {
   })
 })
 
-describe('docs/dags.md', () => {
+describe('docs/guides/dags.md', () => {
   it('has in its examples what the table says to write instead', () => {
     expect(table).toHaveLength(3)
     for (const { wrong, right = wrong } of table) expect(`${tasks}${dag}`).toContain(right)
