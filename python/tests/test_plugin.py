@@ -51,7 +51,7 @@ def test_a_test_gives_values(plenum_hub: Hub) -> None:
     assert read(plenum_hub, "airflow/connections/new") == {"conn_type": "http", "extra": {"a": 1}}
     plenum_hub.set_secret("projects/shop/keys", {"main": "ключ"})
     assert read(plenum_hub, "projects/shop/keys") == {"main": "ключ"}
-    with pytest.raises(PlenumError, match="no connection type"):
+    with pytest.raises(PlenumError, match="must start with a connection type"):
         plenum_hub.set_connection("new", "localhost")
 
 

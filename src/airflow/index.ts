@@ -24,6 +24,7 @@ export {
   type ReadConnection,
   readStoredConnection,
   readStoredVariable,
+  UNKNOWN_KEYS,
 } from './reading.ts'
 export {
   MANAGED_CA,

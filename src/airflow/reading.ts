@@ -97,14 +97,15 @@ function parseUri(connId: string, text: string): AirflowReading {
 
 const SPILLED_PASSWORD = 'the URI contains an unencoded "@" after a "?", "/" or "#", so the password is truncated'
 const EXTRA_NOT_AN_OBJECT = 'the "extra" field is not a JSON object'
+/** The start of the message that lists a stored connection's unknown keys. */
+export const UNKNOWN_KEYS = 'it contains keys that are not connection fields'
+
 const KNOWN: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri'])
 
 function readRecord(connId: string, record: JsonObject, generation: ProviderGeneration): AirflowReading {
   const unknown = Object.keys(record).filter((key) => !KNOWN.has(key))
   if (unknown.length > 0) {
-    return lost(
-      `it contains keys that are not connection fields: ${unknown.map((key) => JSON.stringify(key)).join(', ')}`,
-    )
+    return lost(`${UNKNOWN_KEYS}: ${unknown.map((key) => JSON.stringify(key)).join(', ')}`)
   }
   const { uri, description } = record
   if (uri === undefined || uri === null) return readFields(connId, record, generation)

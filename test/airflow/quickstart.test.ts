@@ -97,7 +97,15 @@ it.for(AIRFLOW_LINES)(
       await terminal.begin(command)
       if (command.includes('add connection')) {
         const { host: Host, port: Port, user: Login, password: Password } = database
-        await answer({ Type: 'postgres', Host, Port, Database: 'postgres', Login, Password, 'Add connection': '' })
+        await answer({
+          'Connection type': 'postgres',
+          Host,
+          Port,
+          Database: 'postgres',
+          Login,
+          Password,
+          'Add connection': '',
+        })
       }
       if (command.includes('standalone')) {
         await terminal.until(/Airflow is ready/)

@@ -27,7 +27,7 @@ import { field, openTarget } from '../support/target.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-connect-'))
 const HOW = { observer: plenum.silent, signal: new AbortController().signal, approve: async () => true }
-const OTHER_VAULT = /VAULT_ADDR points to a Vault that does not belong/
+const OTHER_VAULT = /VAULT_ADDR points to a (?:Vault that does not belong|different Vault)/
 const UNKNOWN_VAULT = /cannot confirm that VAULT_ADDR/
 
 /** A TCP forwarder on loopback that records what its clients send. */

@@ -76,7 +76,7 @@ it('edits the last file, leaves a shared one alone, and can be repeated and undo
   })
   const edited = wired.replace('readOnly: true', 'readOnly: false')
   write(edited)
-  expect(await adopt('--undo')).toMatchObject({ status: 1, said: expect.stringContaining('no files were changed') })
+  expect(await adopt('--undo')).toMatchObject({ status: 1, said: expect.stringContaining('no files were restored') })
   expect(read('helm/values-prod.yaml')).toBe(edited)
   write(wired)
   expect((await adopt('--undo')).status).toBe(0)
@@ -119,7 +119,7 @@ it('keeps a team out of the central pattern, and does not call a lookup that wou
   })
   expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('teams cannot be isolated') })
   writeFileSync(join(cwd, 'values.yaml'), HEAD)
-  expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('day, for the DAG processor') })
+  expect(await adopt()).toMatchObject({ status: 1, said: expect.stringContaining('day (needed by the DAG processor') })
   expect(parse(read('values.yaml')).workers.celery.sets[0].serviceAccount.name).toBe('team-cranes')
 })
 
@@ -133,7 +133,7 @@ it('keeps environments apart, and follows a hub that gains a team', async () => 
   const write = (path: string, text: string) => writeFileSync(join(cwd, path), text)
   const flags = [...NEW, '--teams', 'apart', '--provider', '4.4', '--skip', 'database']
   expect((await adopt(...flags)).said).toContain(
-    'region: shared with all teams, for the DAG processor (dags/cranes/a.py',
+    'region: shared with all teams because it is needed by the DAG processor (dags/cranes/a.py',
   )
   const wired = read('values.yaml')
   await adopt('--undo')

@@ -105,7 +105,7 @@ describe('a CronJob with its own service account', () => {
     const typo = await plenum(`backup ${flags} ${JOB}s`)
     expect([typo.status, typo.stderr]).toEqual([
       1,
-      expect.stringMatching(/is bound to the account jobs\/[^]*--replace-role/),
+      expect.stringMatching(/is bound to the account jobs\/[^]*--overwrite-role/),
     ])
     expect(readFileSync(c.at(`schedule/${BACKUP}.yaml`), 'utf8')).not.toContain('jobss')
     const ran = await runPod(pod, 'backup-pod')

@@ -167,7 +167,7 @@ it('prints a script that sets the methods up, and leaves them alone the second t
   const [first] = await Promise.all([runScript(script), fillReviewerSecret()])
   expect(first.stdout + first.stderr).not.toMatch(ANY_JWT)
   await logsIn('admin')
-  expect((await runScript(script)).stdout.match(/was not changed/g)).toHaveLength(2)
+  expect((await runScript(script)).stdout.match(/was left unchanged/g)).toHaveLength(2)
 })
 
 it('takes no reviewer to a Vault that is said to run in the cluster', async () => {
@@ -188,7 +188,7 @@ it('sets the methods up with --setup, and never overwrites a configuration', asy
   expect(configs).toEqual([await configOf('admin-kubernetes'), await configOf('admin-jwt')])
 
   const again = await run([...HELM, '--setup', '--kubectl', '--kubernetes-host', 'https://127.0.0.1:1'])
-  expect([again.status, again.stderr.match(/was not changed/g)?.length]).toEqual([0, 2])
+  expect([again.status, again.stderr.match(/was left unchanged/g)?.length]).toEqual([0, 2])
   expect([await configOf('own-kubernetes'), await configOf('own-jwt')]).toEqual(configs)
   expect((await run(HELM)).stderr).not.toContain('auth/')
 })

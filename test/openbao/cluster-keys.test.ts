@@ -108,7 +108,7 @@ describe('a node with Shamir shares', () => {
     }
     for (const [why, fault] of Object.entries({
       'has expired': { now: Date.now() - 10 * DAY },
-      'another name': { names: ['other.example.com'] },
+      'does not match the host name': { names: ['other.example.com'] },
     })) {
       const bad = await issueCertificate(authority, { ...order, ...fault })
       await c.restart('bao-1', () => bad, 'node.pem')
@@ -260,7 +260,7 @@ describe('a node with Shamir shares', () => {
       /^unseal-shares: 2 different/,
     )
     const shares = async () => ['a1', 'b2'].map((byte) => sensitive(byte.repeat(33)))
-    expect(await failureOf(newRootToken(c.hub, { ...c.how(), shares }))).toMatch(/^unseal-shares.*refuses/)
+    expect(await failureOf(newRootToken(c.hub, { ...c.how(), shares }))).toMatch(/^unseal-shares.*reject/)
     vi.stubEnv('VAULT_TOKEN', (await newRootToken(c.hub, c.how())).reveal())
     await c.ask((client) => writePolicy(client, 'cluster-admin', 'path "*" { capabilities = ["read"] }'))
     expect(await failureOf(hardenCluster(c.hub, c.how()))).toMatch(/the root token was not revoked/)

@@ -84,7 +84,7 @@ describe('sys/init with PGP keys', () => {
     )
     expect(await init({ root_token_pgp_key: ada.secret.armor() })).toEqual(
       refused(
-        'error parsing given PGP key: it is a private key: pass the public key instead, and keep the private key secret',
+        'error parsing given PGP key: the key is a private key: pass the public key instead, and keep the private key secret',
       ),
     )
     expect((await ask('GET', 'sys/init')).json).toEqual({ initialized: false })
@@ -188,7 +188,10 @@ describe('sys/generate-root with a PGP key', () => {
 
   it('refuses what is no key', async () => {
     const { status, json } = await ask('PUT', attempt, { pgp_key: 'keybase:ada' })
-    expect([status, json]).toEqual([400, { errors: [expect.stringContaining('error decoding given PGP key: it is')] }])
+    expect([status, json]).toEqual([
+      400,
+      { errors: [expect.stringContaining('error decoding given PGP key: the key is')] },
+    ])
     expect((await ask('GET', attempt)).json).toMatchObject({ started: false, pgp_fingerprint: '' })
   })
 

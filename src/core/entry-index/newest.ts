@@ -1,4 +1,5 @@
 /** Describes the newest version of an entry for the index. */
+import { UNKNOWN_KEYS } from '../../airflow/index.ts'
 import type { ChangeRecord } from '../../hub/change-records.ts'
 import { readSummaryRecord, summarize } from '../../hub/connection-summary.ts'
 import type { IndexedVersion } from '../../hub/entry-index.ts'
@@ -67,5 +68,5 @@ function withoutFields<T extends ChangeRecord>(record: T): Omit<T, 'fields' | 'm
 
 /** Removes key names from the message, because a secret pasted in the wrong place may have become a key. */
 function withoutKeyNames(loss: string): string {
-  return loss.startsWith('it has the key ') ? 'it has a key that is not a valid connection field' : loss
+  return loss.startsWith(UNKNOWN_KEYS) ? UNKNOWN_KEYS : loss
 }

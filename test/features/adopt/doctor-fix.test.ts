@@ -159,7 +159,7 @@ it.each<[string, Record<string, string>]>([
   ],
   ['cannot confirm that', { 'prod/airflow.cfg': `[core]\nfernet_key = ${KEY}\n` }],
   [
-    'already sets a different',
+    'sets a different',
     {
       'airflow.cfg': `[core]\nfernet_key = ${KEY}\n`,
       'compose.yaml': composeWith(`AIRFLOW__CORE__FERNET_KEY: \${AIRFLOW__CORE__FERNET_KEY:-${KEY.toUpperCase()}}`),

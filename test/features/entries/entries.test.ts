@@ -25,7 +25,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
   it('says why a look-up fails, and the mend mends it', async () => {
     expect(await hub.why('Broker')).toMatchObject({
       message: "The conn_id `Broker` isn't defined",
-      mend: 'write broker in the DAG',
+      mend: 'use the id broker in the DAG',
     })
     expect((await hub.why('orders')).mend).toContain('plenum add connection orders')
     expect(await hub.add('orders', `postgresql://app:${CANARY}%40@db:5432/orders?x=${CANARY}`)).toMatchObject(SAVED)

@@ -84,7 +84,7 @@ it('half a renamed history fails verify, and an apply keeps the old entry', asyn
   await hub.set('broker', 'password', `${CANARY}-2`)
   await killAt(/\/data\/.*trading\/dealer/, () => hub.rename('broker', 'dealer'), 1)
   await hub.apply()
-  expect(await hub.problems()).toEqual([expect.stringContaining('its rename was interrupted')])
+  expect(await hub.problems()).toEqual([expect.stringContaining('the rename was interrupted')])
   await expect(hub.rename('dealer', 'agent')).rejects.toMatchObject({ code: 'entry-unfinished' })
   await hub.rename('broker', 'dealer')
   expect([await hub.reveal('dealer'), await hub.problems()]).toEqual([`${CANARY}-2`, []])

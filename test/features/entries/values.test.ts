@@ -81,7 +81,7 @@ it('`add` reads a file too', async () => {
 })
 
 it.each([
-  ['set gcp extra.keyfile_dict', '{', /keyfile_dict is not a valid JSON object/],
+  ['set gcp extra.keyfile_dict', '{', /keyfile_dict is not a JSON object/],
   ['set box extra.private_key', PEM.replaceAll('\n', ' '), /not on separate lines/],
   ['set platform/fernet value', BODY, /not a valid Fernet key/],
   ['add variable other_key', CUT, /truncated PEM data/],

@@ -50,7 +50,7 @@ it('refuses a hub that has no store on this machine', async () => {
 
 it('replaces a file only with --overwrite', async () => {
   writeFileSync(at('ignored.json'), 'mine', { mode: 0o644 })
-  expectRefusal(await exportTo('ignored.json'), { message: /ignored.json exists.*\n.*--overwrite/ })
+  expectRefusal(await exportTo('ignored.json'), { message: /ignored.json already exists.*\n.*--overwrite/ })
   expect(readFileSync(at('ignored.json'), 'utf8')).toBe('mine')
   expect((await exportTo('ignored.json', '--overwrite')).status).toBe(0)
   expect(readFileSync(at('ignored.json'), 'utf8')).toContain(SECRET)

@@ -100,7 +100,7 @@ describe('a hub whose teams are together', () => {
     expect([named.status, named.ids()]).toEqual([0, ['project_trading_limits']])
     const all = await run(hub, 'variables', 'edit-trading')
     expect([all.status, all.ids()]).toEqual([1, ['region', 'symbols']])
-    expect(all.leftOut).toEqual(['variable day of analytics: your login is not allowed to read it'])
+    expect(all.leftOut).toEqual(['variable day in project analytics: your login is not allowed to read it'])
     expect(all.stderr).toContain('plenum: your login cannot see everything in airflow/variables')
   })
 
@@ -119,7 +119,7 @@ it('names each entry that it cannot export, writes the others and exits with sta
   const ran = await run(hub, 'connections --out all.json --json')
   expect(ran.status).toBe(1)
   expect(ran.leftOut).toEqual([
-    'connection absent of analytics: it has no value in Vault',
+    'connection absent in project analytics: it has no value in Vault',
     'connection lost: Airflow cannot read it: it contains keys that are not connection fields: "owner"',
     'connection number: its login is not a string',
     expect.stringMatching(/^connection a\/b: a connection ID must not contain "\/"/),
@@ -147,8 +147,8 @@ it('with teams apart, exports each entry once, and no id that two teams have', a
 
   await hub.write('connections/analytics/broker', { conn_type: 'http', host: 'their-own' })
   expect((await run(hub, 'connections')).leftOut.toSorted()).toEqual([
-    'connection broker of analytics: another team has an entry with the same id',
-    'connection broker of trading: another team has an entry with the same id',
+    'connection broker in project analytics: another team has an entry with the same id',
+    'connection broker in project trading: another team has an entry with the same id',
   ])
   const team = await run(hub, 'connections --project analytics', 'edit-analytics')
   expect([team.status, team.ids()]).toEqual([0, ['broker', 'logs', 'prices', 'warehouse']])

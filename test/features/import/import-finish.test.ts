@@ -93,7 +93,7 @@ describe('a clean-up', () => {
     expect(interrupted).toMatchObject({ state: 'prepared' })
 
     const shown = await plenum([...FINISH, '--dry-run', '--trust'])
-    expect(shown.stderr).toMatch(/^an earlier clean-up was interrupted: .*\.env.*, \d+ rows of SQLite file .*$/m)
+    expect(shown.stderr).toMatch(/^an earlier clean-up was interrupted: .*\.env.*, \d+ rows in SQLite file .*$/m)
     expect(env()).toBe(before)
     const again = await plenum([...FINISH, '--yes'])
     expect(again.status, again.stderr).toBe(0)
@@ -107,7 +107,7 @@ describe('a clean-up', () => {
   it('is undone by one command, which leaves no record', async () => {
     const listed = await plenum([...UNDO, 'list'])
     expect(listed.stdout).toMatch(
-      /^\d{8}t\d{6}z-[0-9a-f]{8}  \d{4}-\d\d-\d\d \d\d:\d\dZ  folder \.  .*\.env.*, \d+ rows of SQLite file \S+  can be undone\n$/,
+      /^\d{8}t\d{6}z-[0-9a-f]{8}  \d{4}-\d\d-\d\d \d\d:\d\dZ  folder \.  .*\.env.*, \d+ rows in SQLite file \S+  can be undone\n$/,
     )
     expect(`${listed.stdout}${listed.stderr}`).not.toContain(SECRET)
     const undone = await plenum([...UNDO, '--folder', '.', '--yes'])

@@ -58,7 +58,7 @@ describe('a named store', () => {
       expect(await plenum(place, line.split(' '))).toMatchObject(refused('nothing is stored on this machine yet'))
     edit(place, /^ {2}dev: .*\n/m, '$&  prod: { vault: { address: "https://vault.invalid" } }\n')
     for (const line of ['apply --yes', 'list', 'people'])
-      expect(await plenum(place, line.split(' '))).toMatchObject(refused('add -e prod'))
+      expect(await plenum(place, line.split(' '))).toMatchObject(refused('pass -e prod'))
     expect(fs.existsSync(storeOf(place))).toBe(false)
   })
 
@@ -263,7 +263,7 @@ describe('a store that is gone', () => {
     edit(place, '{ env: TRADING_KEY }', '{ generate: {} }')
     expect(await restart('-q')).toMatchObject({
       status: 0,
-      stderr: expect.stringMatching(/generates.*project_trading_key/),
+      stderr: expect.stringMatching(/regenerate.*project_trading_key/),
     })
   })
 

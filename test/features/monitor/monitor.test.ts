@@ -88,7 +88,9 @@ it('counts look-ups once through a rotation of the log, and makes no series of t
   expect(monitor.metrics()).not.toContain('odd')
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 1_000_000 })
   onTestFinished(() => void vi.useRealTimers())
-  expect(await monitor.once()).toMatchObject([{ name: 'PlenumCheckFailed', notes: [expect.stringContaining('lack')] }])
+  expect(await monitor.once()).toMatchObject([
+    { name: 'PlenumCheckFailed', notes: [expect.stringContaining('do not contain')] },
+  ])
 })
 
 it("takes another namespace's requests neither for look-ups nor for its own", async () => {

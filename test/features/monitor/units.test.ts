@@ -183,7 +183,7 @@ it('lets sync read and write a SQLite database, and needs the file of variables 
   expect(unit).toContain('\nEnvironmentFile=/etc/plenum/plenum-sync-quay-dev.env\n')
   await tables.setVariable('cranes_berth', 'one')
   const sync = start(context, unit, variables)
-  await expect.poll(() => sync.said(), PATIENT).toContain('following')
+  await expect.poll(() => sync.said(), PATIENT).toContain('watching for changes')
   await server.client.request('POST', 'secret/data/airflow/variables/cranes_berth', {
     body: { data: { value: 'two' } },
   })

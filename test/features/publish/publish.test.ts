@@ -128,7 +128,7 @@ describe('the index', () => {
     })
     expect(await hub.row('marked', 'analytics')).toBeDefined()
     expect((await hub.row('hook', '_hub'))?.newest?.connection?.host).toBe('https://chat.example/...')
-    expect((await hub.row('broken', '_hub'))?.newest?.loss).toBe('it has a key that is not a valid connection field')
+    expect((await hub.row('broken', '_hub'))?.newest?.loss).toBe('it contains keys that are not connection fields')
     expect((await hub.row('foreign', '_hub'))?.newest).not.toHaveProperty('connection')
 
     const again = await hub.requests(() => hub.apply())
@@ -329,6 +329,8 @@ it('lets a pipeline apply while the policies are those of an older release', asy
   for (const name of ['ci', 'sync', 'edit', 'replace-trading']) await hub.policy(name, withoutIndexRules)
   await hub.as('replace-trading', () => hub.set('broker', 'password', `${CANARY}-2`))
   const warnings = await hub.edit('AAPL', 'MSFT').as('ci', () => hub.warnings())
-  expect(warnings).toEqual([expect.stringMatching(/may not write new rules in policy \S+-ci and policy \S+-sync$/)])
+  expect(warnings).toEqual([
+    expect.stringMatching(/is not allowed to write new rules in policy \S+-ci and policy \S+-sync$/),
+  ])
   expect((await hub.row('symbols'))?.newest?.version).toBe(2)
 })

@@ -162,7 +162,7 @@ it('gives a command only a value that Vault keeps from all but the operator', as
   expect(JSON.stringify(await hub.as('operator', read))).toContain(next)
   for (const role of ['team-platform', 'project-platform', 'team-trading'])
     expect((await read(await hub.tokenOf(role))).status).toBe(403)
-  await expect(hub.rotate('key', {}, abandonRotation)).rejects.toMatchObject(refused('test ended'))
+  await expect(hub.rotate('key', {}, abandonRotation)).rejects.toMatchObject(refused('test exited'))
   rmSync(join(hub.folder, 'broken'))
   hub.put('calls', '')
   expect(await hub.rotate('key')).toMatchObject({ status: 'waiting', notes: [expect.stringContaining('grace')] })

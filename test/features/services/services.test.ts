@@ -155,7 +155,7 @@ it.each([
   [[...EXEC, '--', './plenum.yaml'], /EACCES/, 126],
   [[...EXEC, 'echo', '-q'], /after --/, 2],
   [[...EXEC, '--secret', 'exchange', '--secret', 'none', '--', 'env'], /none is absent/, 1],
-  [['exec', '--', 'env'], /--project: trading, analytics/, 2],
+  [['exec', '--', 'env'], /--project with one of: trading, analytics/, 2],
   [['env', '--project', 'trading', '--format', 'compose', '--out', '.env'], /was not written by plenum env/, 1],
 ])('refuses %j', async (args, message, status) => {
   expect.hasAssertions()

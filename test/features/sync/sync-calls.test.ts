@@ -121,7 +121,7 @@ describe('a call that is wrong', () => {
       rmSync(join(hub.folder, 'plenum.yaml'))
       const ran = await hub.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
       expect([ran.status, ran.out]).toEqual([1, ''])
-      expect(ran.errors).toMatch(/no plenum\.yaml in .*\n +run `plenum init`/)
+      expect(ran.errors).toMatch(/no plenum\.yaml found in .*\n +run `plenum init`/)
     })
   })
 })

@@ -111,7 +111,7 @@ describe('sync', () => {
     await heard.says(/watching for changes, /)
     noteProcess(child as unknown as ChildProcess)
     edit('db_var_clear', plain('SyncEdit'))
-    await heard.says(/variable +db_var_clear +version 2/)
+    await heard.says(/variable +db_var_clear +updated to version 2/)
     await writeThere('db_var_clear', plain('SyncVaultAhead'))
     await heard.says(/variable +db_var_clear +changed only in Vault/)
     edit('db_var_clear', plain('SyncConflict'))

@@ -19,7 +19,7 @@ TOTAL_SECONDS = 30
 # Vault locks an AppRole after five failed logins, and forgets them after 15 minutes without one.
 REFUSAL_SECONDS = 16 * 60
 
-REFUSED = "Vault refused the login of the page's role. Run `plenum verify`, then `plenum up` to issue new credentials."
+REFUSED = "Vault rejected the login of the page's role. Run `plenum verify`, then `plenum up` to issue new credentials."
 
 _refused_at: dict[bytes, float] = {}
 
