@@ -1,4 +1,6 @@
-/** What `--schedule kubernetes` writes without a Vault. test/kubernetes runs the jobs. */
+/**
+ * Tests the manifests that `--schedule kubernetes` writes without a Vault. The jobs themselves run in test/kubernetes.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -41,10 +43,10 @@ it.each([
   ['--to s3://backups/plenum --namespace jobs', []],
   ['--to backups --namespace jobs', ['plenum-hub']],
   ['--to s3://backups/plenum --seal seal.hcl --namespace jobs', ['plenum-hub']],
-])('%s has the claims %j', async (words, expected) => {
+])('%s mounts the volume claims %j', async (words, expected) => {
   expect(await schedule(words)).toMatchObject({ status: 0 })
   expect(claims()).toEqual(expected)
-  // A group would change the modes of the files on the hub's claim.
+  // An fsGroup would change the permissions of the files on the hub's volume.
   expect(pod().securityContext?.fsGroup).toBe(expected.join() === NAME ? 1000 : undefined)
 })
 
@@ -53,17 +55,17 @@ it.each([
   ['--to /tmp/', "cannot mount the CronJob's volume at /tmp"],
   ['--to /usr/backups', "cannot mount the CronJob's volume at /usr/backups"],
   ['--to /backups --namespace Jobs', 'lower-case'],
-])('refuses %s, and writes nothing', async (words, message) => {
+])('rejects %s and writes nothing', async (words, message) => {
   expect(await schedule(words)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) })
   expect(existsSync(join(folder, 'schedule'))).toBe(false)
 })
 
-it.each(['', ' --schedule cron'])("does not take --namespace%s for Vault's namespace", async (more) => {
+it.each(['', ' --schedule cron'])("does not treat --namespace%s as Vault's namespace", async (more) => {
   const ran = await backup(`--to backups --namespace team${more}`)
   expect(ran).toMatchObject({ status: 2, stderr: expect.stringContaining('--namespace requires --schedule') })
 })
 
-it('keeps the stored login of a job without --namespace, and does not connect', async () => {
+it('uses the stored login for a job without --namespace, and does not connect to Vault', async () => {
   declare(POD_LOGIN)
   const { status, stderr } = await schedule('--to s3://backups/plenum', { AWS_REGION: 'eu-west-1' })
   expect([status, pod().serviceAccountName, claims()]).toEqual([0, undefined, ['plenum-hub']])
@@ -71,7 +73,7 @@ it('keeps the stored login of a job without --namespace, and does not connect', 
   expect(stderr).toContain('does not inherit AWS_REGION')
 })
 
-it("warns of Airflow's own namespace, and writes no job whose role it cannot write", async () => {
+it("warns about using Airflow's namespace, and writes no job if its role cannot be written", async () => {
   declare(POD_LOGIN)
   const { status, stderr } = await schedule('--to s3://backups/plenum --namespace airflow')
   expect([status, existsSync(join(folder, 'schedule'))]).toEqual([1, false])
@@ -79,7 +81,7 @@ it("warns of Airflow's own namespace, and writes no job whose role it cannot wri
   expect(stderr).toContain('not logged in')
 })
 
-it("takes an AppRole's files from a Secret, and copies neither", async () => {
+it("mounts an AppRole's role ID and secret ID from a Secret, and copies neither", async () => {
   const own = join(folder, '.plenum/credentials/prod/backup')
   mkdirSync(own, { recursive: true })
   for (const file of ['role_id', 'secret_id']) writeFileSync(join(own, file), 'canary')

@@ -1,4 +1,4 @@
-/** What `plenum ci` refuses or warns about before a pipeline runs. No Vault is needed. */
+/** Tests the errors and warnings that `plenum ci` reports before a pipeline runs. No Vault is needed. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -71,7 +71,7 @@ describe('GitHub', () => {
     expect(existsSync(join(place.hub, '.github'))).toBe(false)
   })
 
-  it.each([100, 101])('warns of more than 100 secrets, and of a large one (%i)', async (count) => {
+  it.each([100, 101])('warns about more than 100 secrets, and about an oversized secret (%i)', async (count) => {
     const place = repository(named(...Array.from({ length: count }, (_, index) => `KEY_${index}`)))
     const { status, stderr } = await generate(place, 'github', { KEY_7: 'canary'.repeat(9000), KEY_8: 'a$' })
     expect(status).toBe(0)
@@ -84,7 +84,7 @@ describe('GitHub', () => {
 })
 
 describe('GitLab', () => {
-  it('names the values that it cannot mask or would expand', async () => {
+  it('lists the values that GitLab cannot mask or would expand', async () => {
     const env = {
       FINE: 'canary#!',
       SHORT: 'canary7',
@@ -101,7 +101,7 @@ describe('GitLab', () => {
     expect(stderr).not.toContain('canary')
   })
 
-  it("warns that an included file can act as the pipeline, and keeps other files' variables from the apply", async () => {
+  it('warns that an included file can act as the pipeline, and the apply job inherits no variables', async () => {
     const place = repository([], 'apart')
     expect((await generate(place, 'gitlab')).stderr).toContain('any file included by .gitlab-ci.yml')
     expect(parse(readFileSync(join(place.hub, '.gitlab/plenum-quay-prod.yml'), 'utf8'))).toMatchObject({
@@ -121,7 +121,7 @@ describe('a file reference in `ci plan`', () => {
     ['outside the repository', '../outside.pem', 'echo a > ../outside.pem'],
     ['a committed link to an ignored file', 'link.pem', 'ln -s private.pem link.pem; git add link.pem'],
     ['an ignored link to a committed file', 'private-link.pem', 'ln -s public.pem private-link.pem'],
-  ])('fails if it is new and the file is %s', async (_, file, script) => {
+  ])('fails if the reference is new and the file is %s', async (_, file, script) => {
     const place = repository([])
     sh(place, script)
     declare(place, [{ file }])
@@ -135,14 +135,14 @@ describe('a file reference in `ci plan`', () => {
     expect(await plan(place)).toMatchObject(refusal('public.pem'))
   })
 
-  it('only warns if the target branch already does without the file', async () => {
+  it('only warns if the file is already missing from the target branch', async () => {
     const place = repository([{ file: 'private.pem' }])
     const warning = { status: 0, stderr: expect.stringMatching(/^warning: .*private\.pem.*pipeline-file/) }
     expect(await plan(place)).toMatchObject(warning)
     expect(await generate(place, 'github')).toMatchObject(warning)
   })
 
-  it('passes if the pipeline names the file', async () => {
+  it('passes if the pipeline definition mentions the file', async () => {
     const place = repository([])
     await generate(place, 'github')
     declare(place, [{ file: 'private.pem' }])

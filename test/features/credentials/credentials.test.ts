@@ -1,4 +1,4 @@
-/** Lists, renews and retires credentials, and warns of their end. */
+/** Tests listing, renewing and retiring credentials, and the warnings before they expire. */
 import { randomBytes } from 'node:crypto'
 import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
@@ -48,7 +48,7 @@ function warningsOnDay(hub: TeamsHub, day: number): Promise<string> {
   return warnings((observer) => warnOfExpiringCredentials(open, accessOf(open.hub), undefined, observer, onDay(day)))
 }
 
-it('renews what is due or old, and nothing else', async () => {
+it('renews only the credentials that are due or old', async () => {
   const open = (await newHub()).open()
   const issued = async (more: object) => (await renewCredentials(open, { ...how, ...more })).issued
   expect(await issued({ due: 100 * DAY })).toEqual([])
@@ -71,7 +71,7 @@ it('lists the secret IDs to issue and to revoke in a dry run', async () => {
   expect(await states(hub)).toEqual(['replaced', 'valid'])
 })
 
-it("keeps the old one through a year of silence, ends it on a yes, and spares another machine's", async () => {
+it("keeps the old secret ID for a year, revokes it when confirmed, and spares another machine's", async () => {
   const hub = await newHub()
   await generateSecretId(hub.target.client, 'approle', `plenum-${hub.name}-airflow`, {
     metadata: { 'issued-by': 'plenum' },
@@ -86,7 +86,7 @@ it("keeps the old one through a year of silence, ends it on a yes, and spares an
   expect(await hub.problems()).toEqual([])
 })
 
-it('warns that a shared Vault may lock the role, and shows a locked role with the way out', async () => {
+it('warns that a shared Vault may lock the role, and shows how to unlock a locked role', async () => {
   const hub = await newHub()
   await hub.target.request('POST', 'sys/auth/approle/tune', {
     body: { user_lockout_config: { lockout_disable: false } },
@@ -105,7 +105,7 @@ it('warns that a shared Vault may lock the role, and shows a locked role with th
   expect([await states(hub), await hub.problems()]).toEqual([['valid'], []])
 })
 
-it('destroys nothing after a renewal that was cut short, and finishes it', async () => {
+it('revokes nothing after an interrupted renewal, and the next renewal completes it', async () => {
   const hub = await newHub()
   const [old, kwargs] = [held(hub), held(hub, 'backend_kwargs.json')]
   await renewCredentials(hub.open(), { ...how, roles: ['airflow'] })
@@ -119,7 +119,7 @@ it('destroys nothing after a renewal that was cut short, and finishes it', async
   expect((await retireCredentials(hub.open(), ['airflow'], how)).outcome).toBe('unchanged')
 })
 
-it("knows uses only as far back as every node's log reaches, and not through a lost or closed file", async () => {
+it("reports usage only for the period all nodes' logs cover, and flags missing or unreadable files", async () => {
   const hub = new TeamsHub().declare()
   const write = (name: string, time: number) =>
     writeFileSync(
@@ -138,7 +138,7 @@ it("knows uses only as far back as every node's log reaches, and not through a l
   expect(await uses()).toMatchObject({ since: undefined, isWhole: false })
 })
 
-it("warns two weeks ahead, also of the pipeline's old copy and of a certificate", async () => {
+it("warns two weeks before a secret ID, the pipeline's old secret ID or a certificate expires", async () => {
   const hub = await newHub()
   expect(await warningsOnDay(hub, 75)).toBe('')
   expect(await warningsOnDay(hub, 77)).toMatch(/^the secret ID of role ci expires on [\d-]+$/)
@@ -155,7 +155,7 @@ it("warns two weeks ahead, also of the pipeline's old copy and of a certificate"
   expect(await warningsOnDay(hub, 20_000)).toContain('ca.pem expired on')
 })
 
-it('warns in plan, verify and up from a record of format 1, and a damaged one fails no plan', async () => {
+it('warns in plan, verify and up from a format 1 record, and a damaged record does not fail plan', async () => {
   const hub = await newHub()
   const record = hub.file('ci', 'issued.json')
   copyFileSync(join(import.meta.dirname, '../../older-hubs/issued-1/issued.json'), record)
@@ -167,7 +167,7 @@ it('warns in plan, verify and up from a record of format 1, and a damaged one fa
   expect(await warnings((observer) => hub.plan({ observer }))).toContain('issued.json is damaged')
 })
 
-it('prints and records no secret-id, and retires none without a yes', async () => {
+it('never prints or records a secret ID, and retires none without confirmation', async () => {
   const hub = await newHub()
   const run = (call: string) =>
     hubFolder(hub.folder).plenum(['credentials', ...call.split(' ')], { VAULT_TOKEN: hub.target.token })
@@ -178,7 +178,7 @@ it('prints and records no secret-id, and retires none without a yes', async () =
   expect(await states(hub)).toEqual(['replaced', 'valid'])
 })
 
-it('shows who issued each secret ID, and retires one alone with its tokens', async () => {
+it('shows who issued each secret ID, and retires a single secret ID along with its tokens', async () => {
   const hub = await newHub()
   const operator = await tokenOf(hub, `plenum-${hub.name}-operator`)
   const retire = (choice: object, token = operator) =>

@@ -1,4 +1,7 @@
-/** Tests doctor on real folders: its reports, bad input, what it must never do, and its looks at other systems. */
+/**
+ * Tests `plenum doctor` on real folders: its reports, bad input, what it must never do, and its read-only checks of
+ * other systems.
+ */
 import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
@@ -52,7 +55,7 @@ function doctor(cwd: string, ...words: string[]) {
 }
 
 describe('the reports', () => {
-  it('have places from the current folder and no value, and SARIF passes its schema', async () => {
+  it('show locations relative to the current folder and no values, and the SARIF is valid', async () => {
     const cwd = project({
       'my hub/a.env': `${LEAK}PIT_PASSWORD=a$${CANARY}\nAIRFLOW__SECRETS__BACKEND_KWARGS={'token': '${CANARY}'}\n"${CANARY}`,
       'my hub/.env.example': EMPTY,
@@ -83,7 +86,7 @@ describe('the reports', () => {
     expect([text.stdout, text.stderr, json, log, baseline].join()).not.toContain(CANARY)
   })
 
-  it('group repeats and leave notes out, but keep every place in the data', async () => {
+  it('group repeated findings and omit notes, but keep every location in the data', async () => {
     const cwd = project({
       '.env': Array.from({ length: 35 }, (_, n) => `AIRFLOW_VAR_V${n}=\n`).join(''),
       '.env.example': EMPTY,
@@ -96,12 +99,12 @@ describe('the reports', () => {
     expect(JSON.parse((await doctor(cwd, '--json')).stdout).findings).toHaveLength(36)
   })
 
-  it('fail on a warning only if that is asked for', async () => {
+  it('fail on a warning only with --fail-on warning', async () => {
     const cwd = project({ '.env': 'AIRFLOW_VAR_PIT=' })
     expect([(await doctor(cwd)).status, (await doctor(cwd, '--fail-on', 'warning')).status]).toEqual([0, 1])
   })
 
-  it('leave out what a baseline of version 1 has, in whatever line, and keep what is new', async () => {
+  it('omit findings in a version 1 baseline regardless of line, and keep new findings', async () => {
     const stored =
       '{"version":1,"findings":[{"file":"a.sh","code":"fernet-key-empty","id":"AIRFLOW__CORE__FERNET_KEY"}]}'
     const folder = project({ 'a.sh': `\n\n${EMPTY}${EMPTY}`, 'plenum-baseline.json': stored })
@@ -110,7 +113,7 @@ describe('the reports', () => {
     expect(applyBaseline(findings, folder, { baseline: false }).findings).toHaveLength(2)
   })
 
-  it.each(['{"version":2,"findings":[]}', LEAK])('never write a baseline over %j', (text) => {
+  it.each(['{"version":2,"findings":[]}', LEAK])('never overwrite %j with a baseline', (text) => {
     const folder = project({ 'plenum-baseline.json': text })
     expect(() => applyBaseline([], folder, { writeBaseline: true })).toThrow('is not a valid baseline file')
     expect(readFileSync(join(folder, 'plenum-baseline.json'), 'utf8')).toBe(text)
@@ -122,7 +125,7 @@ describe('the reports', () => {
     [`# plenum: ignore fernet-key-empty\n${EMPTY}`, ['fernet-key-empty .env', 'doctor-no-reason .env']],
     [`# plenum: ignore another -- why\n${EMPTY}`, ['fernet-key-empty .env']],
     [`A=1 # plenum: ignore fernet-key-empty -- why\n${EMPTY}`, ['fernet-key-empty .env']],
-  ])('follow the comment in %j', async (text, left) => {
+  ])('honor the ignore comment in %j', async (text, left) => {
     expect(await found(project({ '.env': text }))).toEqual(left)
   })
 })
@@ -148,14 +151,14 @@ describe('bad input', () => {
     ['dags/book.ipynb', '{"cells": []}'],
     ['dags/binary.py', Buffer.from([0, 200, 0, 1])],
     ['dags/huge.py', '#'.repeat(3_000_000)],
-  ])('%s is said, and the rest goes on', async (path, content) => {
+  ])('%s is reported, and the other files are still checked', async (path, content) => {
     expect(await found(project({ '.env': EMPTY, [path]: content }))).toEqual([
       'fernet-key-empty .env',
       `doctor-not-read ${path}`,
     ])
   })
 
-  it('a sample that does not parse is only a note', async () => {
+  it('a sample file that does not parse is only a note', async () => {
     const folder = project({ '.env.example': 'AIRFLOW_HOME=/a\n<NAME>_URI=a' })
     expect((await examine({ folder })).findings).toMatchObject([{ code: 'doctor-not-read', severity: 'note' }])
   })
@@ -166,7 +169,7 @@ describe('bad input', () => {
     ])
   })
 
-  it('links in circles end, links outwards are not followed, and a pipe is not opened', async () => {
+  it('symlink loops terminate, links out of the folder are not followed, and a pipe is not opened', async () => {
     const folder = project({ '.env': EMPTY })
     symlinkSync('.', join(folder, 'again'))
     symlinkSync('loop', join(folder, 'loop'))
@@ -175,7 +178,7 @@ describe('bad input', () => {
     expect(await found(folder)).toEqual(['fernet-key-empty .env', 'doctor-not-read loop', 'doctor-not-read out.env'])
   })
 
-  it('dependencies and logs are not entered, so the number of their files does not matter', () => {
+  it('dependency and log folders are skipped, however many files they contain', () => {
     const folder = project({
       '.env': '',
       'node_modules/a/a.env': '',
@@ -190,11 +193,11 @@ describe('bad input', () => {
     })
   })
 
-  it('a folder that cannot be read is said', () => {
+  it('an unreadable folder is reported', () => {
     const folder = project({ '.env': EMPTY, 'closed/a.env': '' })
     for (const path of [work, folder]) chmodSync(path, 0o755)
     chmodSync(join(folder, 'closed'), 0)
-    // Root reads everything.
+    // Root can read any folder, so switch to an unprivileged user.
     const isRoot = process.geteuid?.() === 0
     if (isRoot) process.seteuid?.(65_534)
     try {
@@ -208,7 +211,7 @@ describe('bad input', () => {
     }
   })
 
-  it.each(['.', 'a.py', 'missing'])('%s without an Airflow is no clean bill', async (path) => {
+  it.each(['.', 'a.py', 'missing'])('%s without an Airflow project is an error, not a pass', async (path) => {
     await expect(found(join(project({ 'a.py': 'print(1)' }), path))).rejects.toMatchObject({
       code: 'doctor-no-airflow',
       status: 2,
@@ -216,7 +219,7 @@ describe('bad input', () => {
   })
 })
 
-it('reports each missing file of compose once, and looks outside the folder', async () => {
+it('reports each missing file of a Compose project once, and also checks paths outside the folder', async () => {
   const root = project({
     'other/there.env': '',
     'hub/.gitignore': '.env',
@@ -236,7 +239,7 @@ services: {web: {<<: *a}, scheduler: {<<: *a}}`,
   ])
 })
 
-it('takes what git ignores for private, and runs nothing of the project', async () => {
+it('treats git-ignored files as private, and runs no program from the project', async () => {
   const script = '#!/bin/sh\ntouch "$0.ran"\n'
   const folder = project({
     '.gitignore': '*.env\nown/',
@@ -260,7 +263,7 @@ it('takes what git ignores for private, and runs nothing of the project', async 
   expect(readdirSync(join(folder, 'bin'))).toEqual(['monitor', 'ruff'])
 })
 
-it('asks Vault and the database only when they are named, and says which entry Airflow uses', async () => {
+it('queries Vault and the database only when specified, and reports which entry Airflow uses', async () => {
   const kv = { 'connections/broker_api': { password: CANARY }, 'variables/team/row': { val: CANARY } }
   const server = await startTestServer({ audit: true, secrets: { kv } })
   onTestFinished(() => server.close())
@@ -304,7 +307,7 @@ describe('other tools', () => {
     for (const [path, text] of Object.entries(files)) expect(readFileSync(join(folder, path), 'utf8')).toBe(text)
   })
 
-  it('one that fails is said without its output', async () => {
+  it('a tool that fails is reported without its output', async () => {
     vi.stubEnv('PATH', project({ gitleaks: `#!/bin/sh\necho ${CANARY}; echo ${CANARY} >&2; exit 2` }))
     expect(await found(project({ '.env': EMPTY }), { tools: true })).toEqual([
       'fernet-key-empty .env',
@@ -314,7 +317,7 @@ describe('other tools', () => {
 })
 
 describe('chart values', () => {
-  it('have a line for each password in the report, and no value', async () => {
+  it('are reported with the line of each password, but not its value', async () => {
     const values = `data:\n  metadataConnection: { pass: ${CANARY} }\n  brokerUrl: redis://:${CANARY}@redis\n`
     const { status, stdout } = await runPlenum(['doctor', '--no-tools'], {
       cwd: project({ 'deploy/prod.yaml': values }),
@@ -324,7 +327,7 @@ describe('chart values', () => {
     expect(stdout).not.toContain(CANARY)
   })
 
-  it('of `plenum airflow config helm` have no finding, with a worker set for each team', async () => {
+  it('from `plenum airflow config helm` have no findings, with a worker set for each team', async () => {
     const login = (account: string): string =>
       `{ kubernetes: { service_accounts: [${account}], namespaces: [airflow] } }`
     const cwd = project({

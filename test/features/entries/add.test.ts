@@ -32,7 +32,7 @@ writeFileSync(join(place.hub, 'public.pem'), publicKey.export({ type: 'spki', fo
 const WAREHOUSE = 'add connection warehouse --type postgres --host db --database sales --login app --password-stdin'
 
 it.each(['list', 'people', 'access', 'rotate --due --yes', 'revoke', 'export variables'])(
-  '`%s` does not succeed on a store that does not exist',
+  '`%s` fails if the store does not exist',
   async (line) => {
     expect(await plenum(line)).toMatchObject({ status: 1, stderr: expect.stringContaining('embedded-not-running') })
     expect(existsSync(place.run)).toBe(false)
@@ -50,7 +50,7 @@ it('adds a connection without `up` or --project, and leaves no server running', 
   expect((await plenum('down')).stderr).toBe('not running\n')
 })
 
-it('lets commands take turns on the stopped server', async () => {
+it('runs concurrent commands one at a time while the server is stopped', async () => {
   const ids = ['first', 'second', 'third']
   await Promise.all([...ids.map((id) => succeeds(`add variable ${id} --yes`, id)), succeeds('list')])
   for (const id of ids) expect(await reveal(id, 'value')).toBe(id)
@@ -63,14 +63,14 @@ it('`why` does not claim that Airflow can read from a stopped server', async () 
   })
 })
 
-it("`set` and `show --reveal` take a form's labels", async () => {
+it('`set` and `show --reveal` accept form labels as field names', async () => {
   await succeeds('set warehouse database --yes', 'orders')
   await succeeds('set warehouse sslmode --yes', 'require')
   expect([await reveal('warehouse', 'Database'), await reveal('warehouse', 'SSL mode')]).toEqual(['orders', 'require'])
   expect(await reveal('warehouse', 'extra')).toMatch(/^{"sslmode": ?"require"}$/)
 })
 
-it('refuses a label that could mean two fields of the entry', async () => {
+it('rejects a label that matches two fields of the entry', async () => {
   await succeeds('set warehouse extra.database --yes', 'other')
   expectRefusal(await plenum('set warehouse database --yes', 'x'), { message: /no such field/, status: 2 })
   expect([await reveal('warehouse', 'schema'), await reveal('warehouse', 'extra.database')]).toEqual([
@@ -106,7 +106,7 @@ it.each([
   ['secret trading/a/b --field a', 'v', /hub-id/, 1],
   ['secret nobody/x --field a', 'v', /project-unknown/, 2],
   ['secret trading/x --project other --field a', 'v', /does not match --project/, 2],
-])('refuses add %s with input %j', async (line, input, message, status) => {
+])('rejects add %s with input %j', async (line, input, message, status) => {
   expectRefusal(await plenum(`add ${line} --yes`, input), { message, status })
   expect(readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')).not.toMatch(/\bx:/)
 })

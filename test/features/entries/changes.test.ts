@@ -1,4 +1,6 @@
-/** `plenum history` names who changed what. Runs against the embedded server, HashiCorp Vault and OpenBao. */
+/**
+ * Tests that `plenum history` shows who changed what. Runs against the embedded server, HashiCorp Vault and OpenBao.
+ */
 import { hostname, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
@@ -47,7 +49,7 @@ async function marksOf(id: string): Promise<Record<string, string>> {
   return clean(field(await request('GET', api('metadata', id)), 'data', 'custom_metadata')) as Record<string, string>
 }
 
-/** A token of a person who may change the entries of trading without reading them. */
+/** Returns a token for a user who may change the entries of the trading project but not read them. */
 async function personToken(name: string): Promise<string> {
   const mount = `plenum-${hub.name}`
   await request('POST', `sys/auth/${mount}`, { type: 'userpass' })
@@ -56,7 +58,7 @@ async function personToken(name: string): Promise<string> {
   return String(field(await request('POST', `auth/${mount}/login/${name}`, { password }), 'auth', 'client_token'))
 }
 
-it('names a pipeline with its actor and run, a person, and the user and machine of a token', async () => {
+it("records a pipeline's actor and run, a person's name, and a token's user and machine", async () => {
   hub.edit('host: broker', 'host: other, extra: { region: north }')
   const ci = { VAULT_TOKEN: await hub.tokenOf('ci') }
   const github = { GITHUB_ACTIONS: 'true', GITHUB_ACTOR: 'octo\u001b[2J', GITHUB_RUN_ID: '42' }
@@ -85,7 +87,7 @@ it('names a pipeline with its actor and run, a person, and the user and machine 
   expect(await hub.pending()).toEqual([])
 })
 
-it('attributes nothing that was written, deleted or created again outside Plenum', async () => {
+it('shows no author for writes, deletions and re-creations outside Plenum', async () => {
   await hub.add('orders', 'http://orders')
   await hub.write('connections/trading/orders', { conn_uri: `http://orders?${CANARY}=1` })
   expect(await fieldsOf('orders')).toEqual([null, ['conn_type', 'host']])
@@ -105,13 +107,13 @@ it('attributes nothing that was written, deleted or created again outside Plenum
   expect(await fieldsOf('orders')).toEqual([null])
 })
 
-it('names no key that only the value has', async () => {
+it('does not list a key that appears only inside the value', async () => {
   await hub.write('connections/trading/text', { conn_type: 'http', extra: `{"${CANARY}": 1}` })
   await hub.set('text', 'extra.inner', 'x')
   expect(await fieldsOf('text')).toEqual([['extra'], null])
 })
 
-it('keeps the authors and times of versions through a rename and a move, and names who copied them', async () => {
+it('keeps version authors and times through a rename and a move, and records who copied them', async () => {
   await hub.add('before', 'http://one')
   await hub.set('before', 'host', 'two')
   const authors = async (id: string) =>
@@ -144,7 +146,7 @@ it('keeps the authors and times of versions through a rename and a move, and nam
   )
 })
 
-it("drops records to make room for users' metadata", async () => {
+it("drops change records to make room for users' metadata", async () => {
   await hub.add('crowded', 'http://one')
   await hub.set('crowded', 'host', 'two')
   const marks = await marksOf('crowded')
@@ -156,7 +158,7 @@ it("drops records to make room for users' metadata", async () => {
   expect(await fieldsOf('crowded')).toEqual([null, null, null])
 })
 
-it('lets a token that may not write metadata or look itself up change and delete an entry', async () => {
+it('can change and delete an entry with a token that may not write metadata or look itself up', async () => {
   await hub.add('plain', 'http://one')
   const rules = Object.entries({ data: '"read", "update"', metadata: '"read", "list"', delete: '"update"' })
   const policy = rules.map(([part, may]) => `path "${hub.name}/${part}/*" { capabilities = [${may}] }`).join('\n')
@@ -169,7 +171,7 @@ it('lets a token that may not write metadata or look itself up change and delete
   expect((await versionsOf('plain'))[0]).toMatchObject({ state: 'deleted', reported: null })
 })
 
-it("lists the hub's changes, the newest first, and says what it may not read", async () => {
+it("lists the hub's changes, newest first, and reports what the login may not read", async () => {
   hub.edit('monday', 'friday').edit('  variables:\n    symbols: AAPL\n', '')
   const since = Date.parse((await hub.run(hubHistory)).changes[0]?.at ?? '') + 1
   const gitlab = { GITLAB_CI: 'true', GITLAB_USER_LOGIN: 'ada', CI_PIPELINE_ID: '7' }

@@ -1,4 +1,4 @@
-/** Where the everyday commands put a value, and what they refuse. */
+/** Tests which file the entry commands write a value to, and which input they reject. */
 import { execFileSync } from 'node:child_process'
 import { chmodSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -32,7 +32,7 @@ beforeEach(async () => {
   await hub.apply()
 })
 
-it("edits a project's own file, which never gets a secret, and takes that back", async () => {
+it("edits a project's own file without writing a secret to it, and `restore` undoes the edit", async () => {
   await hub.change('db', (text) =>
     text.replace('"db"', '"db2"').replace('"timeout": 3', `"timeout": 4, "x": "${CANARY}-9Zq!"`),
   )
@@ -51,7 +51,7 @@ it("edits a project's own file, which never gets a secret, and takes that back",
   expect(await hub.pending()).toEqual([])
 })
 
-it('writes one entry without the values of others, and names those that take the same value', async () => {
+it("writes one entry without needing the others' values, and lists those that use the same value", async () => {
   const { notes } = await hub.put('.env', `DB=${CANARY}`).set('db', 'password', `${CANARY}2`)
   expect(notes).toEqual([
     expect.stringContaining('also update DB in'),
@@ -61,7 +61,7 @@ it('writes one entry without the values of others, and names those that take the
   expect([hub.text('.env'), await hub.reveal('replica')]).toEqual([`DB=${CANARY}2`, CANARY])
 })
 
-it('changes a field inside of a URI, and keeps the numbers of an extra', async () => {
+it('changes a field inside a URI, and preserves the number format in an extra', async () => {
   await hub.set('whole', 'password', `${CANARY}/`)
   expect([hub.text('.env'), await hub.pending()]).toEqual([ENV.replace('@', '%2F@'), []])
   await hub.add('exact', '{"conn_type": "http", "extra": {"ratio": 1.0, "n": 1}}')
@@ -69,7 +69,7 @@ it('changes a field inside of a URI, and keeps the numbers of an extra', async (
   expect(await hub.reveal('exact', 'extra')).toBe('{"ratio":1.0,"n":2}')
 })
 
-it('writes neither a sample nor a file that git tracks', async () => {
+it('writes to neither a sample file nor a file that git tracks', async () => {
   rmSync(join(hub.folder, '.env'))
   hub.put('.env.example', ENV).put('plenum.yaml', hub.text('plenum.yaml').replace('- .env', '- .env\n  - .env.example'))
   const git = (...words: string[]) => execFileSync('git', words, { cwd: hub.folder, stdio: 'ignore' })
@@ -81,7 +81,7 @@ it('writes neither a sample nor a file that git tracks', async () => {
   expect([hub.text('.env'), hub.text('.env.example')]).toEqual(['DB=second\n', ENV])
 })
 
-it("does not cover up somebody else's change", async () => {
+it("does not overwrite or hide another user's change", async () => {
   const meanwhile = async (text: string) => {
     await hub.write('connections/db', { conn_type: 'postgres', host: 'by-hand', password: CANARY })
     return text.replace('"db"', '"mine"')
@@ -97,14 +97,14 @@ it("does not cover up somebody else's change", async () => {
   expect(hub.text('.env')).toBe('DB=theirs')
 })
 
-it('renames what refers to an entry, and follows a file that has the new id already', async () => {
+it('updates references to a renamed entry, and accepts a file that already has the new id', async () => {
   await hub.rename('db', 'main')
   expect(hub.text('trading.yaml')).toBe(PROJECT.replace('db:', 'main:').replace('/db', '/main'))
   await hub.put('trading.yaml', PROJECT).rename('main', 'db')
   expect(await hub.pending()).toEqual([])
 })
 
-it('writes a declared entry that Vault lacks, and restores a version from before a removal', async () => {
+it('writes a declared entry that is missing from Vault, and restores a version from before a removal', async () => {
   await hub
     .put('trading.yaml', `${PROJECT}secrets:\n  api: { a: { prompt: A }, b: { generate: {} } }\n`)
     .set('trading/api', 'a', CANARY)
@@ -115,7 +115,7 @@ it('writes a declared entry that Vault lacks, and restores a version from before
   expect(await hub.reveal('whole')).toBe(CANARY)
 })
 
-it('refuses bad input with a hint, and changes nothing', async () => {
+it('rejects bad input with a hint, and changes nothing', async () => {
   chmodSync(join(hub.folder, '.env'), 0o400)
   vi.stubEnv('WHOLE', 'http://x')
   for (const [code, attempt] of [
@@ -146,7 +146,7 @@ it('refuses bad input with a hint, and changes nothing', async () => {
   expect([hub.text('.env'), hub.text('trading.yaml'), await hub.pending()]).toEqual([ENV, PROJECT, []])
 })
 
-it('puts the file back when Vault refuses the write', async () => {
+it('restores the file when Vault denies the write', async () => {
   const body = { policy: `path "${hub.name}/metadata/*" { capabilities = ["read"] }` }
   const withdraw = async () =>
     (await hub.target.request('PUT', `sys/policies/acl/plenum-${hub.name}-edit`, { body })).status === 204
@@ -157,7 +157,7 @@ it('puts the file back when Vault refuses the write', async () => {
   expect(hub.text('.env')).toBe(ENV)
 })
 
-it('names a policy that keeps Airflow out', async () => {
+it("reports a policy that blocks Airflow's access", async () => {
   await hub.target.request('PUT', `sys/policies/acl/plenum-${hub.name}-airflow`, {
     body: { policy: 'path "x" { capabilities = ["read"] }' },
   })
@@ -166,7 +166,7 @@ it('names a policy that keeps Airflow out', async () => {
 })
 
 // This is the last test, because the server stays sealed.
-it('says so when Vault is sealed, and changes no file', async ({ skip }) => {
+it('reports a sealed Vault, and changes no file', async ({ skip }) => {
   skip(!hub.target.embedded, "somebody else's server is not sealed")
   vi.stubEnv('VAULT_MAX_RETRIES', '0')
   const seal = async () => (await hub.target.request('PUT', 'sys/seal')).status === 204

@@ -1,4 +1,7 @@
-/** The everyday journeys, as the operator and as people. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * Tests everyday workflows, with the `operator` role and with project roles. Runs against the embedded server or any
+ * Vault or OpenBao.
+ */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -22,7 +25,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     hub = await new EntriesHub().put('.env', ENV).declare({ teams }).edit('{ generate: {} }', '{ env: BROKER }').up()
   })
 
-  it('says why a look-up fails, and the mend mends it', async () => {
+  it('explains why a lookup fails, and the suggested fix works', async () => {
     expect(await hub.why('Broker')).toMatchObject({
       message: "The conn_id `Broker` isn't defined",
       mend: 'use the id broker in the DAG',
@@ -52,7 +55,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     expect(await hub.pending()).toEqual([])
   })
 
-  it('changes a password in .env, names who did, and restores the one before', async () => {
+  it('changes a password in .env, records the author, and restores the previous password', async () => {
     expect(await hub.as('edit-trading', () => hub.set('broker', 'password', `${CANARY}-new`))).toMatchObject({
       ...SAVED,
       undo: 'plenum restore broker 1',
@@ -73,7 +76,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     expect((await hub.restore('broker', 1)).status).toBe('unchanged')
   })
 
-  it('loses nothing when two save at once', async () => {
+  it('loses nothing when two users save at once', async () => {
     const { promise, resolve } = meeting()
     const approve = async () => {
       resolve()
@@ -91,7 +94,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     expect(await hub.read(path('warehouse', 'analytics'))).toMatchObject({ host: 'new', password: CANARY })
   })
 
-  it('keeps a person to one project, and lets one replace what they may not read', async () => {
+  it('limits a user to one project, and lets them replace a value they may not read', async () => {
     rmSync(join(hub.folder, '.plenum/credentials'), { recursive: true })
     expect((await hub.why('prices')).steps[0]?.status).toBe('ok')
     await hub.as('replace-trading', async () => {
@@ -122,7 +125,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     expect(await hub.pending()).toEqual([])
   })
 
-  it('removes an entry with its copies, and brings all of it back', async () => {
+  it('removes an entry with its copies, and restores all of them', async () => {
     const [yaml, data] = [hub.text('plenum.yaml'), await hub.read(path('logs'))]
     await hub.remove('logs')
     expect([await hub.read(path('logs')), await hub.read(path('logs', 'shared'))]).toEqual([404, 404])
@@ -135,7 +138,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     ])
   })
 
-  it('renames with generated values, history and copies', async () => {
+  it('renames an entry along with its generated values, history and copies', async () => {
     const [password, key] = [await hub.reveal('logs'), await hub.reveal('trading/exchange', 'key')]
     await hub.set('logs', 'host', 'second')
     expect(await hub.as('operator', () => hub.rename('logs', 'journal'))).toMatchObject(SAVED)
@@ -148,7 +151,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     expect([await hub.reveal('logs'), await hub.pending()]).toEqual([password, []])
   })
 
-  it('changes no file when the token ends while the question is open', async () => {
+  it('changes no file when the token is revoked during the confirmation prompt', async () => {
     await hub.as('edit-trading', async (token) => {
       const revoke = async () =>
         (await hub.target.request('POST', 'auth/token/revoke', { body: { token } })).status === 204
@@ -159,14 +162,14 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
   })
 })
 
-/** The promise resolves once two have arrived. */
+/** Returns a barrier: its promise resolves once `resolve` has been called twice. */
 function meeting(): { promise: Promise<unknown>; resolve: () => void } {
   const arrivals: ((value?: unknown) => void)[] = []
   const promise = Promise.all([1, 2].map(() => new Promise((arrive) => arrivals.push(arrive))))
   return { promise, resolve: () => arrivals.pop()?.() }
 }
 
-it('lets no later import bring an old value back over one that a person has set or added', async () => {
+it('does not let a later import overwrite a value that a user set or added with an old one', async () => {
   const old = (ids: string[]) => ids.map((id) => `AIRFLOW_CONN_${id}=http://app:old@host\n`).join('')
   const hub = await new EntriesHub()
     .put('old.env', old(['TRADING_A']))

@@ -1,4 +1,4 @@
-/** Commands for one entry after an interruption, and from a checkout that is out of date. */
+/** Tests the single-entry commands after an interruption, and from an outdated checkout. */
 import { afterEach, expect, it, vi } from 'vitest'
 import { revoke } from '../../../src/index.ts'
 import { VaultClient } from '../../../src/vault/index.ts'
@@ -21,7 +21,7 @@ function start(): Promise<EntriesHub> {
     .up()
 }
 
-/** Stops a command for good at its first write that matches, as a kill does. */
+/** Simulates a kill: makes the command hang forever at the first write that matches `pattern`, after `skip` matches. */
 async function killAt(pattern: RegExp, command: () => Promise<unknown>, skip = 0): Promise<void> {
   const request = Reflect.get(VaultClient.prototype, 'request')
   let matches = 0
@@ -54,7 +54,7 @@ it.each([2, 1])(
   },
 )
 
-it('a copy that was written but not marked still counts as a copy', async () => {
+it('a copy whose metadata was not written still counts as a copy', async () => {
   const hub = await start()
   await killAt(/metadata\/.*analytics\/prices/, () => hub.set('prices', 'password', `${CANARY}-2`))
   await hub.set('prices', 'password', `${CANARY}-3`)
@@ -79,7 +79,7 @@ it.each([
   expect((await hub.pending()).filter((line) => !line.includes('policy:'))).toEqual([])
 })
 
-it('half a renamed history fails verify, and an apply keeps the old entry', async () => {
+it('a half-finished rename fails verify, and apply keeps the old entry', async () => {
   const hub = await start()
   await hub.set('broker', 'password', `${CANARY}-2`)
   await killAt(/\/data\/.*trading\/dealer/, () => hub.rename('broker', 'dealer'), 1)
@@ -90,7 +90,7 @@ it('half a renamed history fails verify, and an apply keeps the old entry', asyn
   expect([await hub.reveal('dealer'), await hub.problems()]).toEqual([`${CANARY}-2`, []])
 })
 
-it('a rename there and back keeps the oldest version, and leaves none readable under the old id', async () => {
+it('renaming and renaming back keeps the oldest version, and none is readable under the old id', async () => {
   const hub = await start()
   for (let version = 2; version <= 8; version += 1) await hub.set('broker', 'host', `host-${version}`)
   await hub.rename('broker', 'dealer')
@@ -99,7 +99,7 @@ it('a rename there and back keeps the oldest version, and leaves none readable u
   expect(await hub.read('connections/trading/broker?version=9')).toMatchObject({ host: 'broker' })
 })
 
-it('an apply with the old id leaves a renamed entry alone, unless it overwrites', async () => {
+it('an apply with the old id leaves a renamed entry alone, unless told to overwrite', async () => {
   const hub = await start()
   await hub.rename('prices', 'quotes')
   await hub.declare().apply()
@@ -110,7 +110,7 @@ it('an apply with the old id leaves a renamed entry alone, unless it overwrites'
   expect(await hub.read('connections/trading/quotes')).toBe(404)
 })
 
-it('set refuses a path that is only a copy', async () => {
+it('set refuses to write to a path that is only a copy', async () => {
   const hub = await start()
   hub.edit(`    ${PRICES}\n`, '').edit('warehouse:', `${HANDED_OVER}\n    warehouse:`)
   await expect(hub.set('prices', 'password', `${CANARY}-2`)).rejects.toMatchObject({ code: 'entry-decided-elsewhere' })
@@ -126,7 +126,7 @@ it('a password stays replaced after a copy has become the original', async () =>
   expect(drifted).toMatchObject([{ address: 'connection:prices', returns: [{ reason: 'replaced', version: null }] }])
 })
 
-it('a second apply finishes the hand-over of an entry that is shared with all', async () => {
+it('a second apply finishes transferring an entry that is shared with all teams', async () => {
   const hub = await start()
   const logs = 'logs: { conn_type: http, host: logs, password: { generate: {} }, shared: true }'
   hub.edit(`    ${logs}\n`, '').edit('warehouse:', `${logs}\n    warehouse:`)
@@ -137,7 +137,7 @@ it('a second apply finishes the hand-over of an entry that is shared with all', 
   )
 })
 
-it('revoke denies an entry where Vault has it, and a second run takes no denial back', async () => {
+it('revoke denies every path of an entry in Vault, and a second run lifts no denial', async () => {
   const hub = await start()
   await hub.declare({ teams: 'moving' }).up()
   await revoke(hub.declare({ teams: 'apart' }).edit(PRICES, HANDED_OVER).open(), 'prices', agreeing())
@@ -163,7 +163,7 @@ it('an outdated checkout does not share an entry again by changing or renaming i
   expect(await hub.read('connections/trading/quotes')).toMatchObject({ password: `${CANARY}-2` })
 })
 
-it('an entry that is not at its declared path is revoked where it is, and gets no second original', async () => {
+it('an entry that is not at its declared path is revoked at its actual path, and is not duplicated', async () => {
   const hub = await start()
   hub.edit(`    ${PRICES}\n`, '').edit('    warehouse:', `    ${HANDED_OVER}\n    warehouse:`)
   await hub.target.request('DELETE', `${hub.name}/metadata/airflow/connections/analytics/prices`)

@@ -1,4 +1,4 @@
-/** The plan and the everyday commands in a hub whose environments differ. */
+/** Tests the plan and the entry commands in a hub with per-environment overrides. */
 import { describe, expect, it } from 'vitest'
 import { PLAIN } from '../../../src/terminal/screen.ts'
 import { addEntry, planHub, removeEntry, renameEntry, restoreEntry, sensitive } from '../../../src/index.ts'
@@ -36,7 +36,7 @@ describe.each([
       .put('prod.env', 'DB_PASSWORD=p\n')
   const applied = async () => (await made().apply('dev')).apply('prod')
 
-  it('are named in the plan', async () => {
+  it('are shown in the plan', async () => {
     const text = async (environment: 'dev' | 'prod') =>
       renderPlan(await planHub(made().open(environment), HOW), { paint: PLAIN, all: true, now: 0 })
     expect(await text('prod')).toMatch(
@@ -47,7 +47,7 @@ describe.each([
     expect(await text('dev')).not.toContain('from ')
   })
 
-  it('take the changes of the fields that they decide', async () => {
+  it('are updated when a field that they override changes', async () => {
     const hub = await applied()
     expect((await hub.set('prod', 'db', 'host', 'other')).notes).toEqual([])
     expect((await hub.set('prod', 'db', 'password', 'new')).notes).toEqual([
@@ -62,7 +62,7 @@ describe.each([
     expect((await hub.set('prod', 'db', 'schema', 'both')).notes).toEqual([expect.stringContaining('apply -e dev')])
   })
 
-  it('go and come back with their entry', async () => {
+  it('are removed and restored with their entry', async () => {
     const hub = await applied()
     const before = [hub.text(), hub.text(file)]
     for (const [environment, id] of [
@@ -78,7 +78,7 @@ describe.each([
     await expect(removeEntry(hub.open('dev'), 'phone', HOW)).rejects.toMatchObject({ code: 'entry-in-use' })
   })
 
-  it('follow a new name', async () => {
+  it('are renamed with their entry', async () => {
     const hub = await applied()
     for (const environment of ['dev', 'prod'] as const)
       for (const id of ['db', 'phone']) await renameEntry(hub.open(environment), id, `${id}2`, HOW)
@@ -86,7 +86,7 @@ describe.each([
     expect([await hub.pending('dev'), await hub.pending('prod')]).toEqual([[], []])
   })
 
-  it('keep add and import from declaring over them', async () => {
+  it('prevent add and import from redeclaring their entries', async () => {
     const hub = await applied()
     const mock = { kind: 'variable', id: 'mock', project: 'shop' } as const
     await expect(addEntry(hub.open('prod'), { ...mock, value: sensitive('x') }, HOW)).rejects.toThrow(

@@ -1,4 +1,7 @@
-/** A value arrives whole and usable: from a file or a pipe, through `apply`, and as `verify` sees it. */
+/**
+ * Tests that a value is stored intact and usable when it comes from a file, a pipe or `apply`, and that `verify` checks
+ * it.
+ */
 import { generateKeyPairSync } from 'node:crypto'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,7 +19,7 @@ const CUT = `${BEGIN}\n${BODY}`
 const KEY_FILE = JSON.stringify({ type: 'service_account', private_key: PEM }, null, 2)
 let target: Target
 
-/** No output of these commands may have a part of the key. */
+/** Runs a command and checks that its output contains no part of the private key, unless --reveal is passed. */
 async function plenum(line: string, input?: string): Promise<Ran> {
   const env = { HOME: place.home, ADMIN: target.token }
   const ran = await runPlenum(line.split(' '), { cwd: place.hub, env, input })
@@ -93,7 +96,7 @@ it.each([
   expectRefusal(await plenum(`${line} --yes`, input), { message })
 })
 
-it('does not rotate to a key that is cut off', async () => {
+it('does not rotate to a truncated key', async () => {
   const before = await stored('platform/tls', 'key')
   const { status, stdout, stderr } = await plenum('rotate platform/tls --yes', CUT)
   expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('truncated PEM data')])
@@ -104,7 +107,7 @@ it.each([
   ['one \n', 'one ', /ends with a space/],
   ['two\n\n', 'two\n', /ends with an empty line/],
   ['three\r\n', 'three', /^using Vault at \S+\nsaved/],
-])('keeps the piped value %j, and warns of stray whitespace', async (input, value, message) => {
+])('stores the piped value %j, and warns about stray whitespace', async (input, value, message) => {
   expect((await plenum('set box password --yes', input)).stderr).toMatch(message)
   expect(await stored('box', 'password')).toBe(value)
 })
@@ -132,7 +135,7 @@ it('fills two prompt fields from pipes, and `verify` fails in between', async ()
   expect([(await plenum('verify')).status, (await plenum('plan --exit-code')).status]).toEqual([0, 0])
 })
 
-it('`up` and `import` warn of malformed values and write them; `verify` and `why` fail', async () => {
+it('`up` and `import` warn about malformed values and write them, while `verify` and `why` fail', async () => {
   put('cut.pem', CUT)
   declare('app: { connections: { db: { conn_type: Postgres } }, secrets: { tls: { key: { file: ./cut.pem } } } }')
   const up = await plenum('up --yes')

@@ -1,4 +1,7 @@
-/** Where `plenum export` writes, on a hub whose embedded server is stopped. It is also the canary test of the command. */
+/**
+ * Tests where `plenum export` writes, on a hub whose embedded server is stopped. Includes the command's canary test for
+ * leaked secrets.
+ */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -43,7 +46,7 @@ it('canary: writes the secrets to a 0600 file and nowhere else, and leaves no se
   expect(existsSync(join(own.run, 'server.json'))).toBe(false)
 })
 
-it('refuses a hub that has no store on this machine', async () => {
+it('fails for a hub that has no store on this machine', async () => {
   const { status, stdout, stderr } = await plenum(newPlace(), ['export', 'variables'])
   expect([status, stdout, stderr]).toEqual([1, '', expect.stringContaining('[embedded-not-running]')])
 })
@@ -68,7 +71,7 @@ it('writes a file that git tracks or would track only with --allow-tracked', asy
   expect((await exportTo('new.json', '--allow-tracked')).status).toBe(0)
 })
 
-it('refuses links, folders and missing folders', async () => {
+it('rejects symlinks, folders and paths in a missing folder', async () => {
   symlinkSync(at('target.json'), at('ignored-link.json'))
   expectRefusal(await exportTo('ignored-link.json', '--overwrite'), { message: /is a symbolic link/ })
   expect(existsSync(at('target.json'))).toBe(false)
@@ -76,7 +79,7 @@ it('refuses links, folders and missing folders', async () => {
   expectRefusal(await exportTo('none/v.json'), { message: /the folder none does not exist/ })
 })
 
-it('protects a file to which the shell redirects in the same way', async ({ skip }) => {
+it('applies the same protections to a file that the shell redirects to', async ({ skip }) => {
   skip(process.platform !== 'linux', 'needs /proc')
   expectRefusal(await plenum(place, ['export', 'dotenv'], { redirect: '> open.env' }), { message: /git would track/ })
   expect(readFileSync(at('open.env'), 'utf8')).toBe('')

@@ -1,4 +1,4 @@
-/** `plenum export`: what it exports, what it names as left out, and who may export what. */
+/** Tests `plenum export`: what it exports, what it reports as skipped, and who may export what. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -11,7 +11,10 @@ useTeamsTarget()
 
 const CANARY = 'k4nary'
 
-/** Runs as the administrator, or with one policy of the hub. No secret may be in the messages. */
+/**
+ * Runs `plenum export` as the administrator or with one of the hub's policies, and checks that stderr contains no
+ * secret.
+ */
 async function run(hub: TeamsHub, args: string, policy?: string) {
   const body = { policies: [`plenum-${hub.name}-${policy}`] }
   const made = policy === undefined ? undefined : await hub.target.request('POST', 'auth/token/create', { body })
@@ -31,7 +34,7 @@ async function run(hub: TeamsHub, args: string, policy?: string) {
   }
 }
 
-describe('a hub whose teams are together', () => {
+describe('a hub with `teams: together`', () => {
   let hub: TeamsHub
   beforeAll(async () => {
     hub = await new TeamsHub().declare({ teams: 'together' }).up()
@@ -70,7 +73,7 @@ describe('a hub whose teams are together', () => {
     expect(await preview('connections')).toBe('would write 6 connections to stdout, in plaintext\n')
   })
 
-  it('narrows to a project or to ids', async () => {
+  it('filters by project or by id', async () => {
     expect((await run(hub, 'connections --project analytics')).ids()).toEqual(['logs', 'prices', 'theirs', 'warehouse'])
     expect((await run(hub, 'dotenv day variable:day by_uri')).stdout.split('\n').slice(1)).toEqual([
       `AIRFLOW_CONN_BY_URI='{"conn_type":"postgres","host":"db","login":"u","password":"${CANARY}@","schema":"x","port":5432,"extra":{"sslmode":"require"}}'`,
@@ -86,11 +89,11 @@ describe('a hub whose teams are together', () => {
     ['connections broker --project analytics', 1, 'is not in project analytics'],
     ['connections --quoting shell', 2, 'applies only to the dotenv format'],
     ['yaml', 2, 'connections, variables, dotenv'],
-  ])('refuses %s', async (args, status, message) => {
+  ])('rejects %s', async (args, status, message) => {
     expect(await run(hub, args)).toMatchObject({ status, stdout: '', stderr: expect.stringContaining(message) })
   })
 
-  it("gives a project's people their entries, and says what it could not see", async () => {
+  it("exports a project's entries for its members, and reports what the login could not see", async () => {
     const own = await run(hub, 'variables --project trading', 'read-trading')
     expect([own.status, own.ids()]).toEqual([0, ['region', 'symbols']])
     expect(own.stderr).toContain('warning: your login cannot see everything in airflow/variables')
@@ -110,7 +113,7 @@ describe('a hub whose teams are together', () => {
   })
 })
 
-it('names each entry that it cannot export, writes the others and exits with status 1', async () => {
+it('lists each entry that it cannot export, writes the others and exits with status 1', async () => {
   const hub = await new TeamsHub().declare({ teams: 'together' }).up()
   await hub.write('connections/lost', { conn_type: 'http', password: CANARY, owner: CANARY })
   await hub.write('connections/number', { conn_type: 'http', password: CANARY, login: 12 })
@@ -138,7 +141,7 @@ it('names each entry that it cannot export, writes the others and exits with sta
   expect(JSON.parse(readFileSync(join(hub.folder, 'all.json'), 'utf8'))).toEqual(written)
 })
 
-it('with teams apart, exports each entry once, and no id that two teams have', async () => {
+it('with `teams: apart`, exports each entry once and skips an id that two teams use', async () => {
   const hub = await new TeamsHub().declare().up()
   await hub.write('connections/stray', { conn_type: 'http' })
   const all = await run(hub, 'connections')

@@ -1,6 +1,6 @@
 /**
- * Reading Airflow's database from PostgreSQL and MariaDB: what can go wrong with the connection, the rights that Plenum
- * needs, and features that only PostgreSQL has.
+ * Tests reading Airflow's database from PostgreSQL and MariaDB: connection failures, the privileges that Plenum needs,
+ * and PostgreSQL-only features.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { NOTIFY_SQL, openAirflowDatabase, parseDsn } from '../../../src/airflow/db/index.ts'
@@ -36,7 +36,7 @@ afterAll(async () => {
   await Promise.all([postgres.stop(), mariadb?.stop()])
 })
 
-describe('a server', () => {
+describe('a database server', () => {
   const servers = (): [EngineName, Place, RunningDatabase][] => [
     ['postgres', serverPlace('postgres', postgres), postgres],
     ...(mariadb === undefined
@@ -52,7 +52,7 @@ describe('a server', () => {
     ['nobody there', (dsn: string) => dsn.replace(/:\d+\//, ':1/'), 'import-database-refused'],
     ['no such host', (dsn: string) => dsn.replace('127.0.0.1', 'db.invalid'), 'import-database-host'],
     ['no TLS', (dsn: string) => `${dsn}?sslmode=require&ssl_mode=REQUIRED`, 'import-database-tls'],
-  ])('says what is wrong: %s', async (_, spoil, code) => {
+  ])('reports the cause of a failure: %s', async (_, spoil, code) => {
     for (const [engine, at, server] of servers()) {
       const dsn = spoil(await at.make(createTables(engine, '3.3')))
       const error: unknown = await read(dsn).catch((reason: unknown) => reason)
@@ -65,7 +65,7 @@ describe('a server', () => {
     }
   })
 
-  it('gives up when nobody answers', async () => {
+  it('times out when the server does not respond', async () => {
     const { createServer } = await import('node:net')
     const silent = createServer(() => undefined)
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', () => resolve()))
@@ -80,7 +80,7 @@ describe('a server', () => {
     silent.close()
   })
 
-  it('gives up when a lock holds the tables, and reads when it is gone', async () => {
+  it('times out while the tables are locked, and reads them once the lock is released', async () => {
     for (const [engine, at] of servers()) {
       const dsn = await at.make(createTables(engine, '3.3') + ordinaryRows(engine))
       const target = parseDsn(sensitive(dsn))
@@ -90,7 +90,7 @@ describe('a server', () => {
           ? 'BEGIN; LOCK TABLE connection IN ACCESS EXCLUSIVE MODE; SELECT pg_sleep(4)'
           : 'LOCK TABLES connection WRITE; SELECT SLEEP(4)'
       const held = at.query(dsn, lock)
-      // A read still succeeds until the other connection has its lock.
+      // Poll, because reads succeed until the other connection has acquired its lock.
       await expect.poll(() => rowsOf(database).catch((error) => error.code)).toBe('import-database-timeout')
       await held
       expect(await rowsOf(database)).toHaveLength(6)
@@ -98,7 +98,7 @@ describe('a server', () => {
     }
   })
 
-  it('needs no more than the right to read two tables, and says which right is missing', async () => {
+  it('needs only read access to two tables, and reports which privilege is missing', async () => {
     for (const [engine, at, server] of servers()) {
       const dsn = await at.make(createTables(engine, '3.3') + ordinaryRows(engine))
       const database = dsn.slice(dsn.lastIndexOf('/') + 1)
@@ -121,7 +121,7 @@ describe('a server', () => {
       await server.query(database, `GRANT SELECT ON ${tables} TO ${role}`)
       const reading = await read(readerDsn)
       expect(plain(reading)).toEqual(EXPECTED)
-      // Without a right on alembic_version, the columns tell the version.
+      // Without access to alembic_version, the version is detected from the columns.
       expect(reading.facts[0]).toBe('Airflow 3.2 or newer (detected from table columns)')
 
       const writer = await open(readerDsn, 'write')
@@ -134,7 +134,7 @@ describe('a server', () => {
     }
   })
 
-  it('comes back after the connection was cut', async () => {
+  it('reconnects after the connection is dropped', async () => {
     for (const [engine, at, server] of servers()) {
       const dsn = await at.make(createTables(engine, '3.3') + ordinaryRows(engine))
       const name = dsn.slice(dsn.lastIndexOf('/') + 1)
@@ -154,8 +154,8 @@ describe('a server', () => {
   })
 })
 
-describe('PostgreSQL alone', () => {
-  it('finds the tables in another schema, and says where they are when it is not named', async () => {
+describe('PostgreSQL only', () => {
+  it('reads tables in another schema, and suggests that schema when it is not specified', async () => {
     const at = serverPlace('postgres', postgres)
     const sql = `CREATE SCHEMA "Air flow"; SET search_path TO "Air flow"; ${createTables('postgres', '3.1')}${ordinaryRows('postgres')}`
     const dsn = await at.make(sql)
@@ -168,7 +168,7 @@ describe('PostgreSQL alone', () => {
     await expect(read(dsn, '', 'nowhere')).rejects.toMatchObject({ code: 'import-database-tables' })
   })
 
-  it('cannot write in the transaction in which it reads', async () => {
+  it('reads in a read-only transaction', async () => {
     const at = serverPlace('postgres', postgres)
     const dsn = await at.make(createTables('postgres', '3.3') + ordinaryRows('postgres'))
     await at.query(
@@ -179,7 +179,7 @@ describe('PostgreSQL alone', () => {
     expect(found[0]?.data.reveal()).toMatchObject({ description: 'on' })
   })
 
-  it('reports bytes that are no text in a database without an encoding', async () => {
+  it('reports invalid UTF-8 in a SQL_ASCII database', async () => {
     const name = freshName()
     await postgres.query(
       'postgres',
@@ -198,7 +198,7 @@ describe('PostgreSQL alone', () => {
     ])
   })
 
-  it('reports changes of the tables, also after its connection for notifications was cut', async () => {
+  it('reports table changes, even after its notification connection is dropped', async () => {
     const at = serverPlace('postgres', postgres)
     const dsn = await at.make(createTables('postgres', '3.3') + ordinaryRows('postgres') + NOTIFY_SQL + NOTIFY_SQL)
     const database = await open(dsn)
@@ -226,7 +226,7 @@ describe('PostgreSQL alone', () => {
     await database.close()
   })
 
-  it('tries the next of several hosts', async () => {
+  it('falls back to the next of several hosts', async () => {
     const at = serverPlace('postgres', postgres)
     const dsn = await at.make(createTables('postgres', '3.3') + ordinaryRows('postgres'))
     const { user, password, port } = postgres

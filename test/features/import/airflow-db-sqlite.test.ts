@@ -1,6 +1,6 @@
 /**
- * Reading Airflow's SQLite file while other processes write to it: Plenum must see one committed state, and change
- * nothing in the source.
+ * Tests reading Airflow's SQLite file while other processes write to it. Plenum must see a single committed state and
+ * must not modify the source.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -32,7 +32,7 @@ import { createTables, insert } from '../../support/airflow-tables.helper.ts'
 useDatabasePlaces()
 
 beforeAll(() => {
-  // A folder of its own for temporary files: the tests count the copies that this process makes.
+  // Use a dedicated temporary folder, because the tests count the database copies that this process creates.
   vi.stubEnv('TMPDIR', mkdtempSync(join(folder, 'tmp-')))
 })
 afterAll(() => void vi.unstubAllEnvs())
@@ -51,8 +51,8 @@ const digestOf = (path: string): Record<string, string> =>
 
 const copies = (): string[] => readdirSync(tmpdir()).filter((file) => file.startsWith('plenum-sqlite-'))
 
-describe('SQLite alone', () => {
-  it('leaves the source and its folder as they are, byte for byte, and no copy behind', async () => {
+describe('SQLite only', () => {
+  it('leaves the source and its folder unchanged, byte for byte, and leaves no copy behind', async () => {
     for (const at of [wasmPlace, walPlace]) {
       const dsn = await at.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
       const before = digestOf(sqlitePath(dsn))
@@ -69,7 +69,7 @@ describe('SQLite alone', () => {
     }
   })
 
-  it('sees what others write between two reads', async () => {
+  it('sees what other processes write between two reads', async () => {
     for (const at of [wasmPlace, walPlace]) {
       const dsn = await at.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
       const database = await open(dsn)
@@ -83,7 +83,7 @@ describe('SQLite alone', () => {
     }
   })
 
-  it('shows one committed state while another process writes', async () => {
+  it('reads a single committed state while another process writes', async () => {
     for (const mode of ['WAL', 'DELETE', 'PERSIST']) {
       const path = join(folder, `${freshName()}.db`)
       writeFileSync(
@@ -118,7 +118,7 @@ while True:
       const database = await open(`sqlite:///${path}`)
       try {
         const states = new Set<string>()
-        // On a slow disk the other process needs its time for a third state.
+        // On a slow disk, the writer may need extra time to commit a third state.
         const giveUpAt = Date.now() + 15_000
         for (let round = 0; round < 12 || (states.size <= 2 && Date.now() < giveUpAt); round += 1) {
           const values = new Set((await rowsOf(database)).map(({ columns }) => columns['val']))
@@ -128,7 +128,8 @@ while True:
           await new Promise((resolve) => setTimeout(resolve, 10))
         }
         expect(states.size).toBeGreaterThan(2)
-        // Killed in the middle of a transaction: Plenum's copy rolls it back, the source is left to its owner.
+        // Kill the writer mid-transaction. Plenum rolls the transaction back in its own copy and does not touch the
+        // source.
         child.kill('SIGKILL')
         await gone
         expect(new Set((await rowsOf(database)).map(({ columns }) => columns['val'])).size).toBe(1)
@@ -140,7 +141,7 @@ while True:
     }
   })
 
-  it('rolls back, in its copy, what a killed process left in the journal', async () => {
+  it('rolls back the journal of a killed process in its own copy', async () => {
     const path = join(folder, `${freshName()}.db`)
     writeFileSync(
       `${path}.sql`,
@@ -198,7 +199,7 @@ os.kill(os.getpid(), signal.SIGKILL)
     expect(plain(await read(dsn))).toEqual(EXPECTED)
   })
 
-  it('says that there is no file, that it is no database, or that it is damaged', async () => {
+  it('reports a file that is missing, is not a database, or is corrupt', async () => {
     await expect(read(`sqlite:///${folder}/none.db`)).rejects.toMatchObject({ code: 'import-database-file' })
     const text = join(folder, 'text.db')
     writeFileSync(text, 'planted: no database')
@@ -209,7 +210,7 @@ os.kill(os.getpid(), signal.SIGKILL)
     expect(copies()).toEqual([])
   })
 
-  it('waits for a lock of Airflow, and then says that it is busy', async () => {
+  it('waits for a lock that Airflow holds, then reports that the database is busy', async () => {
     for (const at of [wasmPlace, walPlace]) {
       const dsn = await at.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
       const program = `

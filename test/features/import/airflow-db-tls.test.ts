@@ -1,6 +1,6 @@
 /**
- * TLS connections to a database server, as the URL of the database asks for them. The server's certificate is for
- * `localhost`, and no public authority signed it.
+ * Tests TLS connections to a database server with the TLS options in the database URL. The server's certificate is for
+ * `localhost` and is not signed by a public CA.
  */
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -66,7 +66,7 @@ describe.each<Engine>(['postgres', 'mysql'])('%s', (engine) => {
     ['encryption', 'address', query[engine].require],
     ['a known authority', 'address', query[engine].ca],
     ['a known authority and the right name', 'name', query[engine].full],
-  ])('reads when the URL asks for %s and names the server by its %s', async ([, by, asked], { skip }) => {
+  ])('reads when the URL requires %s and specifies the server by %s', async ([, by, asked], { skip }) => {
     const url = urls[engine]
     if (url === undefined) return skip('no MariaDB on this machine')
     const reading = await read((by === 'name' ? url.replace('127.0.0.1', 'localhost') : url) + asked)
@@ -77,7 +77,7 @@ describe.each<Engine>(['postgres', 'mysql'])('%s', (engine) => {
     ['the name is another', 'address', query[engine].full],
     ['the authority is not known', 'name', query[engine].fullNoCa],
     ['there is no such CA file', 'name', query[engine].full.replace('server.pem', 'none.pem')],
-  ])('does not log in when %s (the URL names the server by its %s)', async ([, by, asked], { skip }) => {
+  ])('does not log in when %s (the URL specifies the server by %s)', async ([, by, asked], { skip }) => {
     const url = urls[engine]
     if (url === undefined) return skip('no MariaDB on this machine')
     const reading = read((by === 'name' ? url.replace('127.0.0.1', 'localhost') : url) + asked)

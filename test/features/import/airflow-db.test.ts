@@ -1,6 +1,6 @@
 /**
- * Reads and changes Airflow's database on real engines: PostgreSQL, MariaDB where the machine has it, and SQLite, made
- * by another SQLite than the one that reads it.
+ * Tests reading and changing Airflow's database on real engines: PostgreSQL, MariaDB (if installed) and SQLite. The
+ * SQLite files are created by a different SQLite build than the one that reads them.
  */
 import { symlinkSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -67,7 +67,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
       const reading = await read(dsn)
       expect(plain(reading)).toEqual(EXPECTED)
       expect(reading.findings).toEqual([])
-      // The tables did not change from 2.10.3 to 2.11: both have this revision.
+      // The schema did not change between 2.10.3 and 2.11, so both versions have the same revision.
       const lines = version === '2.11' ? ['2.10', '2.11'] : [version]
       expect(reading.versions).toEqual([{ of: 'airflow', versions: lines, where: 'the database' }])
       expect(reading.facts).toEqual([
@@ -84,7 +84,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     },
   )
 
-  it.for(['3.1', '3.3'] as const)('gives teams of Airflow %s by their names', async (version, { skip }) => {
+  it.for(['3.1', '3.3'] as const)('returns the teams of Airflow %s by name', async (version, { skip }) => {
     const at = place(skip)
     const team: Cells = version === '3.1' ? { team_id: teamId(at.engine) } : { team_name: 'trading' }
     const dsn = await at.make(
@@ -100,7 +100,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     ])
   })
 
-  it('reports rows that cannot be read, one by one, and reads the rest', async ({ skip }) => {
+  it('reports each unreadable row, and reads the rest', async ({ skip }) => {
     const at = place(skip)
     const dsn = await at.make(
       createTables(at.engine, '3.3') +
@@ -134,7 +134,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     expect(half.findings.map(({ code }) => code)).toContain('import-row-encrypted')
   })
 
-  it('says that a revision is unknown and goes on by the columns', async ({ skip }) => {
+  it('reports an unknown revision and detects the version from the columns', async ({ skip }) => {
     const at = place(skip)
     const dsn = await at.make(
       createTables(at.engine, '3.3').replace(AIRFLOW_VERSIONS['3.3'], 'ffffffffffff') +
@@ -151,7 +151,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     ])
   })
 
-  it('says that the tables are missing, or are not those of Airflow', async ({ skip }) => {
+  it("reports that the tables are missing or are not Airflow's", async ({ skip }) => {
     const at = place(skip)
     const empty = await at.make('CREATE TABLE other (id INTEGER);')
     await expect(read(empty)).rejects.toMatchObject({ name: 'AirflowDatabaseError', code: 'import-database-tables' })
@@ -159,7 +159,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     await expect(read(foreign)).rejects.toMatchObject({ name: 'AirflowDatabaseError', code: 'import-database-columns' })
   })
 
-  it('changes rows and puts them back, all or none', async ({ skip }) => {
+  it('changes and restores rows atomically', async ({ skip }) => {
     const at = place(skip)
     const dsn = await at.make(createTables(at.engine, '3.3') + ordinaryRows(at.engine))
     const database = await open(dsn, 'write')
@@ -179,7 +179,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
       await database.changeRows(back)
       expect(await rowsOf(database)).toEqual(before)
 
-      // One row is edited meanwhile: nothing happens to any.
+      // If one row was edited in the meantime, no row is changed.
       const edited = at.engine === 'mysql' ? 'LOGIN' : 'Login'
       await at.query(dsn, `UPDATE connection SET login = '${edited}' WHERE id = 4`)
       const now = await rowsOf(database)
@@ -189,7 +189,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
       })
       expect(await rowsOf(database)).toEqual(now)
 
-      // Deleted and inserted again, with their ids.
+      // Delete the rows, then insert them again with their original ids.
       const removal: RowChange[] = now.map(({ table, rowId, columns }) => ({
         table,
         rowId,
@@ -204,7 +204,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
       expect(await rowsOf(database)).toEqual(now)
       await expect(database.changeRows(restore)).rejects.toMatchObject({ code: 'finish-row-changed' })
 
-      // Another row has taken the name.
+      // A row cannot be restored if another row now has its name.
       const first = restore[0]
       if (first === undefined) throw new Error('no rows')
       await expect(database.changeRows([{ ...first, rowId: 77 }])).rejects.toMatchObject({ code: 'finish-row-changed' })
@@ -214,7 +214,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     }
   })
 
-  it('recognises a database under another name, and does not take another database for it', async ({ skip }) => {
+  it('recognises the same database under another name, and tells it apart from another database', async ({ skip }) => {
     const at = place(skip)
     const sql = createTables(at.engine, '3.3') + ordinaryRows(at.engine)
     const [one, other] = [await at.make(sql), await at.make(sql)]
@@ -233,7 +233,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     expect(third?.id).not.toBe(first?.id)
   })
 
-  it('changes nothing when it was opened for reading', async ({ skip }) => {
+  it('changes nothing when opened read-only', async ({ skip }) => {
     const at = place(skip)
     const dsn = await at.make(createTables(at.engine, '3.3') + ordinaryRows(at.engine))
     const database = await open(dsn)
@@ -244,7 +244,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     await database.close()
   })
 
-  it('notices a change of case or of trailing blanks, also where the database ignores it', async ({ skip }) => {
+  it('detects a change in case or trailing spaces, even if the database ignores the difference', async ({ skip }) => {
     const at = place(skip)
     const dsn = await at.make(
       createTables(at.engine, '3.3') + insert(at.engine, 'variable', [variable(1, { val: 'secret' })]),
@@ -262,7 +262,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     }
   })
 
-  it('reads 20,000 rows in pages, and stops when it is told to', async ({ skip }) => {
+  it('reads 20,000 rows in pages, and stops when aborted', async ({ skip }) => {
     const at = place(skip)
     const rows = Array.from({ length: 10_000 }, (_, index) => index + 1)
     const password = encrypt(NEW, 'a password of some length')

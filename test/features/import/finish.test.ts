@@ -1,6 +1,6 @@
 /**
- * Cleans up a hub whose values were moved to Vault, and undoes that: files on the disk, rows of a database, and the
- * undo record in a real server, with no more than the operator's rights.
+ * Tests cleaning up a hub whose values were moved to Vault, and undoing the clean-up. Covers files on disk, database
+ * rows and the undo record on a real server, using only the permissions of the `operator` role.
  */
 import {
   chmodSync,
@@ -73,7 +73,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-/** A client with the operator's policies: they are all that the clean-up gets. */
+/** Returns a client with only the policies of the `operator` role. The clean-up runs with no other permissions. */
 async function operatorClient(): Promise<VaultClient> {
   const loaded = loadHub({
     file: join(folder, 'plenum.yaml'),
@@ -135,7 +135,10 @@ function textFile(path: string): TextFile {
 
 const pathOf = (id: string): string => `projects/trading/${id}`
 
-/** Reads the sources, writes all but LEVEL to Vault, and plans the clean-up with what Vault then has. */
+/**
+ * Reads the sources, writes every entry except LEVEL to Vault, and plans the clean-up based on what Vault then
+ * contains.
+ */
 async function planned(rows: MemoryRows, paths: readonly string[] = [env, compose]): Promise<FinishPlan> {
   const read = (): Map<string, TextFile> => new Map(paths.map((path) => [path, textFile(path)]))
   const rowsFound = rows.rows.map(readRow).flatMap((one) => (one.kind === 'found' ? [one.found] : []))
@@ -179,8 +182,8 @@ function ports(
   }
 }
 
-describe('a hub after its move', () => {
-  it('holds no moved value after the clean-up, and is the same byte for byte after the undo', async () => {
+describe('a hub after its import', () => {
+  it('contains no moved value after the clean-up, and is restored byte for byte by the undo', async () => {
     const rows = new MemoryRows(ROWS)
     const plan = await planned(rows)
     const given = ports(rows)
@@ -194,7 +197,7 @@ describe('a hub after its move', () => {
     expect(rows.rows).toEqual([variableRow(1, 'one', ''), variableRow(2, 'two', '')])
     expect(statSync(env).mode & 0o7777).toBe(0o640)
     expect(readdirSync(folder).sort()).toEqual(['.env', 'docker-compose.yml', 'link.env'])
-    // Nothing that is shown or kept outside of Vault has a value.
+    // No secret value appears in anything that is shown or stored outside Vault.
     expect(JSON.stringify({ plan, outcome, listed: await listUndo(given.store) })).not.toContain('planted')
     const undone = await undoFinish(given.id, given)
     expect(undone).toMatchObject({ state: 'undone', left: [] })
@@ -215,7 +218,7 @@ describe('a hub after its move', () => {
     await undoFinish(given.id, given)
   })
 
-  it('follows a link to the file and leaves the link', async () => {
+  it('cleans up the target of a symlink and keeps the symlink', async () => {
     const plan = await planned(new MemoryRows([]), [link])
     const given = ports(new MemoryRows([]))
     expect(await executeFinish(plan, given)).toMatchObject({ files: ['link.env'] })
@@ -225,7 +228,7 @@ describe('a hub after its move', () => {
     expect(realpathSync(link)).toBe(realpathSync(env))
   })
 
-  it('touches nothing when a row changes at the last moment', async () => {
+  it('changes nothing when a row changes just before the clean-up', async () => {
     const rows = new MemoryRows(ROWS)
     const plan = await planned(rows)
     rows.fault = (when) => {
@@ -236,7 +239,7 @@ describe('a hub after its move', () => {
     expect(rows.rows[1]).toEqual(ROWS[1])
   })
 
-  it('has its undo records below its own folder in Vault, and lists the newest first', async () => {
+  it('stores undo records under its own folder in Vault, and lists the newest first', async () => {
     const listed = await listUndo({ client: operator, mount: 'secret', hub: 'moved' })
     const states = listed.map((one) => (one.kind === 'record' ? one.index.state : one.kind))
     expect(states).toEqual(['prepared', 'undone', 'undone', 'undone'])

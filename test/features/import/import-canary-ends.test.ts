@@ -1,6 +1,6 @@
 /**
- * Invariant 1 of ARCHITECTURE.md where `plenum import` does not end as it should: no secret value may leak when a Vault
- * repeats what it was sent, when a signal comes, or when an error is not caught.
+ * Tests invariant 1 of ARCHITECTURE.md when `plenum import` ends abnormally. No secret value may leak when Vault echoes
+ * a request, when the process receives a signal, or when an error is not caught.
  */
 import { type ChildProcess } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
@@ -27,10 +27,10 @@ import {
 usePlantedPlace()
 
 const CLOSED_PORT = await freePort()
-/** Otherwise each write that is sent to the closed port waits for an election. */
+/** Disables retries. Otherwise each write to the closed port would wait for a leader election. */
 const NO_RETRIES = { VAULT_MAX_RETRIES: '0' }
 
-/** Answers of a false Vault. They repeat what it was sent, or have a form that no Vault's answer has. */
+/** Responses of a fake Vault. Each one echoes the request or has a shape that a real Vault never returns. */
 const ECHOES: Readonly<Record<string, Answer>> = {
   'in a refusal': (body) => errorsOf(400, body),
   'behind a long text': (body) => errorsOf(500, `${'.'.repeat(900)}${body}`),
@@ -44,8 +44,8 @@ const ECHOES: Readonly<Record<string, Answer>> = {
   'as data of another shape': (body) => ({ status: 200, text: JSON.stringify({ data: [body, { version: body }] }) }),
 }
 
-describe('a server that is no real Vault', () => {
-  it.for(Object.entries(ECHOES))('repeats what it was sent %s', async ([how, answer]) => {
+describe('a fake Vault server', () => {
+  it.for(Object.entries(ECHOES))('echoes the request %s', async ([how, answer]) => {
     const hub = plantedHub(`echo-${Object.keys(ECHOES).indexOf(how)}`)
     const vault = await newVault()
     const address = await startFront(vault, echo(answer, isObjectWritten))
@@ -60,7 +60,7 @@ describe('a server that is no real Vault', () => {
     expectDone(await plenum({ hub, env: { ...inVault(vault, all), ...NO_RETRIES } }, ...words, '--json'), [1])
   })
 
-  it('answers reads with values in places where none belong', async () => {
+  it('returns values in unexpected parts of a read response', async () => {
     const hub = plantedHub('reads')
     const vault = await newVault()
     const words = ['import', 'env-file', '.env', '--debug', '--name', 'reads']
@@ -79,7 +79,7 @@ describe('a server that is no real Vault', () => {
       )
       expectDone(await plenum({ hub, env: inVault(vault, address) }, ...words, '--check'), [1])
     }
-    // The record of a clean-up contains the text of the files.
+    // The undo record of a clean-up contains the contents of the files.
     const isKept: Meddle = ({ method, url = '' }) => method === 'POST' && /\/plenum\/[^/]+\/undo\//.test(url)
     const refusing = await startFront(
       vault,
@@ -105,7 +105,7 @@ describe('an import that is interrupted', () => {
         noteProcess(child)
         child.kill(signal)
       }
-      // Other requests of the command are under way.
+      // The command has other requests in flight.
       return signal === 'SIGKILL'
     })
     const started = (one: ChildProcess): void => void (child = one)
@@ -133,6 +133,6 @@ describe('an import that is interrupted', () => {
   })
 })
 
-it('S35: holds no planted value: what was said, written, removed and handed on', () => {
+it('S35: no planted value was printed, written, left in a removed file or passed to a process', () => {
   expect(leaks()).toEqual([])
 })

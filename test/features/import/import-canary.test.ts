@@ -1,8 +1,8 @@
 /**
- * Invariant 1 of ARCHITECTURE.md for `plenum import`: no secret value may be anywhere but in the sources, in the
- * encrypted store and in what the user asked to be written. Values are planted in every place that an importer reads.
- * Every source is used in every way, also wrongly. Then all that was printed, written, removed and given to other
- * processes is searched.
+ * Tests invariant 1 of ARCHITECTURE.md for `plenum import`: secret values may appear only in the sources, in the
+ * encrypted store and in output that the user asked for. The tests plant values everywhere an importer reads, and run
+ * each source with every option and with bad input. They then search everything that was printed, written, removed or
+ * passed to other processes.
  */
 import { execFileSync } from 'node:child_process'
 import { type AddressInfo, createServer } from 'node:net'
@@ -44,13 +44,13 @@ usePlantedPlace()
 interface Source {
   readonly name: string
   readonly args: readonly string[]
-  /** The least number of objects that must come in. */
+  /** The minimum number of entries that must be imported. */
   readonly brings: number
-  /** Whether the hub's own embedded server is used, not a Vault elsewhere. */
+  /** Whether to use the hub's embedded server instead of an external Vault. */
   readonly isEmbedded?: boolean
-  /** Whether there is something that `--finish` can remove. */
+  /** Whether the source has anything for `--finish` to remove. */
   readonly isCleanedUp?: boolean
-  /** Whether each command gets a process of its own, so that what a process leaves at its end is searched too. */
+  /** Whether each command runs in its own process, so that anything it leaves behind on exit is searched too. */
   readonly isOwnProcess?: boolean
 }
 
@@ -73,7 +73,7 @@ const SOURCES: readonly Source[] = [
   { name: 'helm', args: ['values.yaml'], brings: 3 },
 ]
 
-describe('every source, in every way', () => {
+describe('every source, with every option', () => {
   it.for(SOURCES)('$name', async ({ name, args, brings, isEmbedded, isCleanedUp, isOwnProcess }) => {
     const env = { ...inEnvironment(ENVIRONMENT), ...(isEmbedded === true ? {} : inVault(await newVault())) }
     const finished = await inEveryWay({ hub: plantedHub(name), env, words: [name, ...args], brings, isOwnProcess })
@@ -121,7 +121,7 @@ async function inEveryWay({ words, brings, ...call }: EveryWay): Promise<Ran> {
   return finished
 }
 
-/** Runs an import that only reads and plans. */
+/** Runs an import with `--dry-run`. */
 const tryOut = (hub: string, env: Record<string, string>, ...words: readonly string[]): Promise<Ran> =>
   plenum(
     { hub, env: { ...inVault(oldVault()), ...env } },
@@ -134,13 +134,13 @@ const tryOut = (hub: string, env: Record<string, string>, ...words: readonly str
     'wrong',
   )
 
-describe('what is wrong', () => {
+describe('bad input', () => {
   const broken = plantBroken(place('broken'))
   for (const path of Object.values(broken).flat()) sources.add(path)
 
-  it.for(Object.entries(broken))('%s: files broken inside a value', async ([name, files]) => {
+  it.for(Object.entries(broken))('%s: files with a syntax error inside a value', async ([name, files]) => {
     const hub = place(`broken-${name}`)
-    // In one call, compose files would be merged.
+    // Import Compose files one at a time, because a single command would merge them.
     const calls = name === 'compose' ? files.map((file) => [file]) : [files]
     for (const [index, call] of calls.entries()) {
       const form = index % 2 === 0 ? ['--all'] : ['--json']
@@ -151,7 +151,7 @@ describe('what is wrong', () => {
   })
   const CONNECTIONS = ['--what', 'connections']
 
-  it('rows with a lost key, without JSON, too large, with ids that Vault cannot hold', async () => {
+  it('rows with a lost key, invalid JSON, oversized values or ids that Vault cannot store', async () => {
     const hub = plantedHub('bad-rows')
     change(join(hub, 'airflow/airflow.db'), badRows())
     const home = ['airflow-db', '--airflow-home', 'airflow']
@@ -173,7 +173,7 @@ describe('what is wrong', () => {
     }
   })
 
-  it('databases that cannot be reached, and what they say', async () => {
+  it('unreachable databases and their error messages', async () => {
     const hub = place('dsn')
     const password = plain('DsnPassword')
     const postgres = await startEchoingPostgres()
@@ -195,7 +195,7 @@ describe('what is wrong', () => {
     }
   })
 
-  it('settings of Airflow, keys of others, rules and DAGs with a value in them', async () => {
+  it('Airflow settings, credential files, rules and DAGs that contain a value', async () => {
     const hub = plantedHub('settings')
     const config = (text: string): string => source(join(hub, 'airflow/airflow.cfg'), text)
     const failing = source(
@@ -240,7 +240,7 @@ describe('what is wrong', () => {
     expect(ran.errors).toContain('.plenum')
   })
 
-  it('two values under one name, and another value in Vault', async () => {
+  it('two values under one name, and a different value in Vault', async () => {
     const hub = place('differing')
     const write = (name: string, value: string): string =>
       source(
@@ -270,7 +270,7 @@ describe('what is wrong', () => {
   })
 })
 
-/** Starts a false PostgreSQL. It asks for a password in clear, and repeats it in its refusal. Returns its port. */
+/** Starts a fake PostgreSQL server that requests a plaintext password and echoes it in its error. Returns the port. */
 async function startEchoingPostgres(): Promise<number> {
   const message = (type: string, body: Buffer): Buffer => {
     const head = Buffer.alloc(5)
@@ -295,6 +295,6 @@ async function startEchoingPostgres(): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
-it('S35: holds no planted value: what was said, written, removed and handed on', () => {
+it('S35: no planted value was printed, written, left in a removed file or passed to a process', () => {
   expect(leaks()).toEqual([])
 })

@@ -1,7 +1,7 @@
 /**
- * A clean-up (`--finish`) that is killed in the middle: the same call must go on with it, one undo must put everything
- * back to the byte, and no record may stay that nobody needs. Runs on a copy of examples/before-plenum, with a Vault
- * outside of it.
+ * Tests a clean-up (`--finish`) that is killed partway. Running the same command again must resume it, one undo must
+ * restore everything byte for byte, and no unneeded undo record may remain. Runs on a copy of examples/before-plenum
+ * with an external Vault.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -17,7 +17,7 @@ const work = mkdtempSync(join(tmpdir(), 'plenum-import-finish-'))
 const hub = join(work, 'hub')
 let server: TestServer
 let between: Between
-/** Called for each write of a clean-up's record. */
+/** Called for each write to the clean-up's undo record. */
 let onWrite: () => void = () => undefined
 
 beforeAll(async () => {
@@ -26,7 +26,7 @@ beforeAll(async () => {
     if (method !== 'GET' && url.includes('/undo/')) onWrite()
   })
   cpSync(join(root, 'examples/before-plenum'), hub, { recursive: true })
-  // Airflow reads the hub's Vault, not the dev server.
+  // Point Airflow at the hub's Vault instead of the dev server.
   const compose = join(hub, 'docker-compose.yml')
   writeFileSync(compose, readFileSync(compose, 'utf8').replace('http://vault:8200', between.address))
   writeFileSync(
@@ -44,7 +44,7 @@ const SOURCE = ['folder', '.', '--dags', 'dags']
 const FINISH = ['import', 'finish', ...SOURCE]
 const UNDO = ['import', 'undo']
 
-/** `killAt`: the number of the write of the record after which the process is killed. */
+/** Runs `plenum`. If `killAt` is set, kills the process after that many writes to the undo record. */
 function plenum(args: readonly string[], killAt?: number): Promise<Ran> {
   const words = ['remove', 'import'].includes(args[0] ?? '') ? args : ['import', ...SOURCE, ...args]
   const options = {
@@ -76,13 +76,16 @@ async function removalReview(): Promise<string> {
 
 const SECRET = 'mft-example-55b0c1'
 
-/** A record is written in this order: its one piece, its index, and a step after the rows. */
+/**
+ * Values for `killAt`. An undo record is written in this order: its single chunk, its index, and a progress step after
+ * the rows are removed.
+ */
 const [PIECE, ROWS] = [1, 3]
 
 describe('a clean-up', () => {
   let before = ''
 
-  it('that is killed after the rows goes on with the files when it is run again', async () => {
+  it('that is killed after removing the rows continues with the files when it is run again', async () => {
     const brought = await plenum(['--yes'])
     expect(brought.status, brought.stderr).toBe(0)
     before = env()
@@ -120,7 +123,7 @@ describe('a clean-up', () => {
     expect(left.filter((path) => path.includes('/undo/'))).toEqual([])
   })
 
-  it('that is killed before its record is complete changes nothing, and `undo forget` removes the pieces', async () => {
+  it('that is killed before its record is complete changes nothing, and `undo forget` removes the rest', async () => {
     expect((await plenum([...FINISH, '--yes'], PIECE)).status).toBeNull()
     expect(env()).toBe(before)
     const [pieces] = await records()
@@ -145,7 +148,7 @@ describe('a clean-up', () => {
     ])
   })
 
-  it('refuses options that do not belong together', async () => {
+  it('rejects invalid combinations of options', async () => {
     for (const args of [['--list'], ['--forget', 'x'], ['--undo', '--list', '--forget', 'x']]) {
       const ran = await plenum(args)
       expect([args, ran.status]).toEqual([args, 2])

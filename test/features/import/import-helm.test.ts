@@ -1,4 +1,4 @@
-/** `plenum import helm` with the real programs around it: Helm and sops. */
+/** Tests `plenum import helm` with the real Helm and sops programs. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -100,7 +100,7 @@ it('imports what Helm renders, and cleans up the values once they set the backen
     expect(await plenum(`import helm values.yaml --finish ${how} --yes`)).toMatchObject({ status: 0 })
     const rendered = render(cwd).replaceAll(/# .*/g, '')
     expect(rendered).not.toMatch(/planted|CARGO|PILOT|TIDE|BERTH/)
-    // `extraEnvFrom` still names it.
+    // The Secret must remain, because `extraEnvFrom` still refers to it.
     expect(rendered).toMatch(/kind: Secret\nmetadata:\n +name: "?more"?\n/)
     expect(await plenum('import helm values.yaml --undo --yes')).toMatchObject({ status: 0 })
     expect(read('values.yaml')).toBe(wired)
@@ -132,7 +132,7 @@ it('keeps values that the backend would not find, or that other pods need', asyn
   expect((await plenum('import helm values.yaml --finish --yes')).output).toContain('does not edit UTF-16')
 })
 
-it('refuses an empty pipe', async () => {
+it('rejects empty input on stdin', async () => {
   const input = 'apiVersion: v1\nkind: List\nitems: []\n'
   expect(await makeHub('list').plenum('import helm - --check', { input })).toMatchObject({
     status: 1,
@@ -144,7 +144,7 @@ it('refuses an empty pipe', async () => {
   })
 })
 
-it('decrypts only a named file, with a key, and never rewrites it', async ({ skip }) => {
+it('decrypts a file only if it is specified and a key is available, and never rewrites it', async ({ skip }) => {
   const sops = findProgram('sops')
   skip(sops === undefined, 'sops not on PATH')
   const { cwd, write, read, plenum } = makeHub('sops')

@@ -1,6 +1,6 @@
 /**
- * `plenum import vault` must bring every field as the source has it, also numbers that JavaScript would write in
- * another way. Python distinguishes `1.0` from `1`, and an id of twenty digits is another id when it is rounded.
+ * `plenum import vault` must import every field exactly as it is in the source, including numbers that JavaScript would
+ * format differently. Python distinguishes `1.0` from `1`, and rounding a 20-digit id changes it.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -31,7 +31,7 @@ const VARIABLE = 'airflow/variables/limits'
 const SECRET = 'projects/trading/exchange'
 
 describe.each([1, 2] as const)('from KV version %i', (version) => {
-  /** Imports one object. Returns what the source answers, what the import printed, and what has arrived. */
+  /** Imports one entry. Returns the data in the source, the output of the import and the data in the target. */
   async function moved(path: string, data: string): Promise<Moved> {
     const name = `${path.split('/').at(-1)}-${version}`
     const [source, mount] = [target.unique(`from-${name}`), target.unique(`to-${name}`)]
@@ -44,11 +44,11 @@ describe.each([1, 2] as const)('from KV version %i', (version) => {
     return { ran, before: await dataOf(`${source}/${place}`), after: await dataOf(`${mount}/data/${path}`) }
   }
 
-  it('the numbers of an extra arrive as the source has them', async () => {
+  it('the numbers in an extra are imported exactly as they are in the source', async () => {
     const { ran, before, after } = await moved(CONNECTION, `{"conn_type":"http","port":443,"extra":${NUMBERS}}`)
     expect(ran.output).toContain('1 of 1 entry read back from Vault')
     expect(ran.status, ran.output).toBe(0)
-    // Version 2 of OpenBao rounds numbers itself: then the rounded ones must arrive.
+    // OpenBao's KV version 2 rounds numbers itself, so the rounded numbers are the ones to expect.
     const isRounded = version === 2 && !target.embedded
     expect(stringifyJson(before['extra'] ?? null).includes('12345678901234567890')).toBe(!isRounded)
     const extra = after['extra'] ?? null
@@ -56,13 +56,13 @@ describe.each([1, 2] as const)('from KV version %i', (version) => {
     expect({ ...after, extra }).toEqual({ conn_type: 'http', port: 443, extra })
   })
 
-  it('a text that holds numbers stays as it is', async () => {
+  it('a string that contains numbers is unchanged', async () => {
     const { ran, after } = await moved(VARIABLE, `{"value":${JSON.stringify(NUMBERS)}}`)
     expect(ran.status, ran.output).toBe(0)
     expect(after).toEqual({ value: NUMBERS })
   })
 
-  it('a secret is the same, or the proof says what the target could not keep', async () => {
+  it('a secret is unchanged, or verification reports the fields that the target could not preserve', async () => {
     const { ran, before, after } = await moved(SECRET, NUMBERS)
     if (target.embedded || version === 2) {
       expect(ran.status, ran.output).toBe(0)

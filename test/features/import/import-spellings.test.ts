@@ -1,6 +1,6 @@
 /**
- * Names of environment variables are in capitals, ids in Airflow need not be. `plenum import` must spell ids as the
- * DAGs beside the source ask for them, find the same ones when it is run again, and lose none by the clean-up.
+ * Environment variable names are upper case, but Airflow ids need not be. `plenum import` must spell each id as the
+ * DAGs next to the source do, find the same ids when run again, and lose none in the clean-up.
  */
 import { spawnSync } from 'node:child_process'
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -29,7 +29,7 @@ interface Document {
   readonly outcome: { readonly application: { readonly done: readonly unknown[] }; readonly proof: readonly unknown[] }
 }
 
-/** Runs an import with `--json`. Fails unless the command ends with 0. */
+/** Runs an import with `--json`. Fails unless the command exits with status 0. */
 async function imported(...args: readonly string[]): Promise<Document> {
   const { status, stdout, stderr } = await runPlenum(['import', ...args, '--port', '0', '--yes', '--json'], {
     cwd: work,
@@ -44,7 +44,7 @@ const ids = ({ entries }: Document): string[] => entries.map(({ id }) => id)
 it.each([
   ['beside the source', 'dags'],
   ['in the Airflow home', 'home/airflow/dags'],
-])('finds the DAGs %s, and brings each spelling that they use', async (_, folder) => {
+])('finds the DAGs %s, and imports each spelling that they use', async (_, folder) => {
   put(`${folder}/a.py`, 'Variable.get("TIDE_TABLE")')
   put(`${folder}/b.sql`, "select '{{ var.value.tide_table }}'")
   const first = await imported('env-file', '.env')
@@ -64,21 +64,21 @@ it.each([
   expect(readFileSync(join(work, '.env'), 'utf8')).toBe('')
 })
 
-it('follows --spelling where no DAG shows the case', async () => {
+it('uses --spelling for ids that no DAG refers to', async () => {
   expect(ids(await imported('folder', '.', '--spelling', 'upper'))).toEqual(['PILOT_DB', 'TIDE_TABLE'])
 })
 
-it('adds what DAGs need to a hub that has the id in lower case already', async () => {
+it("adds the DAGs' spelling to a hub that already has the id in lower case", async () => {
   expect(ids(await imported('env-file', '.env'))).toEqual(['pilot_db', 'tide_table'])
   put('code/harbour/a.py', 'Variable.get("TIDE_TABLE")')
   expect(ids(await imported('env-file', '.env', '--dags', 'code'))).toEqual(['pilot_db', 'tide_table', 'TIDE_TABLE'])
   expect(readFileSync(join(work, 'plenum.yaml'), 'utf8')).toMatch(/ {2}harbour:\n {4}variables:\n {6}TIDE_TABLE:/)
 })
 
-/** Root can read every folder, so that root runs the command as this user. */
+/** The user ID to run the command as when the tests run as root, because root can read every folder. */
 const UNPRIVILEGED = 65_534
 
-it('goes on without DAGs that nobody named and that it may not read', () => {
+it('skips an unreadable DAG folder unless it was specified explicitly', () => {
   put('dags/a.py', 'Variable.get("TIDE_TABLE")')
   chmodSync(join(work, 'dags'), 0)
   const isRoot = process.getuid?.() === 0

@@ -1,7 +1,7 @@
 /**
- * `plenum import vault --with-versions` from one server to another: every version must arrive once, oldest first, with
- * the metadata that others keep beside it. The same must hold when the command is killed after any of its writes and
- * run again.
+ * Tests `plenum import vault --with-versions` from one server to another. Every version must be imported once, oldest
+ * first, along with the entry's custom metadata. This must also hold when the command is killed after any of its writes
+ * and run again.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -52,7 +52,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-/** What to call for a mount, with the number of writes to `rotated` that it has had. */
+/** A callback for each mount, called with the number of writes to `rotated` so far. */
 const watch = new Map<string, (writes: number) => void>()
 const writes = new Map<string, number>()
 
@@ -64,7 +64,7 @@ function countWrites({ method, url }: { readonly method: string; readonly url: s
   watch.get(mount)?.(count)
 }
 
-/** A hub whose secrets lie in a mount of their own. */
+/** Creates a hub that stores its secrets in a dedicated mount, and returns its folder. */
 function hubFor(mount: string): string {
   const folder = join(work, mount)
   mkdirSync(folder)
@@ -80,7 +80,7 @@ interface Ran {
   readonly errors: string
 }
 
-/** `killAt`: the number of the write to `rotated` after which the process is killed. */
+/** Runs the import. If `killAt` is set, kills the process after that many writes to `rotated`. */
 async function importVersions(mount: string, killAt?: number): Promise<Ran> {
   const source = ['vault', '--from-address', old.address, '--from-token-file', tokenFile, '--with-versions']
   const args = ['import', ...source, '--project', 'trading', '--yes', '--hub', join(work, mount)]
@@ -93,7 +93,7 @@ async function importVersions(mount: string, killAt?: number): Promise<Ran> {
   return { status, errors: stdout + stderr }
 }
 
-/** The value of each version that has arrived, and the custom metadata. */
+/** Returns the value of each imported version, and the custom metadata. */
 async function arrived(mount: string): Promise<object> {
   const path = 'airflow/variables/rotated'
   const metadata = await readMetadata(fresh.client, mount, path)
@@ -118,11 +118,14 @@ const WHOLE = (hub: string): object => ({
   },
 })
 
-/** In this order: max_versions, metadata, two older versions, the marks, the value, its marks. */
+/**
+ * The number of writes in a complete import. In order: max_versions, metadata, two older versions, the marks, the value
+ * and its marks.
+ */
 const WRITES = 7
 
 describe('plenum import vault --with-versions', () => {
-  it('brings every version that is not deleted, oldest first, and nothing the second time', async () => {
+  it('imports every version that is not deleted, oldest first, and nothing on a second run', async () => {
     hubFor('m0')
     const ran = await importVersions('m0')
     expect(ran.status, ran.errors).toBe(0)
@@ -135,7 +138,7 @@ describe('plenum import vault --with-versions', () => {
     expect(await arrived('m0')).toEqual(WHOLE('m0'))
   })
 
-  it('killed after any of its writes and run again, writes no version twice and misses none', async () => {
+  it('neither duplicates nor misses a version when killed after any write and run again', async () => {
     for (let killAt = 1; killAt <= WRITES; killAt += 1) {
       const mount = `m${killAt}`
       hubFor(mount)

@@ -1,6 +1,6 @@
 /**
- * `plenum import` as a person uses it, on a copy of examples/before-plenum: everything comes in by one call, is proved,
- * cleaned up and put back, and a second run writes nothing.
+ * Tests `plenum import` end to end on a copy of examples/before-plenum. One command imports and verifies everything,
+ * the sources are cleaned up and restored, and a second run writes nothing.
  */
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -18,11 +18,11 @@ afterAll(() => rmSync(work, { recursive: true, force: true }))
 beforeAll(() => {
   mkdirSync(home)
   cpSync(join(root, 'examples/before-plenum'), hub, { recursive: true })
-  // Without a secrets backend, of which the clean-up has to warn.
+  // Remove the secrets backend, so that the clean-up must warn that it is missing.
   writeFileSync(join(hub, 'docker-compose.yml'), file('docker-compose.yml').replaceAll(/.*AIRFLOW__SECRETS__.*\n/g, ''))
 })
 
-/** Every value of the example that is secret. */
+/** All secret values in the example. */
 const SECRETS = [
   'broker-example-31c4',
   'warehouse-example-77e0',
@@ -48,7 +48,7 @@ const file = (name: string): string => readFileSync(join(hub, name), 'utf8')
 const folder = ['import', 'folder', '.', '--dags', 'dags', '--port', '0'] as const
 
 describe('a hub before Plenum', () => {
-  it('is shown first, and nothing is written', async () => {
+  it('is previewed by a dry run, which writes nothing', async () => {
     const ran = await plenum(...folder, '--dry-run')
     expect(ran.status, ran.stderr).toBe(0)
     expect(ran.stderr).toContain('nothing was changed')
@@ -56,13 +56,13 @@ describe('a hub before Plenum', () => {
     expect(readdirSync(hub)).not.toContain('plenum.yaml')
   })
 
-  it('is not changed without a question; where nobody can answer, the message says to pass --yes', async () => {
+  it('is not changed without confirmation, and the error suggests --yes outside a terminal', async () => {
     const ran = await plenum(...folder)
     expect(ran.status).toBe(2)
     expect(ran.stderr).toContain('pass --yes')
   })
 
-  it('comes in by one call, and every object is proved', async () => {
+  it('is imported by one command, and every entry is verified', async () => {
     const ran = await plenum(...folder, '--yes')
     expect(ran.status, `${ran.stderr}${ran.stdout}`).toBe(0)
     expect(ran.stderr).toMatch(/(\d+) of \1 entries read back from Vault/)
@@ -83,7 +83,7 @@ describe('a hub before Plenum', () => {
       expect(declared).toMatch(new RegExp(`^  ${project}:`, 'm'))
   })
 
-  it('changes nothing when it is run again', async () => {
+  it('is not changed by a second import', async () => {
     const before = file('plenum.yaml')
     const ran = await plenum(...folder, '--yes', '--json')
     expect(ran.status, ran.stderr).toBe(0)
@@ -93,7 +93,7 @@ describe('a hub before Plenum', () => {
     expect(file('plenum.yaml')).toBe(before)
   })
 
-  it('can be checked at any time, and a changed source is noticed', async () => {
+  it('can be checked at any time, and a changed source is detected', async () => {
     expect((await plenum(...folder, '--check')).status).toBe(0)
     const env = file('.env')
     writeFileSync(join(hub, '.env'), env.replace('mft-example-55b0c1', 'mft-example-changed'))
@@ -113,7 +113,7 @@ describe('a hub before Plenum', () => {
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
   })
 
-  it('is cleaned up, and put back to the byte', async () => {
+  it('is cleaned up, and restored byte for byte', async () => {
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND=${BACKEND}\n`)
     expect((await plenum(...folder, '--finish', '--yes')).stdout).toContain('backend_kwargs do not point to this entry')
     const kwargs = '{"connections_path":"airflow/connections","variables_path":"airflow/variables"}'
@@ -125,7 +125,7 @@ describe('a hub before Plenum', () => {
 
     const ran = await plenum(...folder, '--finish', '--yes')
     expect(ran.stderr).toMatch(/cleaned up: .*\n.*`plenum import undo \S+ --folder \.`/)
-    // The order gateway reads its keys from the environment, as before.
+    // The order gateway still reads its keys from the environment, so they are not removed.
     const ofGateway = ['exk-example-9f3a77d21c', 'correct horse # example', 'gws-example-0c44a1be93']
     for (const secret of SECRETS)
       expect((file('.env') + file('docker-compose.yml')).includes(secret), secret).toBe(ofGateway.includes(secret))
@@ -136,7 +136,7 @@ describe('a hub before Plenum', () => {
     for (const secret of SECRETS) expect(file('.env') + file('docker-compose.yml')).not.toContain(secret)
     expect(file('docker-compose.yml')).toContain('- GATEWAY_PORT=7070')
     expect((await plenum(...folder, '--undo', '--yes')).status).toBe(0)
-    // Files that are not edited are named.
+    // Files that the clean-up does not edit are listed as manual steps.
     expect(ran.stderr).toMatch(/manual step: connections\.json/)
     expect(file('.env')).toContain('LOG_LEVEL=INFO')
     const left = await plenum('import', 'airflow-db', '--airflow-home', 'airflow', '--port', '0', '--dry-run', '--json')

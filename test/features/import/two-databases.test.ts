@@ -1,6 +1,6 @@
 /**
- * Two Airflow databases with one row in common are both imported into one hub and cleaned up. `--undo` must give each
- * database its own rows, and none of the other's. This happens, because Airflow's default connections have the same ids
+ * Two Airflow databases that have one row in common are imported into one hub and cleaned up. `--undo` must restore
+ * only each database's own rows. Common rows occur in practice, because Airflow's default connections have the same ids
  * everywhere.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -40,7 +40,7 @@ function importWith(...args: string[]): Promise<Ran> {
   })
 }
 
-it('each gets back its own rows', async () => {
+it('restores only its own rows to each database', async () => {
   const row = insert('sqlite', 'variable', [variable(1, { val: 'planted-value' })])
   const one = await wasmPlace.make(createTables('sqlite', '3.3') + row)
   const two = await wasmPlace.make(createTables('sqlite', '3.3') + row)
@@ -64,7 +64,7 @@ it('each gets back its own rows', async () => {
   const labels = [two, one].map((dsn) => `SQLite file ${dsn.replace('sqlite:///', '')}`)
   expect(records.map(({ database }) => database)).toEqual(labels)
 
-  // The newest record is that of the second database.
+  // The newest undo record belongs to the second database.
   const wrong = await importWith('undo', records[0]?.id ?? '', '--dsn', one, '--yes')
   expect([wrong.status, wrong.stderr]).toEqual([1, expect.stringContaining('finish-other-database')])
   expect(wrong.stderr).toContain(`from ${labels[0]}, not from ${labels[1]}`)
@@ -75,7 +75,7 @@ it('each gets back its own rows', async () => {
   const none = await plenum(one, '--undo', '--yes')
   expect([none.status, none.stderr]).toEqual([1, expect.stringContaining('finish-other-database')])
 
-  // The second database has moved to another file since.
+  // Simulate that the second database has since moved to another file.
   const moved = await wasmPlace.make(createTables('sqlite', '3.3'))
   expect((await plenum(moved, '--undo', '--yes')).stderr).toContain('--restored')
   await well(importWith('undo', '--dsn', moved, '--restored', '--yes'))

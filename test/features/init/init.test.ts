@@ -18,12 +18,12 @@ function folderWith(files: Readonly<Record<string, string>> = {}, name = 'shop')
 }
 
 const read = ({ hub }: Place, file = 'plenum.yaml'): string => readFileSync(join(hub, file), 'utf8')
-/** An Airflow on the tester's PATH must not count. */
+/** Runs `plenum init` with a restricted PATH, so that an Airflow installed on the test machine is not detected. */
 const init = (place: Place, ...args: string[]) =>
   plenum(place, ['init', ...args], { env: { PATH: join(place.hub, 'bin') } })
 
 describe('plenum init', () => {
-  it('writes a hub that takes a connection without `up`, keeps its comments, and comes up', async () => {
+  it('creates a hub that accepts a connection before `up`, keeps its comments, and starts', async () => {
     const place = folderWith({ '.gitignore': '*.pyc' }, 'My Project (2)')
     const { status, stderr } = await init(place)
     expect(status).toBe(0)
@@ -53,11 +53,11 @@ describe('plenum init', () => {
     expect(read(place)).toBe(after)
   })
 
-  it('takes versions from the installed Airflow before those of the files, and says which', async () => {
+  it("prefers the installed Airflow's versions to those in the project's files, and shows the source", async () => {
     const place = folderWith({
       'requirements.txt': 'apache-airflow==2.9.3\napache-airflow-providers-hashicorp==4.5.0\n',
       'bin/airflow': '#!/usr/bin/env python\n',
-      // It is inside the project, so it must not be asked.
+      // This interpreter is inside the project, so `init` must not run it.
       'bin/python': `#!/bin/sh\necho '{"airflow": "3.0.1", "provider": null}'\n`,
       'lib/python3.12/site-packages/apache_airflow-2.11.2rc1.dist-info/METADATA': '',
     })
@@ -71,7 +71,7 @@ describe('plenum init', () => {
     expect(read(place)).not.toContain('assumed')
   })
 
-  it('points to adopt in an existing project, and needs --yes there', async () => {
+  it('suggests adopt in an existing project, and requires --yes to continue', async () => {
     const place = folderWith({ '.env': 'AIRFLOW_CONN_DB=postgres://u:planted@h/d\n' })
     expectRefusal(await init(place), { message: /plenum adopt[^]*--yes/, status: 2 })
     expect(readdirSync(place.hub)).toEqual(['.env'])
@@ -86,7 +86,7 @@ describe('plenum init', () => {
     expect(await preview()).toBe('')
   })
 
-  it('says that it is inside another hub', async () => {
+  it('reports when the folder is inside another hub', async () => {
     const outer = newPlace()
     expectRefusal(await init(outer, '--hub', 'inner'), { message: /inside the hub defined by plenum.yaml/, status: 2 })
     expect(existsSync(join(outer.hub, 'inner'))).toBe(false)
@@ -99,7 +99,7 @@ describe('plenum init', () => {
     ['--project', 'a/b'],
     ['--hub', 'notes.txt'],
     ['--hub', 'notes.txt/below'],
-  ])('refuses %s %s and writes nothing', async (...args) => {
+  ])('rejects %s %s and writes nothing', async (...args) => {
     const place = folderWith({ 'notes.txt': '' })
     expectRefusal(await init(place, ...args), { message: /^plenum: /, status: 2 })
     expect(readdirSync(place.hub)).toEqual(['notes.txt'])
@@ -110,7 +110,7 @@ describe('declaring an environment', () => {
   const declare = (place: Place, environments: string): void =>
     writeFileSync(join(place.hub, 'plenum.yaml'), read(place).replace(/^environments:.*(?:\n .*)*/m, environments))
 
-  it('keeps a dev that was in use, and advises promote for the new one', async () => {
+  it('keeps a dev environment that was in use, and suggests promote for the new environment', async () => {
     const place = folderWith()
     await init(place)
     await plenum(place, ['add', 'variable', 'region', '--yes'], { input: 'eu' })
@@ -128,7 +128,7 @@ describe('declaring an environment', () => {
     expect([advised, promoted.status, verified.status]).toEqual(['promote --from dev --to staging', 0, 0])
   })
 
-  it('gives no dev to a hub that never had one', async () => {
+  it('does not add a dev environment to a hub that never had one', async () => {
     const place = newPlace()
     declare(place, 'environments: { prod: { vault: embedded } }')
     expect((await plenum(place, ['import', 'env-file', '.env', '-e', 'prod', '--yes', '--port', '0'])).status).toBe(0)
@@ -140,7 +140,7 @@ describe('declaring an environment', () => {
   })
 })
 
-it('import --check and --finish find the project of the import, or ask for it', async () => {
+it('import --check and --finish detect the project of the import, or require --project', async () => {
   const place = folderWith({ 'a.env': 'API_TOKEN=planted-a-1234567890\n', 'b.env': 'B_TOKEN=planted-b-1234567890\n' })
   const run = (file: string, ...args: string[]) => plenum(place, ['import', 'env-file', file, '--port', '0', ...args])
   await run('a.env', '--project', 'trading', '--yes')

@@ -1,4 +1,4 @@
-/** Where the embedded store is, which folders may use it, and what happens when it is gone. */
+/** Tests the location of the embedded store, which folders may use it, and what happens when it is missing. */
 import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -28,7 +28,7 @@ async function expectValue(place: Place, ...args: string[]): Promise<void> {
   })
 }
 
-/** A hub with the store `mine`, and a variable that only the store has. */
+/** Creates a hub with the store `mine` and a variable whose value exists only in that store. */
 async function namedHub(): Promise<Place> {
   const place = newPlace()
   addKey(place)
@@ -36,7 +36,7 @@ async function namedHub(): Promise<Place> {
   return place
 }
 
-/** Another folder of the same user, with the same files. */
+/** Copies the hub's files to another folder of the same user. */
 function cloneOf(place: Place): Place {
   const hub = fs.mkdtempSync(join(dirname(place.hub), 'clone-'))
   for (const file of ['plenum.yaml', '.env']) fs.copyFileSync(join(place.hub, file), join(hub, file))
@@ -62,7 +62,7 @@ describe('a named store', () => {
     expect(fs.existsSync(storeOf(place))).toBe(false)
   })
 
-  it('survives git clean, also while its server runs, and only its own folder reaches it', async () => {
+  it('survives git clean, even while its server runs, and only its own folder can access it', async () => {
     const place = await namedHub()
     const git = (...args: string[]) => execFileSync('git', args, { cwd: place.hub, stdio: 'pipe' })
     git('init')
@@ -90,7 +90,7 @@ describe('a named store', () => {
     expect(fs.existsSync(join(storeOf(place), 'audit.log'))).toBe(true)
   })
 
-  it('is shared with a moved folder after consent; another machine starts empty', async () => {
+  it('is shared with a moved folder after consent, and starts empty on another machine', async () => {
     const place = await namedHub()
     const start = ['run', '--', 'true']
     await plenum(place, start)
@@ -115,7 +115,7 @@ describe('a named store', () => {
     expectRefusal(await show(moved), { message: /store-untrusted/ })
   })
 
-  it('does not inherit the consent to an earlier store of its name', async () => {
+  it('does not inherit the consent given for an earlier store with the same name', async () => {
     const first = await namedHub()
     fs.rmSync(storeOf(first), { recursive: true })
     const second = cloneOf(first)
@@ -132,7 +132,7 @@ describe('a named store', () => {
     expect(fs.readdirSync(place.home)).toEqual([])
   })
 
-  it('is named again by init after git clean deleted an untracked plenum.yaml', async () => {
+  it('is reused by init after git clean deletes an untracked plenum.yaml', async () => {
     const place = await namedHub()
     fs.rmSync(fileOf(place))
     expect((await plenum(place, ['init', '--name', 'demo'])).stderr).toContain('store: mine')
@@ -140,7 +140,7 @@ describe('a named store', () => {
   })
 })
 
-it('adding the key moves all stores with init, and removing it starts no empty one', async () => {
+it('init moves all stores after `store` is added, and removing it does not create an empty store', async () => {
   const place = newPlace()
   edit(place, 'environments:\n', 'environments:\n  staging: { vault: embedded }\n')
   await add(place, 'region', '-e', 'staging')
@@ -230,8 +230,8 @@ describe('a dry run', () => {
   })
 })
 
-describe('a store that is gone', () => {
-  it('stops a hub with `store` until a backup is restored', async () => {
+describe('a missing store', () => {
+  it('blocks a hub with `store` until a backup is restored', async () => {
     const place = await namedHub()
     const [key, identity, backups] = [await generateIdentity(), join(place.home, 'key'), join(place.home, 'backups')]
     fs.writeFileSync(identity, key, { mode: 0o600 })
@@ -251,7 +251,7 @@ describe('a store that is gone', () => {
     await expectValue(place)
   })
 
-  it('only warns in any other hub, also with -q if a value is generated again', async () => {
+  it('is only a warning in a hub without `store`, shown even with -q if a value is regenerated', async () => {
     const place = newPlace()
     edit(place, 'environments:\n', 'environments:\n  ci: { vault: embedded }\n')
     const restart = (...args: string[]) => {
@@ -267,7 +267,7 @@ describe('a store that is gone', () => {
     })
   })
 
-  it('is known from a record of format 1', async () => {
+  it('is detected from a format 1 record', async () => {
     const place = await namedHub()
     const records = join(place.home, 'config/plenum/hubs')
     const sample = join(import.meta.dirname, '../../older-hubs/known-stores-1/record.json')

@@ -1,6 +1,6 @@
 /**
- * Kills `plenum apply` with SIGKILL at random moments: every entry must be whole, the next apply must finish the work,
- * and after it nothing may be left to do. PLENUM_KILLS sets the number of kills (default 6; 200 before a release).
+ * Kills `plenum apply` with SIGKILL at random moments. Every entry must be intact, and the next apply must finish the
+ * work and leave nothing pending. PLENUM_KILLS sets the number of kills (default 6; 200 before a release).
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -41,7 +41,7 @@ const options = () => ({
 })
 const plenum = (args: readonly string[]): Promise<Ran> => runPlenum([...args, '--hub', hub], options())
 
-/** Applies in a process of its own, so that the time of one apply says when to kill the next. */
+/** Runs apply in its own process, so that the duration of a full run can be used to time the kills in later runs. */
 async function applyAlone(killAfterMs?: number): Promise<Ran> {
   const { child, ended } = startPlenum(['apply', '--yes', '--hub', hub], options())
   const timer = killAfterMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), killAfterMs)
@@ -50,7 +50,7 @@ async function applyAlone(killAfterMs?: number): Promise<Ran> {
 
 describe(`kill -9 of plenum apply, ${KILLS} times`, () => {
   it(
-    'leaves whole entries, and the next apply finishes',
+    'leaves entries intact, and the next apply finishes the work',
     async () => {
       declare(0)
       const began = Date.now()

@@ -1,6 +1,6 @@
 /**
- * Applies plenum.yaml to the embedded server or any Vault or OpenBao (see target.helper.ts): nothing is lost, nothing of
- * others is overwritten, and the second time there is nothing to do.
+ * Applies plenum.yaml to the embedded server or any Vault or OpenBao (see target.helper.ts). Nothing may be lost,
+ * changes made outside Plenum must not be overwritten, and a second apply must have nothing to do.
  */
 import { randomBytes } from 'node:crypto'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
@@ -72,7 +72,7 @@ afterEach(async () => {
   await target.request('DELETE', `sys/mounts/${name}`)
 })
 
-/** Loads a hub with these projects. Its name is its mount's name, too, and nobody else uses it. */
+/** Loads a hub with the given projects. The hub's name is unique and is also the name of its mount. */
 function declare(projects: string): Declared {
   const text = `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${name} }\nprojects:\n${projects}`
   const env = { get: (one: string) => ENV[one] }
@@ -173,7 +173,7 @@ describe('apply', () => {
     expect((await carryOut(again, hub)).results).toEqual([])
   })
 
-  it('CI can apply everyday changes with no more than its own policy', async () => {
+  it('lets CI apply everyday changes with only its own policy', async () => {
     await bringAbout(declare(PROJECTS))
     const role = `plenum-${name}-ci`
     const { secretId } = await generateSecretId(target.client, 'approle', role)
@@ -195,7 +195,7 @@ describe('apply', () => {
     }
   })
 
-  it('leaves alone what others changed or made, until overwriting is asked for', async () => {
+  it('leaves entries that were changed or created outside Plenum alone, unless told to overwrite', async () => {
     await bringAbout(declare(variables(3, 'one')))
     await write(V0, 'theirs', 1)
     await write('airflow/variables/by_hand', 'theirs', 0)
@@ -240,7 +240,7 @@ describe('apply', () => {
     expect(await stored('airflow/variables/v1')).toEqual({ value: 'theirs' })
   })
 
-  it('deletes what is no longer declared so that it can come back', async () => {
+  it('deletes undeclared entries so that they can be restored', async () => {
     await bringAbout(declare(`${variables(2, 'one')}  gone:\n    secrets: { s: { key: { env: KEY } } }\n`))
     const next = declare(variables(1, 'one'))
     const plan = await planFor(next)
@@ -263,7 +263,7 @@ describe('apply', () => {
     expect(isEmptyPlan(await planFor(back))).toBe(true)
   })
 
-  it('completes an apply that ended after writing a value and before marking it as managed', async () => {
+  it('completes an apply that stopped after writing a value and before marking it as managed', async () => {
     await bringAbout(declare(variables(2, 'one')))
     const next = declare(variables(3, 'two'))
     await write(V0, 'two', 1)
@@ -282,7 +282,7 @@ describe('apply', () => {
     expect(isEmptyPlan(await planFor(next))).toBe(true)
   })
 
-  it('keeps what others put into custom_metadata', async () => {
+  it('preserves custom_metadata that others added', async () => {
     await bringAbout(declare(variables(1, 'one')))
     const { customMetadata = {} } = (await readMetadata(target.client, name, V0)) ?? {}
     await writeCustomMetadata(target.client, name, V0, { ...customMetadata, 'rotated-by': 'somebody' })
@@ -290,7 +290,7 @@ describe('apply', () => {
     expect(await readMetadata(target.client, name, V0)).toMatchObject({ customMetadata: { 'rotated-by': 'somebody' } })
   })
 
-  it('brings roles and policies back to what is declared', async () => {
+  it('resets roles and policies to their declared state', async () => {
     const hub = declare(variables(1, 'one'))
     await bringAbout(hub)
     const role = `plenum-${name}-airflow`
@@ -305,7 +305,7 @@ describe('apply', () => {
     expect(isEmptyPlan(await planFor(hub))).toBe(true)
   })
 
-  it('does nothing below a mount of another type', async () => {
+  it('writes nothing under a mount of another type', async () => {
     await enableSecretsEngine(target.client, name, { type: 'kv', options: { version: '1' } })
     const hub = declare(variables(1, 'one'))
     const plan = await planFor(hub)
@@ -314,8 +314,8 @@ describe('apply', () => {
     expect(results.map(({ kind }) => kind)).not.toContain('variable')
   })
 
-  // A long timeout: OpenBao in dev mode stores about 100 writes a second on a busy machine.
-  it('goes on after an interruption: 2,000 entries, stopped halfway, then finished', async () => {
+  // Needs a long timeout, because OpenBao in dev mode handles about 100 writes a second on a busy machine.
+  it('resumes an apply of 2,000 entries that was interrupted halfway', async () => {
     const hub = declare(variables(2000, 'one'))
     const stop = new AbortController()
     const { results } = await carryOut(await planFor(hub), hub, {

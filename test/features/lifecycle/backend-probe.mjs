@@ -1,4 +1,5 @@
-// Reads variables with the settings of Airflow's VaultBackend: those named in its arguments, or else one per line of stdin.
+// Reads variables using the settings of Airflow's VaultBackend. The names come from the arguments or, if there are
+// none, from stdin, one per line.
 import { execSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'

@@ -1,6 +1,6 @@
 /**
- * The embedded server also listens for containers. Here 127.0.0.2 stands for the address of Docker's bridge, and this
- * process for a container that knows the machine by its name there.
+ * Tests the embedded server's listener for containers. 127.0.0.2 stands in for the address of Docker's bridge, and the
+ * test process acts as a container that connects to host.docker.internal.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
@@ -35,7 +35,7 @@ interface Asked {
   readonly body?: object
 }
 
-/** Asks as a container does: by the name in the certificate, at the address that `host-gateway` means there. */
+/** Sends a request as a container would: to the `host-gateway` address, using the host name in the certificate. */
 function ask(path: string, { ca, token, body }: Asked): Promise<Record<string, unknown>> {
   return new Promise((resolve, reject) => {
     const sent = request(
@@ -59,7 +59,7 @@ function ask(path: string, { ca, token, body }: Asked): Promise<Record<string, u
   })
 }
 
-it('a container gets its secrets with the settings that are made for it', async () => {
+it('a container reads its secrets with the generated settings', async () => {
   expect(said).toContain(`containers can reach it at https://host.docker.internal:${port}`)
   const { stdout } = await plenum(place, ['airflow', 'config', 'compose', '-q'])
   const service = parse(stdout) as { readonly environment: Record<string, string>; readonly extra_hosts: unknown }
@@ -80,13 +80,13 @@ it('a container gets its secrets with the settings that are made for it', async 
   expect(answer).toMatchObject({ data: { data: { value: 'AAPL,MSFT' } } })
 })
 
-it('the services of projects get the authority too, and without it no connection is trusted', async () => {
+it('project services also get the CA certificate, and TLS verification fails without it', async () => {
   const ca = readFileSync(credentials('project-trading/ca.pem'), 'utf8')
   expect(await ask('sys/seal-status', { ca })).toMatchObject({ sealed: false })
   await expect(ask('sys/seal-status', { ca: '' })).rejects.toThrow(/certificate/)
 })
 
-it('another `up` on the running server keeps what containers need', async () => {
+it('a second `up` on the running server keeps the settings for containers', async () => {
   const before = readFileSync(credentials('airflow/container_kwargs.json'), 'utf8')
   const { status, stderr } = await plenum(place, ['up', '--detach'])
   expect(status, stderr).toBe(0)

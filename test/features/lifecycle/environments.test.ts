@@ -1,6 +1,6 @@
 /**
- * Embedded environments of one hub: each has its own server and store. Older versions of Plenum had one store for all
- * of them: `test/older-hubs/one-store` is a hub of such a version, with `dev` and `staging` in it.
+ * Tests the embedded environments of one hub, each of which has its own server and store. Older versions of Plenum used
+ * one store for all environments. `test/older-hubs/one-store` is a hub from such a version, with `dev` and `staging`.
  */
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -70,7 +70,10 @@ async function ask(address: string, path: string, body?: object, token = ''): Pr
   return { status: answer.status, json: (await answer.json()) as Answer['json'] }
 }
 
-/** Reads a path at an address with the credentials in a folder. Returns the status when the login is refused. */
+/**
+ * Reads a path from the server at `address`, using the credentials in `folder`. Returns the HTTP status if the login
+ * fails.
+ */
 async function readAs(folder: string, address: string, path: string): Promise<unknown> {
   const [role_id, secret_id] = [textOf(folder, 'role_id'), textOf(folder, 'secret_id')]
   const login = await ask(address, 'auth/approle/login', { role_id, secret_id })
@@ -81,7 +84,7 @@ async function readAs(folder: string, address: string, path: string): Promise<un
 const airflowOf = ({ run: folder }: Place, environment: string): string =>
   join(folder, 'credentials', environment, 'airflow')
 
-/** Reads the key as Airflow of this environment does, at the address in its settings. */
+/** Reads the key as the environment's Airflow would, from the address in its backend settings. */
 async function keyOf(place: Place, environment: string): Promise<unknown> {
   const folder = airflowOf(place, environment)
   const { url } = JSON.parse(textOf(folder, 'backend_kwargs.json'))
@@ -90,7 +93,7 @@ async function keyOf(place: Place, environment: string): Promise<unknown> {
 }
 
 describe('two embedded environments', () => {
-  it('keep their own secrets and credentials, and can be stopped one by one', async () => {
+  it('have separate secrets and credentials, and can be stopped individually', async () => {
     const place = makeHub(['dev', 'staging'])
     await up(place, 'dev')
     expect(await run(place, 'staging', 'apply', '--yes')).toContain('created')
@@ -107,7 +110,7 @@ describe('two embedded environments', () => {
     expect((await plenum(place, ['down', '-e', 'prod'])).stderr).toContain('environment "prod" not found')
   })
 
-  it('keep their stores when `dev` is declared before the one that there was', async () => {
+  it('keep their stores when `dev` is added before the existing environment', async () => {
     const place = makeHub(['local'])
     await up(place, 'local')
     expect((await plenum(place, ['down'])).stderr).toMatch(/^stopped .* \.plenum\/vault$/m)
@@ -119,7 +122,7 @@ describe('two embedded environments', () => {
   })
 })
 
-it('`up` listens at the address that Airflow was given, and says so when it cannot', async () => {
+it('`up` listens on the address that Airflow was given, and reports when it cannot', async () => {
   const place = makeHub(['dev'])
   await up(place, 'dev')
   const { address } = serverOf(place, 'dev')
@@ -135,7 +138,7 @@ it('`up` listens at the address that Airflow was given, and says so when it cann
   expect(textOf(airflowOf(place, 'dev'), 'backend_kwargs.json')).toContain(`"${address}"`)
 })
 
-describe('a hub whose environments had one store', () => {
+describe('a hub whose environments shared one store', () => {
   const HISTORY = {
     current_version: 3,
     created_time: '2026-12-18T04:08:17.430Z',
@@ -151,11 +154,11 @@ describe('a hub whose environments had one store', () => {
     return readAs(operator, address, `metadata/${BY_HAND}`)
   }
 
-  it('gives each a copy with every version, also while the first runs; only its own credentials work', async () => {
+  it('gives each environment a full copy, even while another runs, and only its own credentials work', async () => {
     const place = makeOlderHub()
     const held = textOf(airflowOf(place, 'staging'), 'secret_id')
     await up(place, 'dev')
-    // A command that only reads looks at the store that the environment is to get.
+    // A read-only command reads the old store without copying it.
     expect(await run(place, 'staging', 'plan')).toContain('value changed')
     expect(readdirSync(place.run)).not.toContain('environments')
     await up(place, 'staging')
@@ -170,7 +173,7 @@ describe('a hub whose environments had one store', () => {
     expect(await readAs(operatorOfDev, staging.address, `data/${KEY}`)).toBe(400)
   })
 
-  it('copies it once: an environment that is removed later begins empty', async () => {
+  it('copies the store only once, so an environment that is removed later starts empty', async () => {
     const place = makeOlderHub()
     await run(place, 'staging', 'apply', '--yes')
     expect(await run(place, 'staging', 'plan')).toContain('no changes')

@@ -1,7 +1,7 @@
 /**
- * Two hubs are applied to one empty Vault at the same moment. Both find neither mount nor auth method; one creates
- * them, and the other must go on with what is there. The test brings that moment about: answers about mounts wait until
- * both hubs have asked.
+ * Applies two hubs to one empty Vault at the same time. Both find that the mount and the auth method are missing. One
+ * hub creates them, and the other must continue with the existing ones. To force the race, responses that list mounts
+ * are delayed until both hubs have sent their request.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -18,7 +18,7 @@ let between: Between
 let mount = ''
 const auth = 'approle'
 
-/** How often both ask before they write: once for the plan, and once right before the creation. */
+/** How many times each hub lists the mounts before it writes: once for the plan, and once just before creating them. */
 const MEETINGS = 2
 const met = new Map<string, number>()
 const waiting = new Map<string, () => void>()
@@ -66,7 +66,7 @@ it('both hubs are applied completely', async ({ skip }) => {
   if ((await readAuthMounts(target.client)).has(`${auth}/`)) skip('this Vault is not empty: it has an AppRole method')
   const runs = await Promise.all(['trading', 'research'].map(applyHub))
   for (const { status, output } of runs) expect(status, output).toBe(0)
-  // Both hubs must have tried to create each: otherwise nothing was proved.
+  // Both hubs must have tried to create the mount and the auth method. Otherwise the race did not occur.
   expect(made.sort()).toEqual(
     [auth, auth].map((path) => `/v1/sys/auth/${path}`).concat([mount, mount].map((path) => `/v1/sys/mounts/${path}`)),
   )

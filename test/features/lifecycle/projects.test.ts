@@ -1,6 +1,6 @@
 /**
- * Two teams with a file each for their project: each plans, applies and verifies its own, whatever the other one lacks.
- * Runs against the embedded server or any Vault or OpenBao (see target.helper.ts).
+ * Two teams each have their own project file. Each team can plan, apply and verify its project, even if the other
+ * team's values are missing. Runs against the embedded server or any Vault or OpenBao (see target.helper.ts).
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -77,7 +77,7 @@ afterAll(async () => {
 const openFor = (project: string): OpenHub => openHub(options, silent, { project })
 const addresses = ({ changes }: Plan): string[] => changes.map(({ action, address }) => `${action} ${address}`)
 
-it('a team applies its project while another one lacks a variable', async () => {
+it('a team applies its project while another team is missing a variable', async () => {
   expect(() => openHub(options, silent)).toThrow('analytics.yaml:3:14')
   expect(() => openFor('analytics')).toThrow('WAREHOUSE is not set')
 
@@ -96,7 +96,7 @@ it('a team applies its project while another one lacks a variable', async () => 
   expect((await planHub(openFor(project), { ...doing, project })).changes).toEqual([])
 })
 
-it('a project that does not exist is refused, with the names that there are', async () => {
+it('an unknown project is rejected, and the hint lists the existing projects', async () => {
   const wrong = { code: 'project-unknown', hint: expect.stringContaining('trading, analytics') }
   expect(() => openFor('tradin')).toThrow(expect.objectContaining(wrong))
   const hub = openHub(options, silent, 'unchecked')
@@ -104,7 +104,7 @@ it('a project that does not exist is refused, with the names that there are', as
   await expect(verifyOpenHub(hub, { ...doing, project: 'tradin' })).rejects.toMatchObject(wrong)
 })
 
-it('a team deletes what it no longer declares, and neither deletes nor sees what others have', async () => {
+it("a team deletes what it no longer declares, and neither deletes nor sees other teams' entries", async () => {
   vi.stubEnv('WAREHOUSE', 'planted-warehouse')
   const whole = openHub(options, silent)
   const place = await placeToBringUp(whole, doing)
@@ -131,7 +131,7 @@ it('a team deletes what it no longer declares, and neither deletes nor sees what
   expect([addresses(rest), rest.unmanaged]).toEqual([['delete variable:outdated'], ['variable:stranger']])
 })
 
-it("an import declares what it brings in the project's file, and leaves that alone when somebody edits it meanwhile", async () => {
+it("an import declares its entries in the project's file, and does not overwrite a concurrent edit", async () => {
   const own = join(folder, 'projects/trading.yaml')
   const before = readFileSync(own, 'utf8')
   const plenumYaml = readFileSync(join(folder, 'plenum.yaml'), 'utf8')

@@ -1,6 +1,6 @@
 /**
- * Plenum compares digests that a Python program makes with its own. Both must be of the same text: JSON with keys in
- * code-unit order and numbers as ECMAScript writes them. Needs a python3, without Airflow.
+ * Plenum compares its own digests with those of a Python program, so both must hash the same string: JSON with keys in
+ * code-unit order and numbers in ECMAScript format. Requires python3, but not Airflow.
  */
 import { spawnSync } from 'node:child_process'
 import { dictionary, double, integer, jsonValue, sample, string } from 'fast-check'
@@ -13,7 +13,8 @@ const seeded = (numRuns: number) => ({ numRuns, seed: Number(process.env['PLENUM
 const hasPython = spawnSync('python3', ['--version']).status === 0
 
 /**
- * The program without its last line, which would ask the backend. Instead it writes the canonical JSON of each line.
+ * The Python program with its last line, which would query the backend, replaced by a loop that prints the canonical
+ * JSON of each input line.
  */
 const CANONICALISE = `${REAL_BACKEND_PROGRAM.replace(/\nmain\(\)\n$/, '\n')}
 for line in sys.stdin.buffer:
@@ -42,7 +43,7 @@ const EDGES: readonly Json[] = [
 describe('canonical JSON in Python', () => {
   beforeEach(({ skip }) => skip(!hasPython, 'python3 is not on PATH'))
 
-  it('is the same text as here', () => {
+  it("matches Plenum's canonical JSON", () => {
     const anyText = string({ unit: 'binary' })
     const values: readonly unknown[] = [
       ...EDGES,

@@ -1,4 +1,7 @@
-/** `plenum run`, with a program that logs in as Airflow's backend does. test/airflow/quickstart.test.ts has real Airflow. */
+/**
+ * Tests `plenum run` with a program that logs in like Airflow's backend. For tests with a real Airflow, see
+ * test/airflow/quickstart.test.ts.
+ */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -15,7 +18,7 @@ const KEY = 'project_trading_key'
 const VALUE = 'planted-trading-key'
 const WAIT = { timeout: 60_000, interval: 50 }
 
-/** A hub with a port of its own, because other tests run at the same time. */
+/** Creates a hub with its own port, because other tests run in parallel. */
 async function newHub() {
   const place = newPlace()
   const port = await findStablePorts(1)
@@ -55,7 +58,7 @@ async function upDetached(place) {
 }
 
 describe('plenum run on the embedded server', () => {
-  it('applies the hub, serves it to the command alone on stdout, and stops the server', async () => {
+  it("applies and serves the hub, prints only the command's output on stdout, and stops the server", async () => {
     const place = await newHub()
     const ran = await plenum(place, ['run', '--', ...PROBE, KEY])
     expect(ran).toMatchObject({ status: 0, stdout: `${VALUE}\n` })
@@ -63,7 +66,7 @@ describe('plenum run on the embedded server', () => {
     expectNothingLeft(place)
   })
 
-  it('gives the command no credential in its environment, and no setting of another backend', async () => {
+  it("puts no credentials and no settings of another backend in the command's environment", async () => {
     const place = await newHub()
     const env = { VAULT_TOKEN: 'hvs.mine', AIRFLOW__SECRETS__BACKEND_KWARGS: '{"url":"other"}', KEPT: 'yes' }
     const { stdout } = await plenum(place, ['run', '--', 'env'], { env })
@@ -76,7 +79,7 @@ describe('plenum run on the embedded server', () => {
       expect(stdout).not.toContain(secret)
   })
 
-  it('exits as the command does, and stops the processes that it leaves', async () => {
+  it("exits with the command's status, and stops the processes that it leaves behind", async () => {
     const place = await newHub()
     const ran = await start(place, ['sh', '-c', 'sleep 600 & echo $!; exit 7']).ended
     expect(ran.status).toBe(7)
@@ -86,7 +89,7 @@ describe('plenum run on the embedded server', () => {
     expectNothingLeft(place)
   })
 
-  it('passes a signal on, and serves the command until it has exited', async () => {
+  it('forwards a signal, and keeps serving until the command has exited', async () => {
     const place = await newHub()
     const script = `trap '"$@"; exit 3' TERM; echo ready; while :; do sleep 0.05; done`
     const started = start(place, ['sh', '-c', script, 'sh', ...PROBE, KEY])
@@ -96,7 +99,7 @@ describe('plenum run on the embedded server', () => {
     expectNothingLeft(place)
   })
 
-  it('removes the login of a killed run at the next one', async () => {
+  it('removes the login of a killed run on the next run', async () => {
     const place = await newHub()
     const killed = start(place, PROBE)
     await killed.ask(KEY)
@@ -106,7 +109,7 @@ describe('plenum run on the embedded server', () => {
     expectNothingLeft(place)
   })
 
-  it('shares one server between runs that start together and end in any order', async () => {
+  it('shares one server between runs that start together and exit in any order', async () => {
     const place = await newHub()
     const runs = [start(place, PROBE), start(place, PROBE)]
     for (const one of runs) expect(await one.ask(KEY)).toBe(VALUE)
@@ -122,7 +125,7 @@ describe('plenum run on the embedded server', () => {
     expectNothingLeft(place)
   })
 
-  it('leaves the server of `up` running', async () => {
+  it('leaves a server that was started by `up` running', async () => {
     const place = await newHub()
     await upDetached(place)
     edit(place, 'AAPL,MSFT', 'IBM')
@@ -130,7 +133,7 @@ describe('plenum run on the embedded server', () => {
     expect((await plenum(place, ['verify'])).status).toBe(0)
   })
 
-  it('takes another port if the usual one is in use, and does not remember it', async () => {
+  it('uses another port if the usual one is in use, and does not save it', async () => {
     const place = await newHub()
     const other = createServer().listen(place.port, '127.0.0.1')
     onTestFinished(() => void other.close())
@@ -139,7 +142,7 @@ describe('plenum run on the embedded server', () => {
     expect(readFileSync(join(place.run, 'port'), 'utf8')).toBe(`${place.port}\n`)
   })
 
-  it('deletes no entry that plenum.yaml lacks, as on another branch', async () => {
+  it('does not delete entries that are missing from plenum.yaml, for example on another branch', async () => {
     const place = await newHub()
     await plenum(place, ['run', '--', 'true'])
     edit(place, /^ +project_trading_key.*\n/m, '')
@@ -151,7 +154,7 @@ describe('plenum run on the embedded server', () => {
     expect((await plenum(place, ['run', '--', ...PROBE, KEY])).stdout).toBe('404\n')
   })
 
-  it('needs a team where teams are apart, and reads only its entries', async () => {
+  it("requires a team with `teams: apart`, and reads only that team's entries", async () => {
     const place = await newHub()
     edit(place, 'projects:\n', 'teams: apart\nprojects:\n  sales: { variables: { quota: "5" } }\n')
     const refused = await plenum(place, ['run', '--', 'true'])
@@ -161,7 +164,7 @@ describe('plenum run on the embedded server', () => {
 })
 
 describe('a hub with `store`', () => {
-  it('starts its server for exec and env too, also when another program has its port', async () => {
+  it('also starts its server for exec and env, even when another program is using its port', async () => {
     const place = newPlace()
     edit(
       place,
@@ -182,8 +185,8 @@ describe('a hub with `store`', () => {
   })
 })
 
-describe('the Python of the command', () => {
-  it('is told how to get the provider, before anything is started', async () => {
+describe("the command's Python", () => {
+  it('without the provider fails with install instructions before anything is started', async () => {
     const place = newPlace()
     const script = (name, text) => writeFileSync(join(place.home, name), text, { mode: 0o755 })
     script('python3', '#!/bin/sh\necho \'{"airflow": "2.10.5", "provider": null}\'\n')
@@ -198,11 +201,11 @@ describe('the Python of the command', () => {
     script('python', readFileSync(join(place.home, 'python3')))
     const env = { PATH: `${place.home}:${process.env['PATH']}` }
     const { stdout } = await plenum(place, ['run', '--', 'airflow'], { env })
-    // Provider 4.8, which plenum.yaml declares, would get this keyword.
+    // Provider 4.8, which plenum.yaml declares, would be passed this keyword argument.
     expect(Object.keys(JSON.parse(stdout))).not.toContain('use_team_secrets_path')
   })
 
-  it('has a provider that reads one folder, which is enough unless entries are shared with all teams', async () => {
+  it('may have a provider that reads only one folder, unless entries are shared with all teams', async () => {
     const place = await newHub()
     edit(place, 'projects:\n', 'teams: apart\nprojects:\n')
     const python = join(place.home, 'python')
@@ -221,15 +224,18 @@ describe('the Python of the command', () => {
     expect(JSON.parse(stdout)).toMatchObject({ auth_type: 'approle', secret_id: expect.any(String) })
   })
 
-  it('is missing', async () => {
+  it('causes exit status 127 and install instructions if Airflow is missing', async () => {
     const place = newPlace()
     const ran = await plenum(place, ['run', '--', 'airflow', 'standalone'], { env: { PATH: place.home } })
     expect(ran).toMatchObject({ status: 127, stderr: expect.stringContaining("pip install 'apache-airflow==3.3.*'") })
   })
 })
 
-describe('plenum run on another Vault', () => {
-  /** A second checkout whose `dev` is the server of the first. `token` is the operator's. */
+describe('plenum run on an external Vault', () => {
+  /**
+   * Creates a second checkout whose `dev` environment uses the first checkout's server. The returned `token` has the
+   * `operator` role.
+   */
   async function remoteHub() {
     const server = await newHub()
     await upDetached(server)
@@ -250,7 +256,7 @@ describe('plenum run on another Vault', () => {
     return { place, token: JSON.parse(login).auth.client_token }
   }
 
-  it("uses the user's login without `.env`, applies nothing, and says when there is none", async () => {
+  it("uses the user's login without `.env`, applies nothing, and reports a missing login", async () => {
     const { place, token } = await remoteHub()
     rmSync(join(place.hub, '.env'))
     edit(place, 'AAPL,MSFT', 'IBM')
@@ -262,7 +268,7 @@ describe('plenum run on another Vault', () => {
     expectNothingLeft(place)
   })
 
-  it("prefers Airflow's role, and does not fall back to the user when Vault refuses it", async () => {
+  it("prefers Airflow's role, and does not fall back to the user's login when Vault rejects the role", async () => {
     const { place, token } = await remoteHub()
     const env = { VAULT_TOKEN: token }
     expect((await plenum(place, ['up', '--yes'], { env })).status).toBe(0)

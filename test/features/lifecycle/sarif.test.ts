@@ -17,7 +17,7 @@ projects:
     variables:
 `
 
-/** Plans a hub with this one variable, or a folder without a hub. */
+/** Runs `plan` on a hub with only the given variable, or in a folder without a hub if `variable` is undefined. */
 async function plan(variable: string | undefined): Promise<{ status: number | null; stderr: string; log: unknown }> {
   const cwd = mkdtempSync(join(work, 'repository-'))
   mkdirSync(join(cwd, 'my hub'))
@@ -30,7 +30,7 @@ async function plan(variable: string | undefined): Promise<{ status: number | nu
   return { status, stderr, log: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined }
 }
 
-it('has an error with its place, hint and rule, and the command fails as it does without the option', async () => {
+it('logs an error with its location, hint and rule, and the command still fails', async () => {
   const { status, stderr, log } = await plan('project_trading_key: { env: TRADING_KEY }')
   expect(status).toBe(1)
   expect(stderr).toContain('[hub-unresolved]')
@@ -41,24 +41,24 @@ it('has an error with its place, hint and rule, and the command fails as it does
   expect(JSON.stringify(log)).toContain('set TRADING_KEY')
 })
 
-it('has warnings, also with -q', async () => {
+it('logs warnings, even with -q', async () => {
   expect((await plan(`project_trading_desk: "\${DESK}"`)).log).toMatchObject({
     runs: [{ results: [{ level: 'warning' }] }],
   })
 })
 
-it('reports a secret in clear text without its value', async () => {
+it('reports a plaintext secret without its value', async () => {
   const { log } = await plan('project_trading_password: planted-Zq81xTw4')
   expect(log).toMatchObject({ runs: [{ results: [{ level: 'error' }] }] })
   expect(JSON.stringify(log)).not.toContain('planted')
 })
 
-it('is not written without a hub, or without an answer of Vault', async () => {
+it('writes no log if there is no hub or Vault does not respond', async () => {
   expect(await plan('project_trading_symbols: AAPL')).toMatchObject({ status: 1, log: undefined })
   expect(await plan(undefined)).toMatchObject({ status: 1, log: undefined })
 })
 
-it('is empty for a healthy hub, and has what plan and verify find at its declaration', async () => {
+it('logs nothing for a healthy hub, and locates findings of plan and verify at the declaration', async () => {
   const place = newPlace()
   await plenum(place, [...UP, '--detach'])
   onTestFinished(async () => void (await plenum(place, ['down'])))

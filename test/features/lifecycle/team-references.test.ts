@@ -1,4 +1,4 @@
-/** The references in a team's own file, when a run for the whole hub has the values of all teams. */
+/** Tests the references in a team's own file during a whole-hub run, which has access to the values of all teams. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -40,7 +40,7 @@ class Quay extends TeamsHub {
     return this
   }
 
-  /** Applies the whole hub, and returns the projects that were left out. */
+  /** Applies the whole hub, and returns the projects that were skipped. */
   async leftOut(env: object = {}): Promise<string[]> {
     const { status, stdout, stderr } = await this.run('apply --yes --json', env)
     const { plan, applied } = JSON.parse(stdout)
@@ -79,13 +79,15 @@ class Quay extends TeamsHub {
     return field(await this.target.request('GET', `sys/policies/acl/plenum-${this.name}-${role}`), 'data', 'policy')
   }
 
-  /** Leaves Vault as a release without applied catalogs does. */
+  /** Deletes the applied catalogs, to simulate a Vault that was written by a release without them. */
   async asBeforeUpgrade(): Promise<void> {
     for (const team of ['barges', 'cranes'])
       await this.target.request('DELETE', `${this.name}/metadata/plenum/${this.name}/catalog/_applied/${team}`)
   }
 
-  /** Writes all that the role of barges can, to make its reference to HOIST_KEY look applied. */
+  /**
+   * Writes everything that the role of team barges may write, to make its reference to HOIST_KEY look already applied.
+   */
   async forge(): Promise<void> {
     const entries = [{ kind: 'variable', id: 'mine', fields: { value: { kind: 'env', name: 'HOIST_KEY' } } }]
     await this.put(`plenum/${this.name}/catalog/barges`, { json: JSON.stringify({ format: 1, parts: 1, entries }) })
@@ -113,13 +115,13 @@ class Quay extends TeamsHub {
 
 describe('without an allow list', () => {
   it.each([false, true])(
-    'only the newcomer fails, whatever it forges (first run after an upgrade: %s)',
+    'only the team with the new reference fails, whatever it forges (first run after upgrade: %s)',
     async (isFirst) => {
       const quay = await new Quay().applied()
       if (isFirst) await quay.asBeforeUpgrade()
       await quay.forge()
       quay.variables('barges', 'mine: { env: HOIST_KEY }')
-      // The second run shows that a refusal does not record the reference as applied.
+      // The second run shows that a rejected reference is not recorded as applied.
       for (const HOIST_KEY of ['changed', 'changed again']) {
         expect(await quay.leftOut({ ...(await quay.as('ci')), HOIST_KEY })).toEqual(['barges'])
         expect([await quay.value('cranes/hoist'), await quay.value('barges/mine')]).toEqual([HOIST_KEY, 'a guess'])
@@ -127,7 +129,7 @@ describe('without an allow list', () => {
     },
   )
 
-  it('two teams keep a variable that both used, also when its value changes with the upgrade', async () => {
+  it('two teams keep a variable that both already used, even if its value changes with the upgrade', async () => {
     const quay = new Quay('b: { env: REGION }', 'c: { env: REGION }')
     await quay.declare({ projects: UNLISTED.replaceAll(' }', ', allow: { env: [REGION] } }') }).applied()
     await quay.declare({ projects: UNLISTED }).asBeforeUpgrade()
@@ -138,14 +140,14 @@ describe('without an allow list', () => {
     }
   })
 
-  it('a reference that was applied with --project is older than a new one', async () => {
+  it('a reference that was applied with --project takes precedence over a new one', async () => {
     const quay = await new Quay().applied()
     await quay.variables('barges', 'mine: { env: BARGE_KEY }').applied('apply --yes --project barges')
     quay.variables('cranes', `${HOIST}, taken: { env: BARGE_KEY }`)
     expect(await quay.leftOut()).toEqual(['cranes'])
   })
 
-  it("the operator's commands for one project refuse it too, and the team's own pipeline uses its own value", async () => {
+  it("the operator's per-project commands reject another team's reference, but the team can use its own", async () => {
     const quay = await new Quay().applied()
     writeFileSync(
       join(quay.folder, 'barges.yaml'),
@@ -159,7 +161,7 @@ describe('without an allow list', () => {
     expect([own.status, await quay.read('connections/barges/mine')]).toMatchObject([0, { password: 'own' }])
   })
 
-  it('a promotion refuses it too', async () => {
+  it("promote also rejects another team's reference", async () => {
     const quay = await new Quay().applied()
     const file = join(quay.folder, 'plenum.yaml')
     writeFileSync(file, readFileSync(file, 'utf8').replace('environments:', '$&\n  local: { vault: embedded }'))
@@ -171,7 +173,7 @@ describe('without an allow list', () => {
     expect(await quay.value('barges/mine')).toBe(404)
   })
 
-  it("an applied file cannot become a link to another team's", async () => {
+  it("an applied file cannot be replaced with a symlink to another team's file", async () => {
     const quay = new Quay('mine: { file: b.txt }', 'hoist: { file: c.txt }')
     for (const name of ['b', 'c']) writeFileSync(join(quay.folder, `${name}.txt`), name)
     await quay.applied()
@@ -180,7 +182,7 @@ describe('without an allow list', () => {
     expect([await quay.leftOut(), await quay.value('barges/mine')]).toEqual([['barges'], 'b'])
   })
 
-  it("a Vault path of another team reaches neither the team's folder nor its policy", async () => {
+  it("another team's Vault path is neither copied to the team's folder nor added to its policy", async () => {
     const copied = '{ vault: { path: company/db, field: password } }'
     const quay = await new Quay().applied()
     await quay.put('company/db', { password: 'of-cranes' })
@@ -192,7 +194,7 @@ describe('without an allow list', () => {
 })
 
 describe("one team's broken reference", () => {
-  it('leaves all of that team as it is, and the others are applied', async () => {
+  it("leaves all of that team's entries unchanged, and the other teams are applied", async () => {
     const quay = await new Quay(
       'day: monday, open: { value: x, share_with: [cranes] }, given: { generate: {} }',
     ).applied()
@@ -221,7 +223,7 @@ describe("one team's broken reference", () => {
     expect(await quay.value('cranes/given')).toBe(given)
   })
 
-  it('keeps an entry that is handed over to that team, until it can take it', async () => {
+  it('delays the transfer of an entry to that team until the team can be applied', async () => {
     const quay = await new Quay('day: monday', 'given: { generate: {} }, kept: x').applied()
     const [ci, given] = [await quay.as('ci'), await quay.value('cranes/given')]
     quay.variables('cranes', 'kept: y').variables('barges', 'given: { generate: {} }, late: { env: LATE }')
@@ -230,7 +232,7 @@ describe("one team's broken reference", () => {
     expect([status, await quay.value('barges/given')]).toEqual([0, given])
   })
 
-  it('gives its pipeline no new right, and removes one that plenum.yaml no longer allows', async () => {
+  it('grants its pipeline no new permission, and revokes one that plenum.yaml no longer allows', async () => {
     const quay = await new Quay().applied()
     await quay.put('company/db', { password: 'x' })
     await quay.variables('barges', 'db: { vault: { path: company/db, field: password } }').applied()
@@ -244,12 +246,12 @@ describe("one team's broken reference", () => {
     expect(await quay.policy('ci-barges')).not.toMatch(/company\/db|cranes\/new/)
   })
 
-  it('does not keep a name from the team that may use it', async () => {
+  it('does not block the team that is allowed to use the same name', async () => {
     const quay = new Quay('mine: { env: HOIST_KEY }').declare({ projects: UNLISTED.replace(' }', ', allow: {} }') })
     expect([await quay.leftOut(), await quay.value('cranes/hoist')]).toEqual([['barges'], 'of-cranes'])
   })
 
-  it('may be malformed in a connection, of which no part is written', async () => {
+  it('causes the whole connection to be skipped if it is malformed', async () => {
     const quay = new Quay()
     writeFileSync(
       join(quay.folder, 'barges.yaml'),
@@ -258,7 +260,7 @@ describe("one team's broken reference", () => {
     expect([await quay.leftOut(), await quay.read('connections/barges/c')]).toEqual([['barges'], 404])
   })
 
-  it('lets the first `up` set up the others, and a later one the rest', async () => {
+  it('lets the first `up` set up the other teams, and a later `up` the remaining team', async () => {
     const quay = new Quay('late: { env: LATE }')
     const { status, stderr } = await quay.run('up --yes')
     expect([status, stderr]).toEqual([1, expect.stringContaining('project barges is skipped')])
@@ -266,7 +268,7 @@ describe("one team's broken reference", () => {
     expect((await quay.run('up --yes', { LATE: 'now' })).status).toBe(0)
   })
 
-  it('stops the step that separates the teams, which would cut that team off', async () => {
+  it('blocks the switch to `teams: apart`, which would cut that team off', async () => {
     const quay = await new Quay('mine: { env: BARGE_KEY }').declare({ teams: 'together' }).applied()
     const { status, stderr } = await quay
       .declare({ teams: 'apart' })
@@ -275,7 +277,7 @@ describe("one team's broken reference", () => {
     expect(await quay.value('hoist')).toBe('of-cranes')
   })
 
-  it('is also a variable that CI leaves empty', async () => {
+  it('can also be a variable that CI leaves empty', async () => {
     const quay = await new Quay('mine: { env: BARGE_KEY }').applied()
     quay.commit().git('remote add origin .')
     const { role_id, secret_id } = await quay.credentials('ci')
@@ -308,7 +310,7 @@ it('shows the plan in a dry run of ci apply', async () => {
 describe("a pull request's plan", () => {
   const PLAN = 'ci plan --base main --offline'
 
-  it('names a reference that another team stops guarding, and a new external entry', async () => {
+  it('lists a reference that another team no longer uses, and a new external entry', async () => {
     const quay = new Quay('mine: { env: HOIST_KEY }', HOIST).commit()
     quay.variables('cranes', 'claimed: { external: true }')
     expect((await quay.run(PLAN)).stdout.split('\n').slice(0, 5)).toEqual([
@@ -320,7 +322,7 @@ describe("a pull request's plan", () => {
     ])
   })
 
-  it('names new and changed references, moves and sharing', async () => {
+  it('lists new and changed references, moves and sharing', async () => {
     const quay = new Quay(
       'a: { env: OLD }, same: { env: REGION }',
       `${HOIST}, given: x, also: { env: REGION }`,
@@ -353,7 +355,7 @@ describe("a pull request's plan", () => {
     })
   })
 
-  it('fails for a reference that the merge would refuse, but not once the target branch has it', async () => {
+  it('fails for a reference that would be rejected after the merge, unless the target branch has it', async () => {
     const quay = new Quay().commit().variables('barges', 'a: { env: HOIST_KEY }, b: { env: PLENUM_SECRET_ID }')
     const { status, stdout } = await quay.run(PLAN)
     expect([status, stdout]).toEqual([1, expect.stringContaining('2 references would be rejected')])
@@ -364,7 +366,7 @@ describe("a pull request's plan", () => {
     ])
   })
 
-  it('sees a link that the branch has changed', async () => {
+  it('detects a symlink that the branch has changed', async () => {
     const quay = new Quay('mine: { file: keys/link }', 'hoist: { file: keys/c }')
     const link = join(quay.folder, 'keys/link')
     mkdirSync(join(quay.folder, 'keys'))

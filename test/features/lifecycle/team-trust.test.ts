@@ -1,7 +1,7 @@
 /**
- * Whatever one team writes, in its file and with its role, the hub's pipeline gives it nothing of the other team, and
- * changes nothing of theirs. Runs against the embedded server or any Vault or OpenBao. PLENUM_SEED and PLENUM_TRUST_RUNS
- * make other and longer runs.
+ * Whatever one team writes in its file or with its role, the hub's pipeline must not give it any of the other team's
+ * data or change that data. Runs against the embedded server or any Vault or OpenBao. Set PLENUM_SEED for different
+ * runs and PLENUM_TRUST_RUNS for more runs.
  */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -13,7 +13,9 @@ useTeamsTarget()
 const seed = Number(process.env['PLENUM_SEED'] ?? 1)
 const numRuns = Number(process.env['PLENUM_TRUST_RUNS'] ?? 10)
 
-it('gives a team nothing of the other, and leaves the other as it is', { timeout: 60_000 * numRuns }, async () => {
+it("gives a team none of the other team's data, and leaves the other team unchanged", {
+  timeout: 60_000 * numRuns,
+}, async () => {
   const seen = { runs: 0, applied: 0, written: 0 }
   async function holds(provider: string, sequence: readonly Merge[]): Promise<void> {
     const hub = await TwoTeams.start(provider)
@@ -35,7 +37,7 @@ it('gives a team nothing of the other, and leaves the other as it is', { timeout
   }
   const sequences = fc.array(merges, { minLength: 1, maxLength: 8, size: 'max' })
   await fc.assert(fc.asyncProperty(fc.constantFrom('4.8', '4.7'), sequences, holds), { seed, numRuns, unbiased: true })
-  // A generator whose files were all refused would show nothing.
+  // The test would prove nothing if all generated files were rejected.
   expect(seen.applied, JSON.stringify(seen)).toBeGreaterThan(seen.runs / 3)
   expect(seen.written, JSON.stringify(seen)).toBeGreaterThan(seen.runs / 2)
 })

@@ -1,4 +1,7 @@
-/** Hubs, teams and objects move without losing a value. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * Tests that hubs, teams and entries move without losing a value. Runs against the embedded server or any Vault or
+ * OpenBao.
+ */
 import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { VaultClient } from '../../../src/vault/index.ts'
@@ -14,7 +17,7 @@ const start = (teams: string, projects = PROJECTS) => new TeamsHub().declare({ t
 const INTERRUPTS = { code: 'teams-interruption' }
 
 describe('a hub', () => {
-  it('moves over and back with its generated values, references, external entries and history', async () => {
+  it('moves to team folders and back with its generated values, references, external entries and history', async () => {
     const hub = await start('together')
     await hub.write('variables/outside', { value: 'theirs' })
     const more =
@@ -46,7 +49,7 @@ describe('a hub', () => {
   it.each([
     ['together', '', 'apart', 'trading/'],
     ['apart', 'trading/', 'together', ''],
-  ])('leaves %s in one step only when told to', async (from, old, teams, now) => {
+  ])('switches from %s in one step only with --at-once', async (from, old, teams, now) => {
     const hub = await start(from)
     const broker = (await hub.read(`connections/${old}broker`)) as object
     hub.declare({ teams }).edit('host: broker', 'host: other')
@@ -56,14 +59,14 @@ describe('a hub', () => {
     expect(await hub.read(`connections/${now}broker`)).toEqual({ ...broker, host: 'other' })
   })
 
-  it('keeps the old paths and role when the new roles cannot be made', async () => {
+  it('keeps the old paths and role when the new roles cannot be created', async () => {
     const hub = await start('together')
     await hub.withToken(await hub.tokenOf('ci'), () => hub.declare({ teams: 'apart' }).apply({ atOnce: true }))
     expect(await hub.read('variables/symbols', 'airflow')).toEqual({ value: 'AAPL' })
     await hub.up({ atOnce: true })
   })
 
-  it('finishes a move that was cut off at any of its writes', async () => {
+  it('finishes a move that was interrupted at any of its writes', async () => {
     const projects =
       'trading: { connections: { logs: { conn_type: http, host: a, password: { generate: {} }, shared: true } } }'
     const { request } = VaultClient.prototype
@@ -90,7 +93,7 @@ describe('a hub', () => {
     expect(cuts).toBeGreaterThan(8)
   })
 
-  it('names what belongs to no project, and does not move over what somebody has changed', async () => {
+  it('reports entries without a project, and does not overwrite a manual change during a move', async () => {
     const hub = await start('together')
     await hub.write('variables/stray', { value: 'x' })
     const { plan } = await hub.declare({ teams: 'moving' }).apply()
@@ -101,7 +104,7 @@ describe('a hub', () => {
     expect(await hub.read('variables/symbols', 'airflow')).toEqual({ value: 'AAPL' })
   })
 
-  it('has copies in each folder for an old provider, and warns before they go', async () => {
+  it('has copies in each folder for an old provider, and warns before removing them', async () => {
     const hub = await new TeamsHub().declare({ airflow: { version: '2.11', provider: '4.7.1' } }).up()
     const asked = () =>
       JSON.parse(readFileSync(hub.file('team-analytics', 'backend_kwargs.json'), 'utf8')).variables_path
@@ -132,7 +135,7 @@ describe('a team', () => {
     expect(credentials()).toEqual(before)
   })
 
-  it('is removed only when what it shares has a new owner', async () => {
+  it('is removed only when its shared entries have a new owner', async () => {
     const hub = await start('apart')
     const logs = await hub.read('connections/trading/logs')
     hub.edit(/trading:[^]*\nanalytics:/, 'analytics:')
@@ -144,7 +147,7 @@ describe('a team', () => {
   })
 })
 
-it('sync follows its rows into the folders of teams, with their copies', async () => {
+it('sync writes its rows and their copies to the team folders', async () => {
   const { target, folder } = new TeamsHub()
   const airflow = await sqliteTables(folder)
   const hub = new SyncHub({ target })

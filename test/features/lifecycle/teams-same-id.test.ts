@@ -18,7 +18,7 @@ async function mark(hub, path, marks) {
   await hub.target.request('POST', `${hub.name}/metadata/airflow/${path}`, { body })
 }
 
-/** Trading has `payroll` in two versions, which no file declares. */
+/** Creates a hub in which team trading has an undeclared variable `payroll` with two versions. */
 async function withPayroll() {
   const hub = await apart()
   for (const value of ['old', 'new']) await hub.write('variables/trading/payroll', { value })
@@ -26,7 +26,7 @@ async function withPayroll() {
 }
 
 describe('an entry that its team has not declared', () => {
-  it('moves only on the order of the operator', async () => {
+  it('moves only when the operator passes --hand-over', async () => {
     const hub = declare(await withPayroll(), 'payroll: { external: true }')
     for (const { plan } of [await asCi(hub), await hub.apply({ overwrite: true })])
       expect(plan).toMatchObject({ changes: [], blocked: [{ hint: expect.stringContaining('--hand-over payroll') }] })
@@ -38,7 +38,7 @@ describe('an entry that its team has not declared', () => {
     await hub.up()
   })
 
-  it('stays beside a new entry with the same id, even if the values are equal', async () => {
+  it('stays separate from a new entry with the same id, even if the values are equal', async () => {
     const hub = declare(await withPayroll(), 'payroll: new')
     expect(await plenum(hub, 'apply', '--yes')).toMatchObject({
       status: 0,
@@ -57,25 +57,28 @@ describe('an entry that its team has not declared', () => {
     expect(await hub.read('variables/trading/payroll')).toEqual({ value: 'new' })
   })
 
-  it.each(['live', 'deleted'])('is not opened or replaced by sharing that id with its team, when %s', async (state) => {
-    const hub = await withPayroll()
-    if (state === 'deleted') await hub.target.request('DELETE', `${hub.name}/data/airflow/variables/trading/payroll`)
-    const before = await hub.read('variables/trading/payroll')
-    declare(hub, 'payroll: { value: new, share_with: [trading] }')
-    for (const { plan } of [await asCi(hub), await asCi(hub), await hub.apply({ overwrite: true })])
-      expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot share at') }])
-    writeFileSync(join(hub.folder, 'value'), 'newer')
-    const env = { VAULT_TOKEN: await hub.tokenOf('ci-analytics') }
-    await runPlenum(['set', 'payroll', '--from-file', 'value', '--yes'], { cwd: hub.folder, env })
-    expect(await hub.read('variables/analytics/payroll')).toEqual({ value: 'newer' })
-    hub.edit('value: new,', 'value: newer,')
-    expect(await hub.read('variables/trading/payroll?version=1', 'ci-analytics')).toBe(403)
-    expect(await hub.read('variables/trading/payroll')).toEqual(before)
-    await hub.apply({ handOver: ['payroll'], overwrite: true })
-    await hub.up()
-  })
+  it.each(['live', 'deleted'])(
+    'is not exposed or replaced when another team shares the same id with its team (%s)',
+    async (state) => {
+      const hub = await withPayroll()
+      if (state === 'deleted') await hub.target.request('DELETE', `${hub.name}/data/airflow/variables/trading/payroll`)
+      const before = await hub.read('variables/trading/payroll')
+      declare(hub, 'payroll: { value: new, share_with: [trading] }')
+      for (const { plan } of [await asCi(hub), await asCi(hub), await hub.apply({ overwrite: true })])
+        expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot share at') }])
+      writeFileSync(join(hub.folder, 'value'), 'newer')
+      const env = { VAULT_TOKEN: await hub.tokenOf('ci-analytics') }
+      await runPlenum(['set', 'payroll', '--from-file', 'value', '--yes'], { cwd: hub.folder, env })
+      expect(await hub.read('variables/analytics/payroll')).toEqual({ value: 'newer' })
+      hub.edit('value: new,', 'value: newer,')
+      expect(await hub.read('variables/trading/payroll?version=1', 'ci-analytics')).toBe(403)
+      expect(await hub.read('variables/trading/payroll')).toEqual(before)
+      await hub.apply({ handOver: ['payroll'], overwrite: true })
+      await hub.up()
+    },
+  )
 
-  it("is not opened by an import, which writes the teams' policies without comparing the shared entry", async () => {
+  it("is not exposed by an import, which writes the teams' policies without comparing the shared entry", async () => {
     const hub = declare(await withPayroll(), 'payroll: { value: new, share_with: [trading] }')
     writeFileSync(join(hub.folder, 'old.env'), 'AIRFLOW_VAR_TRADING_LIMIT=7\n')
     expect(await plenum(hub, 'import', 'env-file', 'old.env', '--yes')).toMatchObject({ status: 0 })
@@ -85,7 +88,7 @@ describe('an entry that its team has not declared', () => {
       )
   })
 
-  it('stays reachable for its team, which an entry that is shared with all then does not reach', async () => {
+  it('stays accessible to its team, and takes precedence over an entry that is shared with all teams', async () => {
     const hub = declare(await withPayroll(), 'payroll: { value: theirs, shared: true }')
     expect((await asCi(hub)).plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot share at') }])
     const env = { VAULT_TOKEN: await hub.tokenOf('ci-trading') }
@@ -112,7 +115,7 @@ describe('an entry that its team has not declared', () => {
   })
 })
 
-describe("somebody else's entry in the common folder", () => {
+describe("another user's entry in the common folder", () => {
   const THEIRS = { value: 'theirs' }
   const small = (teams) => new TeamsHub().declare({ teams, projects: 'sales:\n  variables:\n    day: monday' }).up()
   const expectLeftAlone = async (hub) => {
@@ -123,11 +126,11 @@ describe("somebody else's entry in the common folder", () => {
   it.each([
     ['apart', '{ external: true }'],
     ['together', '{ generate: {} }'],
-  ])('moves only with --hand-over, where teams were %s and it is declared as %s', async (before, value) => {
+  ])('moves only with --hand-over, if `teams` was %s and it is declared as %s', async (before, value) => {
     const hub = await small(before)
     await hub.write('variables/ml', THEIRS)
     declare(hub.declare({ teams: 'apart' }), `ml: ${value}`)
-    // The second run finds the declaration in the catalogs that the first has published.
+    // The second run finds the declaration in the catalogs that the first run published.
     for (const overwrite of [false, true]) {
       const { plan } = await hub.apply({ overwrite, atOnce: true })
       expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('may be in use elsewhere') }])
@@ -138,7 +141,7 @@ describe("somebody else's entry in the common folder", () => {
     expect(await hub.read('variables/sales/ml')).toEqual(THEIRS)
   })
 
-  it('stays beside a shared entry with an equal value', async () => {
+  it('stays separate from a shared entry with an equal value', async () => {
     const hub = await small('apart')
     await hub.write('variables/ml', THEIRS)
     await declare(hub, 'ml: { value: theirs, shared: true }').apply()
@@ -146,7 +149,7 @@ describe("somebody else's entry in the common folder", () => {
     await expectLeftAlone(hub)
   })
 
-  it("is not moved by the hub's pipeline because a team's catalog names its path", async () => {
+  it("is not moved by the hub's pipeline just because a team's catalog lists its path", async () => {
     const hub = await small('apart')
     await hub.write('variables/ml', THEIRS)
     const entries = [{ kind: 'variable', id: 'ml', path: 'airflow/variables/ml', fields: {} }]
@@ -157,11 +160,11 @@ describe("somebody else's entry in the common folder", () => {
   })
 })
 
-describe('a declaration that a team gives up', () => {
+describe('a declaration that moves to another team', () => {
   it.each([
     ['the hub has an applied catalog', false],
     ['the hub was last applied by an earlier release', true],
-  ])('takes an external entry along when %s', async (_, isOld) => {
+  ])('moves an external entry with it when %s', async (_, isOld) => {
     const hub = await withPayroll()
     await hub.edit('symbols: AAPL', 'payroll: { external: true }').up()
     if (isOld) await hub.target.request('DELETE', `${hub.name}/metadata/plenum/${hub.name}/catalog/_applied/trading`)
@@ -189,7 +192,7 @@ describe('a declaration that a team gives up', () => {
     expect(await hub.read('connections/trading/broker')).toBe(404)
   })
 
-  it("needs the operator if only the team's own marks show it", async () => {
+  it("requires the operator if only the team's own marks show the previous owner", async () => {
     const hub = await apart()
     await hub.write('variables/trading/key', { value: 'known to trading' })
     await mark(hub, 'variables/trading/key', { project: 'trading' })
@@ -200,7 +203,7 @@ describe('a declaration that a team gives up', () => {
 })
 
 describe("marks in a team's folder", () => {
-  it('do not stop the pipeline, or keep an entry of another team from being deleted', async () => {
+  it("neither stop the pipeline nor prevent the deletion of another team's entry", async () => {
     const hub = await apart()
     await hub.write('variables/analytics/region', { value: 'x' })
     await mark(hub, 'variables/analytics/region', { 'plenum-copy-of': 'airflow/variables/trading/region' })
@@ -245,7 +248,7 @@ it('an import for one team gives nothing to a team whose own file declares the i
   expect(await hub.read('variables/analytics/limit')).toEqual({ value: '7' })
 })
 
-it("a team's login is refused a rename that would leave other teams without their copy", async () => {
+it("a team's login cannot make a rename that would leave other teams without their copy", async () => {
   const hub = await apart()
   const env = { VAULT_TOKEN: await hub.tokenOf('ci-trading') }
   const ran = await runPlenum(['rename', 'prices', 'quotes', '--yes'], { cwd: hub.folder, env })
@@ -259,13 +262,16 @@ describe('a reference to a shared entry', () => {
   const asTeam = async (hub) =>
     hub.withToken(await hub.tokenOf('ci-analytics'), () => hub.apply({ project: 'analytics' }))
 
-  it.each([SHARED, 'symbols: { value: MSFT, share_with: [analytics] }'])('opens only the copy: %s', async (line) => {
-    const hub = await declare((await apart()).edit('symbols: AAPL', line), copying('first')).up()
-    expect(await hub.read('variables/trading/symbols?version=1', 'ci-analytics')).toBe(403)
-    expect((await asTeam(declare(hub, copying('second')))).applied?.done).toHaveLength(1)
-    expect(await hub.read('variables/analytics/second')).toEqual({ value: 'MSFT' })
-    expect((await hub.plan()).changes).toEqual([])
-  })
+  it.each([SHARED, 'symbols: { value: MSFT, share_with: [analytics] }'])(
+    'grants access only to the copy: %s',
+    async (line) => {
+      const hub = await declare((await apart()).edit('symbols: AAPL', line), copying('first')).up()
+      expect(await hub.read('variables/trading/symbols?version=1', 'ci-analytics')).toBe(403)
+      expect((await asTeam(declare(hub, copying('second')))).applied?.done).toHaveLength(1)
+      expect(await hub.read('variables/analytics/second')).toEqual({ value: 'MSFT' })
+      expect((await hub.plan()).changes).toEqual([])
+    },
+  )
 
   it("works with the policy of an earlier release, until the hub's pipeline narrows it", async () => {
     const hub = await declare((await apart()).edit('symbols: AAPL', SHARED), copying('first')).up()

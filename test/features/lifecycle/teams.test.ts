@@ -1,4 +1,4 @@
-/** The walls between teams, and each team's pipeline. Runs against the embedded server or any Vault or OpenBao. */
+/** Tests team isolation and each team's pipeline. Runs against the embedded server or any Vault or OpenBao. */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -9,8 +9,8 @@ import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 useTeamsTarget()
 const apart = () => new TeamsHub().declare().up()
 
-describe('the walls', () => {
-  it('give a team its own and the shared objects, and the API server only those shared with all', async () => {
+describe('team isolation', () => {
+  it('gives a team its own and shared entries, and the API server only those shared with all teams', async () => {
     const hub = await apart()
     const prices = await hub.read('connections/trading/prices', 'team-trading')
     expect(prices).toMatchObject({ host: 'prices' })
@@ -23,7 +23,7 @@ describe('the walls', () => {
     }
   })
 
-  it('show no version from before an object was shared, and none after sharing has ended', async () => {
+  it('hides versions from before an entry was shared, and all versions after sharing ends', async () => {
     const hub = await apart()
     await hub.edit('symbols: AAPL', 'symbols: { value: MSFT, share_with: [analytics] }').up()
     await hub.edit('MSFT', 'NVDA').up()
@@ -40,7 +40,7 @@ describe('the walls', () => {
     ['team-analytics', 'connections/trading/broker'],
     ['airflow-shared', 'variables/*'],
     ['ci-analytics', 'variables/trading/*'],
-  ])('fail verify when %s is allowed to read %s', async (role, path) => {
+  ])('fails verify when %s is allowed to read %s', async (role, path) => {
     const hub = await apart()
     const name = `plenum-${hub.name}-${role}`
     const rule = `path "${hub.name}/data/airflow/${path}" { capabilities = ["read"] }`
@@ -49,7 +49,7 @@ describe('the walls', () => {
     await hub.up()
   })
 
-  it('report a copy that somebody has changed, and overwrite it only on request', async () => {
+  it('reports a copy that was changed outside Plenum, and overwrites it only on request', async () => {
     const hub = await apart()
     await hub.write('variables/shared/region', { value: 'south' })
     expect(await hub.problems()).toContainEqual(
@@ -64,7 +64,7 @@ describe('the walls', () => {
     expect(await hub.read('variables/shared/region')).toEqual({ value: 'north' })
   })
 
-  it('hold for what an import brings', async () => {
+  it('also applies to imported entries', async () => {
     const hub = await apart()
     const file = join(hub.folder, 'old.env')
     writeFileSync(file, 'AIRFLOW_VAR_TRADING_LIMIT=7\n')
@@ -85,7 +85,7 @@ describe('the walls', () => {
 describe("a team's pipeline", () => {
   const project = 'trading'
 
-  it('plans, applies and verifies its project with nothing but its own role', async () => {
+  it('plans, applies and verifies its project with only its own role', async () => {
     const hub = await apart()
     const token = await hub.tokenOf('ci-trading')
     rmSync(join(hub.folder, '.plenum'), { recursive: true })
@@ -102,7 +102,7 @@ describe("a team's pipeline", () => {
     expect(await hub.read('variables/trading/symbols')).toBe(404)
   })
 
-  it('does without the files of others, until an id or a deletion concerns them', async () => {
+  it("does not need other teams' files, unless an id or a deletion affects those teams", async () => {
     const hub = new TeamsHub().declare({
       projects: '{ trading: { file: trading.yaml }, analytics: { file: analytics.yaml } }',
     })
@@ -124,13 +124,13 @@ describe("a team's pipeline", () => {
     ])
   })
 
-  it('leaves the copies of others in its folder alone', async () => {
+  it("leaves copies of other teams' entries in its folder alone", async () => {
     const hub = await apart()
     const plan = await hub.withToken(await hub.tokenOf('ci-analytics'), () => hub.plan({ project: 'analytics' }))
     expect(plan).toMatchObject({ changes: [], unmanaged: [], drifted: [] })
   })
 
-  it("cannot share anything by itself, and the hub's pipeline can", async () => {
+  it("cannot share an entry by itself, but the hub's pipeline can", async () => {
     const hub = await apart()
     hub.edit('symbols: AAPL', 'symbols: { value: AAPL, shared: true }')
     const refused = hub.withToken(await hub.tokenOf('ci-trading'), () => hub.apply({ project }))
@@ -143,7 +143,7 @@ describe("a team's pipeline", () => {
   it.each([
     ['trading', 'analytics', /\/(?:prices|logs|region)$/],
     ['analytics', 'trading', /^$/],
-  ])('of %s is refused on every path of %s', async (own, other, ownCopies) => {
+  ])('of %s is denied on every path of %s', async (own, other, ownCopies) => {
     const hub = await apart()
     const { name, target } = hub
     const stored = await listAllSecrets(target.client, name, '', { concurrency: 4 })
@@ -168,7 +168,7 @@ describe("a team's pipeline", () => {
         ...['GET', 'POST', 'PATCH', 'DELETE'].map((method) => [method, path]),
         ['GET', `${path}?list=true`],
       ]),
-      // It can widen none of its own roles either, nor make a secret-id that lasts.
+      // The pipeline also cannot widen its own roles or create a long-lived secret ID.
       ...pathsOf(own, ends).map((path) => ['POST', path]),
     ]
     const token = await hub.tokenOf(`ci-${own}`)

@@ -1,4 +1,4 @@
-/** Verification of a hub against a real server: it must pass when all is well, and find each kind of damage. */
+/** Tests verification of a hub against a real server. It must pass for a healthy hub and detect each kind of damage. */
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { type Hub, type HubAccess, type HubRole, accessOf, loadHub } from '../../../src/hub/index.ts'
 import { fingerprintKey, sensitive } from '../../../src/base/sensitive/index.ts'
@@ -85,7 +85,7 @@ async function verify(): Promise<VerifyReport> {
 }
 
 describe('verification', () => {
-  it('finds nothing wrong in a hub that is well', async () => {
+  it('finds nothing wrong in a healthy hub', async () => {
     const report = await verify()
     expect(renderVerify(report, PAINT)).toBe(
       '2 of 2 Airflow lookups succeeded (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
@@ -176,7 +176,7 @@ describe('verification', () => {
     expect(shown).not.toContain('planted-value')
   })
 
-  it('reports a refused login once, and goes on with the other roles', async () => {
+  it('reports a failed login once, and continues with the other roles', async () => {
     credentials = new Map([...credentials, ['plenum-example-airflow', { roleId: 'x', secretId: 'wrong-secret-id' }]])
     const report = await verify()
     const lines = renderVerify(report, PAINT).split('\n')

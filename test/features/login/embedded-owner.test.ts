@@ -1,4 +1,7 @@
-/** A login on the machine that owns the embedded server, where the operator's credentials are also at hand. */
+/**
+ * Tests logging in on the machine that runs the embedded server, where the credentials of the `operator` role are also
+ * available.
+ */
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'

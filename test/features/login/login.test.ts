@@ -1,4 +1,4 @@
-/** A teammate with a home folder and a clone of their own, from the invite link to `exec` and `run`. */
+/** Tests the workflow of a teammate with their own home folder and clone, from the invite link to `exec` and `run`. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -73,7 +73,7 @@ class Teammate {
 const OK = { status: 0 }
 const failure = (text: RegExp, status = 1) => ({ status, stderr: expect.stringMatching(text) })
 
-/** A server that records what it is asked. */
+/** Starts a server that records the requests it receives. */
 async function bystander(): Promise<{ address: string; requests: string[] }> {
   const requests: string[] = []
   const server = createServer((request, response) => {
@@ -85,7 +85,7 @@ async function bystander(): Promise<{ address: string; requests: string[] }> {
   return { address: `http://127.0.0.1:${server.address().port}`, requests }
 }
 
-it('takes a teammate from the invite link to exec and run, within their role', async () => {
+it('lets a teammate log in with an invite link and use exec and run, limited to their role', async () => {
   const pat = new Teammate()
   const page = await bystander()
   expect(await pat.run('whoami')).toMatchObject(failure(/not logged in[^]*`plenum login`/))
@@ -132,7 +132,7 @@ it('takes a teammate from the invite link to exec and run, within their role', a
   expect(await pat.run('login --user Pat', PASSWORD)).toMatchObject(OK)
 })
 
-it('does not use up an invite for bad input, and refuses a used or replaced one', async () => {
+it('does not use up an invite on bad input, and rejects a used or replaced invite', async () => {
   const kim = new Teammate()
   const replaced = await invite('kim', 'edit')
   const link = await linkFor('kim', { kind: 'link' })
@@ -157,7 +157,7 @@ it('does not use up an invite for bad input, and refuses a used or replaced one'
   )
 })
 
-it('repeats the last method, keeps the login after a wrong password, and revokes a replaced one', async () => {
+it('reuses the last method, keeps the login after a wrong password, and revokes a replaced token', async () => {
   const lee = await Teammate.loggedIn('lee')
   const first = lee.session.token
   expect(await lee.run('login', 'canary-wrong')).toMatchObject(failure(/wrong username or password[^]*15 minutes/))
@@ -169,7 +169,7 @@ it('repeats the last method, keeps the login after a wrong password, and revokes
   expect(await new Teammate().run('login')).toMatchObject(failure(/not running in a terminal[^]*--user/, 2))
 })
 
-it('renews a login, and uses no other credential once it is over', async () => {
+it('renews a login, and does not fall back to other credentials once it expires', async () => {
   const sam = await Teammate.loggedIn('sam')
   const { token } = sam.session
   const secondsLeft = async () => Number(field(await lookUp(token), 'data', 'ttl'))
@@ -190,7 +190,7 @@ it('renews a login, and uses no other credential once it is over', async () => {
   expect(JSON.parse((await sam.run('whoami --json')).stdout)).toMatchObject({ source: 'token-file', privilege: 'root' })
 })
 
-it('never replaces a broken credential folder by the own login, or passes VAULT_TOKEN on', async () => {
+it("never falls back to the user's login for a broken credential folder, or forwards VAULT_TOKEN", async () => {
   const max = new Teammate()
   max.env.VAULT_TOKEN = await tokenOf(hub, `plenum-${hub.name}-read-trading`)
   const { stdout } = await max.run('exec --project trading -- env')
@@ -206,7 +206,7 @@ it('never replaces a broken credential folder by the own login, or passes VAULT_
   expect(await max.run('env --project trading')).toMatchObject({ ...failure(/approle\/login/), stdout: '' })
 })
 
-it('saves a given token, and does not revoke it', async () => {
+it('saves a token that the user provides, and does not revoke it on logout', async () => {
   const ana = new Teammate()
   const token = await tokenOf(hub, `plenum-${hub.name}-review`)
   expect(await ana.run('login --token', 'canary-token')).toMatchObject(failure(/does not accept this token/))
@@ -219,7 +219,7 @@ it('saves a given token, and does not revoke it', async () => {
   expect(await ana.run('whoami')).toMatchObject(failure(/does not accept the login from VAULT_TOKEN/))
 })
 
-it('says so when a logout cannot revoke the token', async () => {
+it('reports when logout cannot revoke the token', async () => {
   const joe = new Teammate()
   const policy = `${hub.name}-no-logout`
   const body = { policy: 'path "auth/token/revoke-self" { capabilities = ["deny"] }' }
@@ -237,7 +237,7 @@ it('says so when a logout cannot revoke the token', async () => {
   expect(joe.sessionFiles).toEqual([])
 })
 
-it("logs in to somebody else's embedded server through VAULT_ADDR, but not with another environment's login", async () => {
+it("logs in to another user's embedded server via VAULT_ADDR, but not with another environment's login", async () => {
   const eve = new Teammate()
   eve.edit(/environments:[^]*?(?=^projects:)/m, '')
   eve.env.VAULT_ADDR = hub.target.address

@@ -1,4 +1,7 @@
-/** `plenum monitor` on the embedded server with teams apart: the command, its audit log, and the real amtool. */
+/**
+ * Tests `plenum monitor` on the embedded server with `teams: apart`: the command, its reading of the audit log, and
+ * alert routing with the real amtool.
+ */
 import { spawnSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -63,7 +66,7 @@ it("prints nothing for cron, with the operator's login and with its own", async 
   expect([...marks]).toEqual([true])
 })
 
-it('counts look-ups once through a rotation of the log, and makes no series of their names', async () => {
+it('counts each lookup once across a log rotation, and creates no series for entry names', async () => {
   const operator = place.operator()
   const [roleId, secretId] = ['role_id', 'secret_id'].map((name) =>
     read(`.plenum/credentials/dev/team-trading/${name}`),
@@ -93,13 +96,13 @@ it('counts look-ups once through a rotation of the log, and makes no series of t
   ])
 })
 
-it("takes another namespace's requests neither for look-ups nor for its own", async () => {
+it("counts another namespace's requests neither as lookups nor as its own requests", async () => {
   const records = fs.readFileSync(open().run.auditLog, 'utf8')
   fs.writeFileSync(at('staging.log'), records.replaceAll('"namespace":{', '$&"path":"staging/",'))
   expect(await following(at('staging.log')).once()).toMatchObject([{ name: 'PlenumCheckFailed' }])
 })
 
-it('alerts on a log that is missing, damaged or closed to it', async () => {
+it('alerts on a log that is missing, damaged or unreadable', async () => {
   const log = at('other.log')
   const monitor = following(log)
   const said = async () => JSON.stringify(await monitor.once())
@@ -108,7 +111,7 @@ it('alerts on a log that is missing, damaged or closed to it', async () => {
   expect(await said()).toContain('has unreadable lines')
   fs.chmodSync(place.folder, 0o755)
   fs.chmodSync(log, 0)
-  // Root reads every file.
+  // Root can read any file, so switch to an unprivileged user.
   if (process.geteuid?.() === 0) {
     process.seteuid?.(65_534)
     onTestFinished(() => process.seteuid?.(0))
@@ -116,7 +119,7 @@ it('alerts on a log that is missing, damaged or closed to it', async () => {
   expect(await said()).toMatch(/PlenumCheckFailed.*EACCES/)
 })
 
-it('writes its files, and replaces them only when told', async () => {
+it('writes its config files, and replaces them only with --force', async () => {
   expect(await run('config')).toMatchObject({ status: 2 })
   expect((await run('config --mail-to old@example.com')).errors).toContain(
     'alerts for project analytics are sent only to',

@@ -13,7 +13,7 @@ let hub: TeamsHub
 let path: string
 
 beforeAll(async () => {
-  // 30.5 days, so the whole days that are left do not depend on how fast the apply is.
+  // The interval is 30.5 days, so that the number of whole days left does not depend on how long the apply takes.
   hub = await new TeamsHub()
     .declare({ teams: 'together' })
     .edit('symbols: AAPL', 'key: { generate: {}, rotate: { by: generate, every: 732h } }')
@@ -36,7 +36,7 @@ async function age(): Promise<Awaited<ReturnType<typeof stored>>> {
   return stored()
 }
 
-it('is written once, and again only when it has changed or aged', async () => {
+it('writes the status once, and again only when it has changed or aged', async () => {
   const first = await stored()
   expect(first.sections).toMatchObject([
     { name: 'credentials', state: 'ok' },
@@ -52,7 +52,7 @@ it('is written once, and again only when it has changed or aged', async () => {
   expect((await stored()).sections.map(({ at }) => Date.now() - at < 600_000)).toEqual([true, true, true])
 })
 
-it("keeps the operator's result where a pipeline may not check", async () => {
+it("keeps the operator's result for a section that the pipeline may not check", async () => {
   const before = await age()
   const policy = `path "auth/approle/role/*" { capabilities = ["read"] }
 path "${hub.name}/*" { capabilities = ["create", "read", "update", "patch", "list"] }
@@ -64,7 +64,7 @@ path "sys/*" { capabilities = ["read", "list"] }`
   expect(rotations?.at).toBeGreaterThan(before.sections[1]?.at ?? Infinity)
 })
 
-it('does not fail the apply', async () => {
+it('does not fail the apply if the status cannot be published', async () => {
   vi.stubEnv('VAULT_MAX_RETRIES', '0')
   const between = await startBetween(hub.target.address, ({ url }) => {
     if (url.endsWith('/status')) throw new Error('lost')

@@ -1,4 +1,4 @@
-/** `plenum status` on a laptop: each problem of an embedded hub, and the command that it advises. */
+/** Tests `plenum status` on a laptop: each problem that an embedded hub can have, and the command that it suggests. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
@@ -29,7 +29,7 @@ it('reports the entries of a hub that was never started as missing, and creates 
   expect([existsSync(place.run), existsSync(place.unseal)]).toEqual([false, false])
 })
 
-it('calls nothing ok that a new hub does not have yet', async () => {
+it('does not report ok for anything that a new hub does not have yet', async () => {
   rmSync(join(other.hub, 'plenum.yaml'))
   const shown = []
   for (const line of ['init', 'status', 'add variable token --yes', 'status']) {
@@ -57,7 +57,7 @@ it('gives the same advice as the other commands for declared entries that were r
 
 it('finds nothing wrong with a hub that is up', async () => {
   await plenum(place, [...UP, '--detach'])
-  // A secret ID lasts 30 days, and its expiry is known to the second.
+  // A secret ID is valid for 30 days and its expiry is precise to the second, so the output may show 29 or 30 days.
   expect((await status(0)).replace(/:\d+/, ':PORT').replace('in 30 days', 'in 29 days')).toMatchInlineSnapshot(`
     "demo (dev): no problems
 
@@ -73,7 +73,7 @@ it('finds nothing wrong with a hub that is up', async () => {
   `)
 })
 
-it('reports what is missing or not applied, until apply', async () => {
+it('reports missing and unapplied entries until they are applied', async () => {
   edit('"AAPL,MSFT"', 'AAPL\n      fresh: one')
   writeFileSync(at('.env'), 'TRADING_KEY=planted-second-key\n')
   const shown = await status(1)
@@ -86,14 +86,14 @@ it('reports what is missing or not applied, until apply', async () => {
   await status(0)
 })
 
-it('says that it did not compare values when .env is absent', async () => {
+it('reports that values were not compared when .env is missing', async () => {
   renameSync(at('.env'), at('away'))
   const shown = await status(0)
   renameSync(at('away'), at('.env'))
   expect(shown).toMatch(/no problems found \(some checks were skipped\)[^]*\?\? +Drift +not checked: values/)
 })
 
-it('reports a revocation that is in force', async () => {
+it('reports an active revocation', async () => {
   await run('revoke fresh --yes')
   expect(await status(1)).toContain('`plenum revoke variable:fresh --lift`')
   await run('revoke variable:fresh --lift --yes')
@@ -107,7 +107,7 @@ it('reports deleted credential files while the server runs', async () => {
   expect(shown).toMatch(/!! +Credentials +no credential files for airflow, project-trading[^]*`plenum up`/)
 })
 
-it('reads the store of a stopped server, and leaves it as it is', async () => {
+it('reads the store of a stopped server without changing it', async () => {
   await run('down')
   const before = readFileSync(join(place.vault, 'data.mdb'))
   expect(await status(1)).toMatch(
@@ -116,7 +116,7 @@ it('reads the store of a stopped server, and leaves it as it is', async () => {
   expect(readFileSync(join(place.vault, 'data.mdb')).equals(before)).toBe(true)
 })
 
-it('reports a store that has vanished', async () => {
+it('reports a missing store', async () => {
   rmSync(place.run, { recursive: true })
   expect(await status(1)).toMatch(/!! +Server +the store for dev is missing/)
 })

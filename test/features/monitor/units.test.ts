@@ -1,6 +1,6 @@
 /**
- * The systemd units of `monitor`, `agent` and `sync`. systemd itself does not run in tests, so each unit's command runs in
- * bubblewrap, with the unit's variables and a file system that is read-only but for its `ReadWritePaths`.
+ * Tests the systemd units of `monitor`, `agent` and `sync`. systemd does not run in tests, so each unit's command runs
+ * in bubblewrap, with the unit's variables and a file system that is read-only except for its `ReadWritePaths`.
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -52,7 +52,10 @@ afterAll(async () => {
   rmSync(work, { recursive: true })
 })
 
-/** A real process, because the unit names the program that wrote it. */
+/**
+ * Writes a unit and returns its contents. Runs `plenum` as a real process, because the unit refers to the program that
+ * wrote it.
+ */
 async function writeUnit(args: string[], more: Record<string, string> = {}): Promise<string> {
   const ran = await startPlenum([...args, '--schedule', 'systemd', '--json'], { cwd: hub, env: { ...env, ...more } })
     .ended
@@ -64,7 +67,7 @@ async function writeUnit(args: string[], more: Record<string, string> = {}): Pro
   return unit
 }
 
-/** Fails for a `%` or `$` that systemd would expand. */
+/** Returns the words of the unit's setting `key`. Fails on an unescaped `%` or `$`, which systemd would expand. */
 function wordsOf(unit: string, key: string): string[] {
   const escape = key === 'ExecStart' ? /([%$])(.?)/g : /(%)(.?)/g
   return [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))]
@@ -82,7 +85,8 @@ function start({ skip }: TestContext, unit: string, variables: Record<string, st
   skip(spawnSync('bwrap', [...system, 'true']).status !== 0, 'bwrap (bubblewrap) is not installed, or cannot run here')
   const bind = (how: string, paths: string[]) => paths.flatMap((path) => [how, path, path])
   const writable = wordsOf(unit, 'ReadWritePaths')
-  // The test's files are in /tmp, which the unit may write. They stand for folders elsewhere.
+  // The test's files are under /tmp, which the unit may write to. Mount them read-only, because they stand in for
+  // folders outside /tmp.
   const mounts = [
     ...bind('--bind', [tmpdir()]),
     ...bind('--ro-bind', [work]),
@@ -138,7 +142,7 @@ it('lists the files and the role in a dry run, and creates none of them', async 
   expect(existsSync(join(hub, 'schedule'))).toBe(false)
 })
 
-it('runs every check of the monitor with nothing to write to', async (context) => {
+it('runs every check of the monitor on a read-only file system', async (context) => {
   await runPlenum(['monitor', 'setup'], { cwd: hub, env })
   const listen = await freePort()
   const unit = await writeUnit([
@@ -156,7 +160,7 @@ it('runs every check of the monitor with nothing to write to', async (context) =
   await expect.poll(async () => [...new Set(await checks())], PATIENT).toEqual(['1'])
 })
 
-it('lets the agent serve, and keep its store', async (context) => {
+it('lets the agent serve requests and write its store', async (context) => {
   const folder = join(work, 'role 50%')
   cpSync(join(hub, '.plenum/credentials/dev/airflow'), folder, { recursive: true })
   const agent = start(context, await writeUnit(['agent', '--credentials', folder]))
@@ -167,7 +171,7 @@ it('lets the agent serve, and keep its store', async (context) => {
   expect(agent.said()).not.toContain('agent-store')
 })
 
-it("has systemd create the folder of the agent's socket below /run", async () => {
+it("has systemd create the folder for the agent's socket under /run", async () => {
   const run = (socket: string) =>
     runPlenum(['agent', '--socket', socket, '--schedule', 'systemd', '--json'], { cwd: hub, env })
   const [file = ''] = (JSON.parse((await run('/run/plenum-test/vault.sock')).stdout) as { files: string[] }).files
@@ -175,7 +179,7 @@ it("has systemd create the folder of the agent's socket below /run", async () =>
   expect(await run('missing/vault.sock')).toMatchObject({ status: 2 })
 })
 
-it('lets sync read and write a SQLite database, and needs the file of variables that the shell has', async (context) => {
+it("lets sync read and write a SQLite database, and expects the shell's variables in an EnvironmentFile", async (context) => {
   const variables = { AIRFLOW__CORE__FERNET_KEY: tables.keys }
   const flags = '--both-ways --listen none --interval 1s --full-every 1s --project cranes'.split(' ')
   const unit = await writeUnit(['sync', ...tables.options, ...flags], variables)

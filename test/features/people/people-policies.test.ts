@@ -1,4 +1,7 @@
-/** The catalog and the policies for people that an apply leaves. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * Tests the catalog and the user policies that an apply writes. Runs against the embedded server or any Vault or
+ * OpenBao.
+ */
 import { expect, it } from 'vitest'
 import { isApplied, type OperationEvent } from '../../../src/index.ts'
 import { deletePolicy, readPolicy, writePolicy } from '../../../src/vault/index.ts'
@@ -16,7 +19,7 @@ async function tokenWith({ target, name }: TeamsHub, ...held: string[]): Promise
 const catalog = ({ target, name }: TeamsHub, path: string) =>
   target.request('GET', `${name}/data/plenum/${name}/catalog/${path}`)
 
-it.each(['together', 'apart'])('gives each role what it says and no more, with teams %s', async (teams) => {
+it.each(['together', 'apart'])('gives each role its intended permissions and no more, with teams %s', async (teams) => {
   const hub = await new TeamsHub().declare({ teams }).up()
   const may = async (policy: string, team: string, id: string) => {
     const token = await tokenWith(hub, policy)
@@ -57,36 +60,44 @@ it.each(['together', 'apart'])('gives each role what it says and no more, with t
   expect(await may('operator', 'trading', 'broker')).toBe(`${review} write mark read forget`)
 })
 
-it.each(['together', 'apart'])('lets readers get what is shared, and change nothing, with teams %s', async (teams) => {
-  const projects = PROJECTS.replace('logs:', 'project_trading_logs:')
-  const hub = await new TeamsHub().declare({ teams, projects }).up()
-  const at = (team: string, id: string) => `airflow/connections/${teams === 'apart' ? `${team}/` : ''}${id}`
-  const allowed = async (policies: string, path: string) => {
-    const token = await tokenWith(hub, ...policies.split(' '))
-    const calls = ['GET data', 'POST data', 'POST undelete', 'POST destroy', 'DELETE metadata', 'DELETE data']
-    const passed = []
-    for (const call of calls) {
-      const [method = '', api] = call.split(' ')
-      const body = method !== 'POST' ? undefined : api === 'data' ? { data: { conn_type: 'x' } } : { versions: [9] }
-      if ((await hub.target.request(method, `${hub.name}/${api}/${path}`, { token, body })).status !== 403)
-        passed.push(call)
+it.each(['together', 'apart'])(
+  'lets the `read` role read shared entries but change nothing, with teams %s',
+  async (teams) => {
+    const projects = PROJECTS.replace('logs:', 'project_trading_logs:')
+    const hub = await new TeamsHub().declare({ teams, projects }).up()
+    const at = (team: string, id: string) => `airflow/connections/${teams === 'apart' ? `${team}/` : ''}${id}`
+    const allowed = async (policies: string, path: string) => {
+      const token = await tokenWith(hub, ...policies.split(' '))
+      const calls = ['GET data', 'POST data', 'POST undelete', 'POST destroy', 'DELETE metadata', 'DELETE data']
+      const passed = []
+      for (const call of calls) {
+        const [method = '', api] = call.split(' ')
+        const body = method !== 'POST' ? undefined : api === 'data' ? { data: { conn_type: 'x' } } : { versions: [9] }
+        if ((await hub.target.request(method, `${hub.name}/${api}/${path}`, { token, body })).status !== 403)
+          passed.push(call)
+      }
+      return passed.join()
     }
-    return passed.join()
-  }
-  const shared = at('shared', 'project_trading_logs')
-  for (const path of [at('analytics', 'warehouse'), at('analytics', 'prices'), shared, 'projects/analytics/dashboards'])
-    expect(await allowed('read-analytics', path), path).toBe('GET data')
-  for (const path of [at('trading', 'broker'), 'projects/trading/exchange', `plenum/${hub.name}/sync`])
-    expect(await allowed('read-analytics', path), path).toBe('')
-  expect(await allowed('read', at('trading', 'broker'))).toBe('GET data')
-  expect(await allowed('edit-analytics', shared)).toBe('GET data')
-  expect(await allowed('review-analytics replace-analytics', shared)).toBe('')
-  // The rule for reading a shared entry does not hide a wider rule of another role.
-  for (const writer of ['edit', 'edit-trading'])
-    expect(await allowed(`${writer} read-analytics`, shared)).toContain('POST data')
-})
+    const shared = at('shared', 'project_trading_logs')
+    for (const path of [
+      at('analytics', 'warehouse'),
+      at('analytics', 'prices'),
+      shared,
+      'projects/analytics/dashboards',
+    ])
+      expect(await allowed('read-analytics', path), path).toBe('GET data')
+    for (const path of [at('trading', 'broker'), 'projects/trading/exchange', `plenum/${hub.name}/sync`])
+      expect(await allowed('read-analytics', path), path).toBe('')
+    expect(await allowed('read', at('trading', 'broker'))).toBe('GET data')
+    expect(await allowed('edit-analytics', shared)).toBe('GET data')
+    expect(await allowed('review-analytics replace-analytics', shared)).toBe('')
+    // The rule for reading a shared entry must not override a broader rule from another role.
+    for (const writer of ['edit', 'edit-trading'])
+      expect(await allowed(`${writer} read-analytics`, shared)).toContain('POST data')
+  },
+)
 
-it('lets a pipeline from before the role read write the other policies', async () => {
+it('lets a pipeline that predates the `read` role write the other policies', async () => {
   const hub = await new TeamsHub().declare({ teams: 'together' }).up()
   const { client } = hub.target
   const named = (policy: string) => `plenum-${hub.name}-${policy}`
@@ -103,7 +114,7 @@ it('lets a pipeline from before the role read write the other policies', async (
   expect(await readPolicy(client, named('read-analytics'))).toContain('variables/fresh')
 })
 
-it('gives no project the new ids that another one could mean, and nothing to one that is removed', async () => {
+it("denies a project new ids that match another project's prefix, and denies a removed project everything", async () => {
   const projects = 'desk: { variables: { a: x } }\ndesk-eu: { variables: { b: x } }'
   const hub = await new TeamsHub().declare({ teams: 'together', projects }).up()
   const create = async (policy: string) => {
@@ -115,7 +126,7 @@ it('gives no project the new ids that another one could mean, and nothing to one
   expect([await create('edit-desk-eu'), (await catalog(hub, 'desk-eu')).status]).toEqual([403, 404])
 })
 
-it('writes a catalog in parts, without a secret, and only when it has changed', async () => {
+it('writes a catalog in parts, without secrets, and only when it has changed', async () => {
   const long = 'long text '.repeat(12_000)
   const hub = await new TeamsHub().edit('symbols: AAPL', `one: ${long}\n    two: ${long}`).up()
   await hub.apply()
@@ -177,7 +188,7 @@ it('records who wrote each version', async ({ skip }) => {
   })
 })
 
-it('writes the policies of one project alone when only that is applied', async () => {
+it('writes only the policies of the project that is applied with --project', async () => {
   const hub = await new TeamsHub().declare({ teams: 'together' }).up()
   await hub.edit('symbols:', 'fresh_one:').edit('day:', 'fresh_two:').apply({ project: 'trading' })
   const policy = (team: string) => readPolicy(hub.target.client, `plenum-${hub.name}-edit-${team}`)

@@ -1,4 +1,7 @@
-/** People with a password, given access with the operator's own policy. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * Tests managing users who log in with a password, using only the policy of the `operator` role. Runs against the
+ * embedded server or any Vault or OpenBao.
+ */
 import { inspect } from 'node:util'
 import { beforeAll, expect, it, vi } from 'vitest'
 import {
@@ -37,7 +40,7 @@ async function listed(name: string) {
   return holders.find((one) => one.name === name)
 }
 
-/** Gives `refused` in place of a token. */
+/** Logs in and returns the token, or `refused` if the login fails. */
 async function signIn(name: string, password: unknown = PASSWORD): Promise<string> {
   const answer = await hub.target.request('POST', `auth/${own}/login/${name}`, { token: '', body: { password } })
   return answer.status === 200 ? String(field(answer, 'auth', 'client_token')) : 'refused'
@@ -46,7 +49,7 @@ async function signIn(name: string, password: unknown = PASSWORD): Promise<strin
 const writeUser = async (path: string, body: object, token = hub.target.token) =>
   (await hub.target.request('POST', `auth/${own}/users/${path}`, { token, body })).status
 
-/** Does what the page does with a link, and returns the token. */
+/** Redeems an invite link as the web UI does, and returns the token. */
 async function welcome({ link }: PersonChanged): Promise<string> {
   const { username, password } = field(await unwrap(hub, link?.url), 'data') as { username: string; password: string }
   const token = await signIn(username, password)
@@ -54,7 +57,7 @@ async function welcome({ link }: PersonChanged): Promise<string> {
   return token
 }
 
-it('changes nothing without a yes', async () => {
+it('changes nothing without confirmation', async () => {
   const before = await readAuthMounts(hub.target.client)
   expect(await change('nobody', EDIT, { approve: async () => false })).toMatchObject({
     outcome: 'declined',
@@ -85,7 +88,7 @@ it('lists the steps of each command in a dry run', async () => {
   expect(await readable(hub, token)).toEqual(['trading'])
 })
 
-it('gives one project, with a link that works once, and leaves nothing for a plan', async () => {
+it('grants access to one project with a single-use link, and leaves the plan empty', async () => {
   const added = await change('Analyst', EDIT, { url: 'https://plenum.example.com/ui/', validMs: 7_200_000 })
   expect(added.link?.url.reveal()).toMatch(/^https:\/\/plenum\.example\.com\/ui\/dev\/welcome#wrap=.{20}/)
   expect(((added.link?.expiresAt ?? 0) - Date.now()) / 3_600_000).toBeCloseTo(2, 1)
@@ -97,7 +100,7 @@ it('gives one project, with a link that works once, and leaves nothing for a pla
   expect((await hub.plan()).changes).toEqual([])
 })
 
-it('lets a person set the own password and nothing else', async () => {
+it('lets a user set their own password and nothing else', async () => {
   await change('colleague', EDIT)
   const token = await welcome(await change('curious', EDIT))
   const more = { token_policies: [`${own}-edit`] }
@@ -109,7 +112,7 @@ it('lets a person set the own password and nothing else', async () => {
   ]).toEqual([403, 403, 403, 403])
 })
 
-it("adds and changes rights at once, and keeps the password and other people's policies", async () => {
+it('applies role changes immediately, and keeps the password and policies that others attached', async () => {
   const token = await welcome(await change('mover', EDIT))
   await writeUser('mover/policies', { token_policies: [`${own}-edit-trading`, `${own}-edit-gone`, 'company'] })
   await change('mover', { ...EDIT, projects: ['analytics'] })
@@ -122,7 +125,7 @@ it("adds and changes rights at once, and keeps the password and other people's p
   })
 })
 
-it('ends the password, the sessions and the earlier link with a new link', async () => {
+it('invalidates the password, the sessions and the previous link when a new link is created', async () => {
   const token = await welcome(await change('forgetful', EDIT))
   const earlier = await change('forgetful', { kind: 'link' })
   const later = await change('forgetful', { kind: 'link' })
@@ -135,7 +138,7 @@ it('ends the password, the sessions and the earlier link with a new link', async
   expect(await readable(hub, await welcome(later))).toEqual(['trading'])
 })
 
-it("ends the sessions of who is removed, however they spelt their name, and nobody else's", async () => {
+it("revokes only a removed user's sessions, in whatever case they typed their name", async () => {
   const tokens = [
     await welcome(await change('temp', EDIT)),
     await signIn('TeMp'),
@@ -152,7 +155,7 @@ it("ends the sessions of who is removed, however they spelt their name, and nobo
   await expect(change('temp', { kind: 'remove' })).rejects.toMatchObject({ code: 'people-unknown' })
 })
 
-it('says so when the token may not end sessions', async () => {
+it('reports when the token may not revoke sessions', async () => {
   await change('leaver', EDIT)
   const { client } = hub.target
   await writePolicy(
@@ -165,7 +168,7 @@ it('says so when the token may not end sessions', async () => {
   expect([sessions, warnings, await listed('leaver')]).toEqual(['left', ['people-sessions-left'], undefined])
 })
 
-it('does not bring back a person who was removed while the question was open', async () => {
+it('does not recreate a user who was removed during the confirmation prompt', async () => {
   await change('raced', EDIT)
   const approve = async () => (await change('raced', { kind: 'remove' })).outcome === 'changed'
   await expect(change('raced', { kind: 'link' }, { approve })).rejects.toMatchObject({
@@ -174,7 +177,7 @@ it('does not bring back a person who was removed while the question was open', a
   expect(await listed('raced')).toBeUndefined()
 })
 
-it("refuses wrong calls, and policies that are missing or somebody else's, before it asks", async () => {
+it("rejects invalid arguments, and policies that are missing or not Plenum's, before prompting", async () => {
   const { client } = hub.target
   await deletePolicy(client, `${own}-review-analytics`)
   for (const name of ['replace-analytics', 'person-taken'])
@@ -195,7 +198,7 @@ it("refuses wrong calls, and policies that are missing or somebody else's, befor
   expect(approve).not.toHaveBeenCalled()
 })
 
-it('warns when the policy of a project cannot name all its entries', async () => {
+it("warns when a project's policy cannot list all its entries", async () => {
   const large = await new TeamsHub().declare({ teams: 'together', projects: 'trading: { variables: { a: x } }' }).up()
   large.edit('a: x', Array.from({ length: 501 }, (_, index) => `v${index}: x`).join(', '))
   const warnings: unknown[] = []

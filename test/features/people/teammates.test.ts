@@ -1,4 +1,7 @@
-/** What the people of one project get from the everyday commands: shared entries, and refusals. */
+/**
+ * Tests the everyday commands as a member of one project: access to shared entries, and the errors when access is
+ * denied.
+ */
 import { copyFileSync, mkdtempSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
@@ -26,7 +29,9 @@ function declared(teams: string): TeamsHub {
   return new TeamsHub().declare({ teams, projects: JSON.stringify(projects) })
 }
 
-/** Runs commands with this role, in a clone that has plenum.yaml as it is now. */
+/**
+ * Copies the current plenum.yaml to a new clone, and returns a function that runs commands there with the given role.
+ */
 async function cloneFor(hub: TeamsHub, role: string) {
   const cwd = mkdtempSync(join(hub.folder, '../clone-'))
   copyFileSync(join(hub.folder, 'plenum.yaml'), join(cwd, 'plenum.yaml'))
@@ -65,7 +70,7 @@ it.each(['apart', 'together'])('reads what is shared with the project, with team
   })
 })
 
-it('tells a clone from before the move to pull', async () => {
+it('asks for a pull in a clone that predates the switch to `teams: apart`', async () => {
   const hub = await declared('together').up()
   const ed = await cloneFor(hub, 'edit-sales')
   const wide = await cloneFor(hub, 'read')
@@ -76,7 +81,8 @@ it('tells a clone from before the move to pull', async () => {
       status: 1,
       text: expect.stringMatching(/your plenum.yaml is out of date[^]*pull/),
     })
-  // A team's pipeline can write its catalog, which must not decide this for a role in all projects.
+  // A team's pipeline can write its own catalog, so for a role in all projects the catalogs must not decide whether the
+  // clone is outdated.
   for (const team of ['sales', 'finance']) {
     const body = { data: { json: '{"teams":"together"}' } }
     await hub.target.request('POST', `${hub.name}/data/${catalogPath(hub.name, team)}`, { body })
@@ -85,7 +91,7 @@ it('tells a clone from before the move to pull', async () => {
   expect(await (await cloneFor(hub, 'read'))('run --project sales -- true')).toMatchObject({ status: 0 })
 })
 
-it('runs Airflow for the only project of the login', async () => {
+it("defaults to the login's only project when running Airflow", async () => {
   const hub = await declared('apart').up()
   const ran = await (await cloneFor(hub, 'read-sales'))('run -- true')
   expect(ran).toMatchObject({ status: 0, stderr: expect.stringContaining('using project sales') })
@@ -96,7 +102,7 @@ it('runs Airflow for the only project of the login', async () => {
   expect(wide).toMatchObject({ status: 2, stderr: expect.stringContaining('missing --project') })
 })
 
-it('names the id in another case that a change leaves behind', async () => {
+it('points out an entry whose id differs only in case and that was not changed', async () => {
   const projects = 'sales: { connections: { wh: { external: true }, WH: { external: true } } }'
   const hub = new TeamsHub().declare({ projects })
   await hub.apply()
@@ -110,7 +116,7 @@ it('names the id in another case that a change leaves behind', async () => {
   expect((await ed('remove WH --yes')).text).toMatch(/^(?![^]*in a different case)[^]*removed/)
 })
 
-it('advises no role that the person has, and names own entries that are hidden', async () => {
+it("does not suggest a role that the user has, and lists the project's entries that are hidden", async () => {
   const hub = await declared('together').up()
   const ed = await cloneFor(hub.edit('"warehouse":', '"unapplied":{"external":true},"warehouse":'), 'edit-sales')
   const added = await ed('add connection orders --project sales --yes', 'http://orders')
@@ -125,12 +131,13 @@ it('advises no role that the person has, and names own entries that are hidden',
   })
 })
 
-it('leads from verify through apply to --overwrite for a copy that its team has changed', async () => {
+it('has verify suggest apply, and apply suggest --overwrite, for a copy that its team has changed', async () => {
   const hub = await declared('apart').up()
   const token = await tokenOf(hub, `plenum-${hub.name}-edit-sales`)
   const body = { data: { conn_type: 'http', host: 'other' } }
   await hub.target.request('POST', `${hub.name}/data/airflow/connections/sales/ledger`, { token, body })
-  // verify cannot tell a changed copy from a team's own entry, which --overwrite would destroy. apply can.
+  // Unlike apply, verify cannot distinguish a changed copy from a team's own entry, which --overwrite would destroy. So
+  // verify suggests only `plenum apply`.
   expect(await hub.problems()).toEqual([expect.stringContaining('`plenum apply`')])
   const env = { HOME: hub.folder, VAULT_ADDR: hub.target.address, VAULT_TOKEN: hub.target.token }
   const applied = await runPlenum(['apply', '--yes'], { cwd: hub.folder, env })

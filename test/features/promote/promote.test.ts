@@ -1,4 +1,7 @@
-/** `promote` and `compare` between two servers. The helper searches all that they tell for the canary. */
+/**
+ * Tests `promote` and `compare` between two servers. The helper checks that the canary secret appears in none of their
+ * output.
+ */
 import { readChangeRecord, withoutRecords } from '../../../src/hub/change-records.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Promotion } from '../../../src/index.ts'
@@ -41,7 +44,7 @@ const differing = () =>
     .apply('dev')
 
 describe('promote', () => {
-  it('sets a new Vault up, brings all readable versions with their metadata, and later what has followed', async () => {
+  it('sets up a new Vault, copies all readable versions and their metadata, and later only new versions', async () => {
     const hub = await simple()
     const metadata = {
       max_versions: 30,
@@ -84,12 +87,12 @@ describe('promote', () => {
     await hub.promote({ newest: true })
     expect(await hub.texts('prod', 'v')).toBe('adefghijklmnonq')
 
-    // The source's change records are no metadata that the target lacks.
+    // Change records in the source do not count as metadata that is missing from the target.
     await hub.post('dev', 'metadata', 'variables/v', { custom_metadata: { ticket: 'A-1', 'plenum-change-4': '{}' } })
     expect((await hub.promote()).status).toBe('unchanged')
   })
 
-  it('goes from cluster to cluster with the session of each', async () => {
+  it("promotes between two clusters using each cluster's login session", async () => {
     const hub = await simple()
     await hub.write('dev', 'v', 'a')
     hub.put('plenum.yaml', hub.text().replaceAll(/, auth: { token: { env: \w+ } }/g, ''))
@@ -106,7 +109,7 @@ describe('promote', () => {
     expect((await hub.compare()).entries).toMatchObject([{ cells: [1, 1] }])
   })
 
-  it('raises max_versions, and writes nothing with a token that would have to and may not', async () => {
+  it('raises max_versions, and writes nothing if that is needed and the token may not do it', async () => {
     const hub = await simple()
     await hub.write('dev', 'v', 'a')
     await hub.promote()
@@ -119,7 +122,7 @@ describe('promote', () => {
     expect(await hub.texts('prod', 'v')).toBe('c0123456789')
   })
 
-  it("replaces the target's own value only when told to, deletes nothing, and goes back too", async () => {
+  it("replaces the target's own value only with --overwrite, deletes nothing, and works in reverse too", async () => {
     const hub = await simple()
     await hub.write('dev', 'v', 'a')
     await hub.promote()
@@ -140,7 +143,7 @@ describe('promote', () => {
     await expect(hub.promote({ ids: ['connection:v'] })).rejects.toMatchObject({ code: 'entry-unknown' })
   })
 
-  it('keeps what the target overrides out of every version, and leaves its plan quiet', async () => {
+  it("keeps fields that the target overrides out of every version, and leaves the target's plan empty", async () => {
     const hub = await differing()
     await hub.set('dev', 'db', 'extra.token', `${CANARY}-second`)
     expect(actions(await hub.promote())).toEqual({
@@ -185,7 +188,7 @@ projects:
   })
 
   it.each(['answer', 'outage'] as const)(
-    'doubles and loses no version, whichever write meets a lost %s',
+    'neither duplicates nor loses a version when any write has a lost %s',
     async (loss) => {
       const ids = Array.from({ length: 10 }, (_, index) => `v${index + 1}`)
       const hub = await new TwoVaults(`
@@ -211,7 +214,7 @@ projects:
     },
   )
 
-  it('does not take a copy whose mark is gone for an entry of the other team', async () => {
+  it("does not mistake a copy without its mark for the other team's own entry", async () => {
     const hub = await new TwoVaults(`
 teams: apart
 projects:
@@ -222,7 +225,7 @@ projects:
     expect(await hub.stored('prod', 'variables/bank/v')).toBeUndefined()
   })
 
-  it('writes no second original of an entry that an apply has yet to move', async () => {
+  it('does not duplicate an entry that an apply has not moved yet', async () => {
     const projects = (owner, other) =>
       `\nteams: apart\nprojects: { ${owner}: { variables: { v: { generate: {} } } }, ${other}: {} }`
     const hub = await (await new TwoVaults(projects('shop', 'yard')).apply('dev')).apply('prod')
@@ -252,7 +255,7 @@ projects:
 })
 
 describe('compare', () => {
-  it('finds what is missing, what differs, and a secret of prod under another name in dev', async () => {
+  it('finds missing and differing entries, and a prod secret stored under another name in dev', async () => {
     const hub = await (await differing()).apply('prod')
     expect((await hub.compare()).sharedSecrets).toEqual([])
     await hub.post('dev', 'data', 'variables/note', { data: { value: `${CANARY}-prod` } })

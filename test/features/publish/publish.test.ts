@@ -1,4 +1,4 @@
-/** What apply and the other commands leave in the indexes and change lists. */
+/** Tests what apply and the other commands write to the indexes and change lists. */
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { assert, describe, expect, it } from 'vitest'
@@ -25,7 +25,7 @@ class PublishedHub extends RotatingHub {
     return `${this.name}/data/plenum/${this.name}/catalog/${name}`
   }
 
-  /** Undefined if there is none. */
+  /** Returns the published record and its version, or undefined if it does not exist. */
   async record<T>(name: string): Promise<(T & { version: number }) | undefined> {
     const answer = await this.target.request('GET', this.path(name))
     if (answer.status === 404) return undefined
@@ -41,7 +41,7 @@ class PublishedHub extends RotatingHub {
     return (await this.index(project))?.entries.find((row) => row.id === id)
   }
 
-  /** The ids that the change list has and the index does not cover. */
+  /** Returns the ids in the change list that the index does not cover yet. */
   async changed(project = 'trading'): Promise<string[]> {
     const seen = (await this.index(project))?.changesSeen ?? 0
     const { changed = [] } = (await this.record<ChangeList>(`${project}/changes`)) ?? {}
@@ -68,7 +68,10 @@ class PublishedHub extends RotatingHub {
     return warnings
   }
 
-  /** The requests of `work`, as `GET /v1/…`. `during` may fail one. */
+  /**
+   * Returns the requests that `work` sends, formatted as `GET /v1/…`. `during` is called for each request and can make
+   * it fail.
+   */
   async requests(work: () => Promise<unknown>, during?: (request: string) => void | Promise<void>): Promise<string[]> {
     const requests: string[] = []
     const proxy = await startBetween(this.target.address, ({ method, url }) => {
@@ -137,10 +140,10 @@ describe('the index', () => {
     ).toEqual([])
   })
 
-  it('costs an idle apply no write and no request for an entry', async () => {
+  it('needs no writes and no per-entry requests in an apply without changes', async () => {
     const hub = await applied('apart')
     const before = await hub.index()
-    // The pipeline may not list all metadata at once, as on HashiCorp Vault.
+    // The pipeline is not allowed to list all metadata in one request, which matches HashiCorp Vault.
     const requests = await hub.as('ci', () => hub.requests(() => hub.apply()))
     expect(
       requests.filter((one) => !one.startsWith('GET') && !one.startsWith('LIST') && one.includes(`/v1/${hub.name}/`)),
@@ -153,7 +156,7 @@ describe('the index', () => {
     expect(await hub.row('prices', 'analytics')).toBeUndefined()
   })
 
-  it('has a change that was made while the plan waited for approval', async () => {
+  it('includes a change that was made while the plan was waiting for approval', async () => {
     const hub = (await applied('together')).edit('AAPL', 'MSFT')
     const approve = async () => Boolean(await hub.set('warehouse', 'password', `${CANARY}-2`))
     await hub.as('ci', () => hub.apply({ approve } as Partial<PlanHubOptions>))
@@ -173,7 +176,7 @@ describe('the index', () => {
     expect(await hub.index('analytics')).toEqual(others)
   })
 
-  it('has no row for an entry that the token may not see, and stays as it is if a folder may not be listed', async () => {
+  it('omits an entry that the token may not see, and is left unchanged if a folder may not be listed', async () => {
     const hub = await applied('apart')
     await hub.write('variables/trading/closed', { value: 'x' })
     const deny = (path: string) => (text: string) =>
@@ -189,7 +192,7 @@ describe('the index', () => {
     expect(await hub.index()).toEqual(before)
   })
 
-  it('replaces one that is damaged, and goes with its project', async () => {
+  it('is replaced if it is damaged, and is deleted with its project', async () => {
     const hub = await applied('apart')
     const good = await hub.index()
     const hostile = [7, '{', { ...good, entries: [null] }, { ...good, parts: 3 }, { ...good, copies: 1, at: 'x' }]
@@ -208,9 +211,9 @@ describe('the index', () => {
     expect([await hub.index('analytics'), await hub.record('analytics/changes')]).toEqual([undefined, undefined])
   })
 
-  it('only warns if Vault refuses it', async () => {
+  it('only causes a warning if Vault rejects the write', async () => {
     const hub = (await applied('together')).edit('AAPL', 'MSFT')
-    // Somebody writes the index between each read and write.
+    // Simulate another client that writes the index between each read and write.
     const race = async (request: string) => {
       if (request === `GET /v1/${hub.path('trading/index')}`) await hub.post(hub.path('trading/index'), { data: {} })
     }
@@ -229,7 +232,7 @@ describe('the index', () => {
     expect(await hub.index()).toMatchObject({ version: (first?.version ?? 0) + 1, entries: first?.entries })
   })
 
-  it.each(['together', 'apart'])('has computed lookups and missing ids, with teams %s', async (teams) => {
+  it.each(['together', 'apart'])('includes computed lookups and missing ids, with teams %s', async (teams) => {
     const hub = await applied(teams)
     hub.put('.env.example', 'AIRFLOW_CONN_CRM=http://crm\n').put('airflow.env', 'AIRFLOW_VAR_ZONE=eu\n')
     hub.dag('orders', 'BaseHook.get_connection("broker"), BaseHook.get_connection("crm"), Variable.get("zone")')
@@ -245,7 +248,7 @@ describe('the index', () => {
     expect(team?.entries.flatMap(({ id, isNeeded }) => (isNeeded ? id : []))).toEqual(['broker'])
   })
 
-  it('has the uses that `plenum uses` lists, and keeps them where there is no DAG code', async () => {
+  it('includes the uses that `plenum uses` lists, and keeps them if no DAG code is available', async () => {
     const hub = await applied('together')
     expect((await hub.index())?.usesAt).toBeNull()
     hub.dag('orders', 'BaseHook.get_connection("broker")').dag('rates', 'Variable.get(f"sym{x}")').dag('bad', 'def (')
@@ -274,7 +277,7 @@ describe('the index', () => {
 })
 
 describe.each(['together', 'apart'])('the change list, with teams %s', (teams) => {
-  it('names what a person changes, until an apply covers it', async () => {
+  it('lists the entries that a user changes, until an apply adds the changes to the index', async () => {
     const hub = await applied(teams)
     await hub.as('replace-trading', () => hub.set('broker', 'password', `${CANARY}-2`))
     await hub.as('edit', () => hub.set('prices', 'password', `${CANARY}-3`))
@@ -307,7 +310,7 @@ describe('rotation', () => {
     const { version, at = 0 } = (await hub.row('key'))?.newest ?? {}
     expect([version, await stateOf(hub)]).toMatchObject([2, { rotatedAt: at, dueAt: at + 30 * DAY_MS, stage: null }])
 
-    // A team's pipeline may not read the record.
+    // A team's pipeline is not allowed to read the rotation record.
     await hub.edit('every: 30d', 'every: 10d').as('ci-trading', () => hub.apply({ project: 'trading' }))
     expect(await stateOf(hub)).toMatchObject({ rotatedAt: at, dueAt: at + 10 * DAY_MS })
   })

@@ -1,4 +1,7 @@
-/** Administrators as `cluster harden` of every release has created them. Runs against the embedded server or any Vault. */
+/**
+ * Tests revoking administrators that were created by `cluster harden` of any release. Runs against the embedded server
+ * or any Vault.
+ */
 import { hostname } from 'node:os'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { showAccess } from '../../../src/features/access/show.ts'
@@ -62,7 +65,7 @@ afterEach(async () => {
   for (const path of ['sys/auth/userpass', 'sys/policies/acl/cluster-admin']) await hub.target.request('DELETE', path)
 })
 
-it('ends the password, sessions and tokens of an administrator and of the person with that name', async () => {
+it('revokes the password, sessions and tokens of an administrator and of the user with the same name', async () => {
   const tokens = [
     ada,
     await addPerson('ada'),
@@ -89,7 +92,7 @@ it('ends the password, sessions and tokens of an administrator and of the person
   expect(await people()).toEqual(['administrator bob cluster-admin'])
 })
 
-it('lists the people who may have a link from an administrator, and asks for the audit log in time', async () => {
+it('lists users who may have an invite link from an administrator, and asks for the audit log first', async () => {
   await addPerson('carol')
   const gaps = (await revoking('ada', bob))?.gaps.join('\n')
   expect(gaps).toMatch(/whether ada created an invite link for carol\..*`plenum people link carol`/)
@@ -98,7 +101,7 @@ it('lists the people who may have a link from an administrator, and asks for the
   expect((await revoking('carol', bob))?.gaps).toEqual([])
 })
 
-it('refuses the caller and the last administrator, and leaves other users of the mount alone', async () => {
+it('refuses to revoke the caller or the last administrator, and leaves other users of the mount alone', async () => {
   const child = await tokenFrom('auth/token/create', {}, ada)
   for (const shutOut of [revoking, removing])
     for (const token of [ada, child])
@@ -118,7 +121,7 @@ it('refuses the caller and the last administrator, and leaves other users of the
   expect([await passwordWorks('ada'), ...(await alive(ada, child, bob))]).toEqual([false, false, false, true])
 })
 
-it('says that it could not check, to a login that may not see administrators', async () => {
+it('reports that it could not check if the login may not see administrators', async () => {
   const operator = await tokenOf(hub, `${own}-operator`)
   const unchecked = { code: 'people-needs-administrator', message: expect.stringContaining('could not check') }
   for (const shutOut of [revoking, removing]) await expect(shutOut('ada', operator)).rejects.toMatchObject(unchecked)
@@ -134,12 +137,12 @@ it('says that it could not check, to a login that may not see administrators', a
   await removing('ada', operator, warnings)
   expect(warnings).toContain(unchecked.code)
 
-  // A shared Vault may have that mount, and no administrators of Plenum's.
+  // A shared Vault may have the userpass mount without having any Plenum administrators.
   await hub.target.request('DELETE', 'sys/policies/acl/cluster-admin')
   await expect(removing('ada', operator)).rejects.toMatchObject({ code: 'people-unknown' })
 })
 
-it('lists the secret IDs that an administrator may have, also in a second run', async () => {
+it('lists the secret IDs that an administrator may have, even in a second run', async () => {
   const renew = (token: string, role: string) =>
     hub.withToken(token, () => renewCredentials(hub.open(), { ...agreeing(), roles: [role], pids: [] }))
   await renew(ada, 'ci')

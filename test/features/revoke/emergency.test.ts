@@ -1,4 +1,6 @@
-/** Runs the commands of docs/emergency.md in their order, on the embedded server. `--yes` stands in for the answer. */
+/**
+ * Runs the commands in docs/emergency.md in order, on the embedded server. `--yes` replaces the confirmation prompts.
+ */
 import { appendFileSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
@@ -24,7 +26,7 @@ function addBroker({ hub }) {
 
 afterAll(() => plenum(place, ['down']))
 
-it('runs every command of the page, and ends with a hub that works', async () => {
+it('runs every command on the page, and ends with a working hub', async () => {
   addBroker(place)
   const run = async (args: readonly string[]): Promise<string> => {
     const { status, stdout, stderr } = await plenum(place, args, { input: NEW })
@@ -54,7 +56,7 @@ it('runs every command of the page, and ends with a hub that works', async () =>
   await run(['verify'])
 })
 
-it('leaves a pasted password dead after the next run of a pipeline that still has it', async () => {
+it('does not restore a leaked password when a pipeline that still has it runs again', async () => {
   const own = newPlace()
   addBroker(own)
   onTestFinished(() => plenum(own, ['down']))
@@ -96,7 +98,7 @@ it('leaves a pasted password dead after the next run of a pipeline that still ha
   expect([...said, stale.stdout, stale.stderr].join('')).not.toContain('planted')
 })
 
-it('moves the values of a lost machine to a store that its keys and credentials do not open', async () => {
+it('moves the values of a lost machine to a store that its keys and credentials cannot open', async () => {
   const own = newPlace()
   const run = async (call: string): Promise<string> => {
     const { status, stdout, stderr } = await plenum(own, call.split(' '))

@@ -1,4 +1,7 @@
-/** Revoking and lifting with the operator's own policy. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * Tests revoking and lifting revocations, using only the policy of the `operator` role. Runs against the embedded
+ * server or any Vault or OpenBao.
+ */
 import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
@@ -51,7 +54,7 @@ async function editPolicy(role: string, old: RegExp, now: string): Promise<void>
   await writePolicy(client, `${own}-${role}`, String(await readPolicy(client, `${own}-${role}`)).replace(old, now))
 }
 
-it('changes nothing in a drill, without a yes, or where it refuses', async () => {
+it('changes nothing in a drill, without confirmation, or when it rejects the request', async () => {
   const service = await hub.tokenOf('project-trading')
   expect(await revoking('trading', { isDrill: true })).toMatchObject({ outcome: 'drill', secretIds: 3, notEnded: [] })
   expect(await revoking('trading', { approve: async () => false })).toBeUndefined()
@@ -77,7 +80,7 @@ it('lists the steps of a revocation and of lifting it in a dry run', async () =>
   expect(await changesOf(hub, 'revoke trading --lift --at-once')).toMatch(/^remove the denial of project:trading from/)
 })
 
-it('shuts a project out, batch tokens too, until it is safe to lift', async () => {
+it('blocks a project, including its batch tokens, until it is safe to lift', async () => {
   const [batch, service, other] = await Promise.all([
     hub.tokenOf('team-trading'),
     hub.tokenOf('project-trading'),
@@ -107,13 +110,13 @@ it('shuts a project out, batch tokens too, until it is safe to lift', async () =
   await hub.up()
 })
 
-it('closes every copy and version of an entry, and lifts one revocation alone', async () => {
+it('blocks every copy and version of an entry, and lifts revocations individually', async () => {
   await revoking('prices')
   await revoking('logs')
   for (const team of ['trading', 'analytics'])
     for (const end of ['', '?version=1'])
       expect(await hub.read(`connections/${team}/prices${end}`, `team-${team}`), end).toBe(403)
-  // The exact rule does not match this spelling, for which each server has another error.
+  // The exact-path rule does not match a trailing slash, and each server returns a different error for that path.
   expect(await hub.read('connections/trading/prices/', 'team-trading')).toBeGreaterThan(400)
   expect(await hub.read('connections/trading/broker', 'team-trading')).toMatchObject({ host: 'broker' })
   await lifting('prices')
@@ -121,7 +124,7 @@ it('closes every copy and version of an entry, and lifts one revocation alone', 
   expect(await hub.read('connections/shared/logs', 'team-analytics')).toBe(403)
 })
 
-it('rotates what a role could read through a copy, and goes on after a rotation that fails', async () => {
+it('rotates what a role could read through a copy, and continues after a failed rotation', async () => {
   hub.edit('host: prices,', 'host: prices, rotate: { by: command, command: ["true"] },')
   await hub.edit('host: logs,', 'host: logs, rotate: { by: command, command: ["false"] },').up()
   const before = await hub.read('connections/analytics/prices')
@@ -138,7 +141,7 @@ it('rotates what a role could read through a copy, and goes on after a rotation 
   expect(await hub.read('connections/analytics/prices')).not.toEqual(before)
 })
 
-it('shuts out a person with the role read, also from what is shared with their project', async () => {
+it('blocks a user with the `read` role, including from entries shared with their project', async () => {
   await changePerson(hub.open(), 'viewer', { kind: 'add', right: 'read', projects: ['analytics'] }, agreeing())
   const token = await tokenOf(hub, `${own}-read-analytics`, `${own}-person-viewer`)
   const path = `${hub.name}/data/airflow/connections/shared/logs`
@@ -148,7 +151,7 @@ it('shuts out a person with the role read, also from what is shared with their p
   await lifting('viewer')
 })
 
-it('shuts out one person, against the more specific rules of a policy that others keep', async () => {
+it('blocks one user, despite the more specific rules of a policy that other users keep', async () => {
   await changePerson(hub.open(), 'analyst', { kind: 'add', right: 'edit', projects: ['trading'] }, agreeing())
   const body = { password: 'chosen by the person' }
   await hub.target.request('POST', `auth/${own}/users/analyst/password`, { body })
@@ -164,7 +167,7 @@ it('shuts out one person, against the more specific rules of a policy that other
   expect((await link()).outcome).toBe('changed')
 })
 
-it('holds against an apply that was planned before', async () => {
+it('is not undone by an apply that was planned earlier', async () => {
   const batch = await hub.tokenOf('team-trading')
   await editPolicy('team-trading', /$/, '\n# edited\n')
   const { applied } = await applyHub(hub.open(), {
@@ -174,7 +177,7 @@ it('holds against an apply that was planned before', async () => {
   expect([applied?.notDone.map(({ status }) => status), await readable(hub, batch)]).toEqual([['drifted'], []])
 })
 
-it('denies without the right to end tokens, and lifts nothing while credentials are left', async () => {
+it('denies access even if it may not revoke tokens, and lifts nothing while credentials remain', async () => {
   const token = await hub.tokenOf('ci')
   await editPolicy('operator', /auth\/token\/accessors/, 'nothing')
   expect(await revoking('ci')).toMatchObject({ notEnded: ['service tokens'] })
@@ -185,7 +188,7 @@ it('denies without the right to end tokens, and lifts nothing while credentials 
     field(await hub.target.request('GET', 'auth/token/lookup-self', { token }), 'data', 'accessor'),
   )
   expect(await revoking('ci')).toMatchObject({ notEnded: [], tokens: 1 })
-  // A token may also end between the list and its look-up.
+  // A token may also expire between being listed and being looked up.
   expect(await policiesOfAccessor(hub.target.client, accessor)).toEqual([])
   await revokeAccessor(hub.target.client, accessor)
   await generateSecretId(hub.target.client, 'approle', `${own}-ci`)
@@ -193,7 +196,7 @@ it('denies without the right to end tokens, and lifts nothing while credentials 
   expect((await lifting('ci', true)).steps[0]).toMatch(/^DANGER/)
 })
 
-it('reports reads from a log that was rotated meanwhile, and says what the logs cannot tell', async () => {
+it('reports reads from a log that was rotated in the meantime, and reports gaps in the logs', async () => {
   mkdirSync(join(hub.folder, 'logs'))
   const log = join(hub.folder, 'logs/audit.log')
   const request = { operation: 'read', path: `${hub.name}/data/airflow/connections/trading/broker` }
@@ -213,7 +216,7 @@ it('reports reads from a log that was rotated meanwhile, and says what the logs 
   })
   expect(rotated?.readers).toMatchObject([{ entry: 'connection:broker', reads: 1 }])
   expect(rotated?.logGaps.join()).toMatch(/a rotated file of .* is missing.*3\.xz has unreadable lines.*end at 2020/)
-  // Unlike a file mode, a link to itself stops root too.
+  // Use a symlink loop to make the log unreadable, because file permissions would not stop root.
   expect(await after(() => symlinkSync(log, log))).toMatchObject({
     reach: [{ state: 'by-hand' }],
     readers: undefined,

@@ -1,4 +1,4 @@
-/** A database rotation either leaves every task able to work, or is refused with the reason. */
+/** Tests that a database rotation either keeps every task working or is refused with a reason. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Client } from 'pg'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -38,7 +38,10 @@ const withAdmin = (provider: Provider, users: string[]) =>
     },
   })
 
-/** Why the rotation is refused. It must leave the old password in Vault and working, and no rotation open. */
+/**
+ * Expects the rotation to be refused, and returns the error message. Checks that the old password is still in Vault and
+ * works, and that no rotation is left in progress.
+ */
 async function refusalOf(hub: RotatingHub, provider: Provider): Promise<string> {
   const before = await hub.login('db')
   const error: unknown = await hub.rotate('db', NOW).catch((thrown: unknown) => thrown)
@@ -66,7 +69,7 @@ describe('PostgreSQL', () => {
   })
   afterAll(() => server.stop())
 
-  it('names everything else that logs in as the same user', async () => {
+  it('lists everything else that logs in as the same user', async () => {
     await create('shared')
     const url = `postgresql+psycopg2://shared:other@localhost:${server.port}/airflow`
     const hub = await new RotatingHub().having({
@@ -87,7 +90,7 @@ describe('PostgreSQL', () => {
     expect(refusal).not.toContain('unrelated')
   })
 
-  it('is not held up by a revoked team that has stored the password which was shared with it', async () => {
+  it('is not blocked by a revoked team that stored a password that was shared with it', async () => {
     await create('lent')
     const hub = await new RotatingHub().having(
       { connections: { db: connection(server, 'lent', { rotate: { by: 'postgres' }, share_with: ['platform'] }) } },
@@ -118,7 +121,7 @@ describe('PostgreSQL', () => {
     expect(await hub.run(listRotations)).toMatchObject([{ login: 'stale' }])
   })
 
-  it('switches to the idle user only when it can do all that the current one can', async () => {
+  it('switches to the idle user only when it has all the privileges of the current user', async () => {
     await Promise.all([create('etl_a'), create('etl_b')])
     await sql('CREATE ROLE etl; CREATE TABLE orders (id serial, total int)')
     const hub = await withAdmin(server, ['etl_a', 'etl_b'])
@@ -214,7 +217,7 @@ describe('PostgreSQL', () => {
       expect(await hub.run(listRotations)).toMatchObject([{ stage: 'retire', isStopped: true, login: 'works' }])
     })
 
-    it('puts back the very verifier that auth_file has', async () => {
+    it('restores the exact verifier that auth_file contains', async () => {
       await create('salted')
       const verifier = await verifierOf('salted')
       expect(await refusalOf(await alone(await pooled({ users: { salted: verifier } }), 'salted'), server)).toContain(
@@ -223,7 +226,7 @@ describe('PostgreSQL', () => {
       expect(await verifierOf('salted')).toBe(verifier)
     })
 
-    it('puts back an MD5 hash where auth_file has one', async () => {
+    it('restores an MD5 hash if auth_file contains one', async () => {
       const [hba] = (await sql('SHOW hba_file')) as { hba_file: string }[]
       const file = String(hba?.hba_file)
       writeFileSync(file, `host all legacy 127.0.0.1/32 md5\n${readFileSync(file, 'utf8')}`)
@@ -237,7 +240,7 @@ describe('PostgreSQL', () => {
 
     it('is not misled by idle server connections that were opened with the old password', async () => {
       await create('chained')
-      // The outer pooler learns the new password, and the inner one does not.
+      // The outer pooler picks up the new password, but the inner pooler does not.
       const outer = await pooled({}, await pooled({ users: { chained: await verifierOf('chained') } }))
       const hub = await alone(outer, 'chained')
       const { host, port } = outer
@@ -249,7 +252,7 @@ describe('PostgreSQL', () => {
       expect(await refusalOf(hub, server)).toContain('auth_file')
     })
 
-    it("refuses a password that is only the pooler's own", async () => {
+    it('refuses a password that exists only in the pooler', async () => {
       await create('forced')
       const pooler = await pooled({ database: `user=forced password=${FIRST}`, users: { alias: FIRST } })
       await expect((await alone(pooler, 'alias')).rotate('db')).rejects.toMatchObject(refused('as a different user'))
@@ -285,7 +288,7 @@ describe.each([
     expect(await accepts(server, await hub.login('db'))).toBe(true)
   })
 
-  it('says that only one account changed, and when its password expires', async () => {
+  it('reports that only one account changed, and when its password expires', async () => {
     await sql(`CREATE USER packer IDENTIFIED BY '${FIRST}' PASSWORD EXPIRE INTERVAL 30 DAY`)
     expect(await expectRotation(await alone(server, 'packer'), server)).toMatch(
       /only the user's account for any host \('%', CURRENT_USER\(\)\).*\n.*expires on/,
@@ -315,7 +318,7 @@ describe.each([
     await expectRotation(hub, server)
   })
 
-  it('ends both passwords of an account, or does not report success', async () => {
+  it('invalidates both passwords of an account, or does not report success', async () => {
     const second = { login: 'twice', password: `${FIRST}-2` }
     const giveTwo = (first: string) =>
       sql(
@@ -341,7 +344,7 @@ describe.each([
     expect(await accepts(server, { ...second, password: FIRST })).toBe(false)
   })
 
-  it('makes no failed login that could lock the account, and reports one that is locked', async () => {
+  it('avoids failed logins that could lock the account, and reports a locked account', async () => {
     await create('locking')
     await sql(
       isMariadb
@@ -368,7 +371,7 @@ describe.each([
     ])
   })
 
-  it('meets the password policy, and lets no log have a password', async ({ skip }) => {
+  it('satisfies the password policy, and keeps passwords out of all logs', async ({ skip }) => {
     await sql("DROP USER etl_a, etl_b; SET GLOBAL log_output = 'TABLE', GLOBAL general_log = 1")
     await create('etl_a', 'etl_b')
     if (isMariadb) {

@@ -1,4 +1,4 @@
-/** Rotation with real databases, a command and a person. */
+/** Tests rotation with real databases, with a command and by hand. */
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { Client } from 'pg'
@@ -20,7 +20,10 @@ const ROTATED = { status: 'rotated', stage: null }
 const refused = (words: string) => ({ code: 'rotation-provider', message: expect.stringContaining(words) })
 const request: VaultClient['request'] = Reflect.get(VaultClient.prototype, 'request')
 
-/** Lets so many writes reach Vault and no more. Returns whether that cut the work short. */
+/**
+ * Runs `work`, and fails every request after the first `writes` writes to Vault. Returns whether that interrupted the
+ * work.
+ */
 async function isCut(writes: number, work: () => Promise<unknown>): Promise<boolean> {
   const gone = new Error('Vault is gone')
   let left = writes
@@ -47,7 +50,7 @@ describe.each(KINDS)('by %s', (kind) => {
   beforeEach(({ skip }) => skip(provider === undefined, 'this machine has no MariaDB'))
   afterAll(() => provider?.stop())
 
-  it('keeps the old user while it has a session or its readers are unknown', async () => {
+  it('keeps the old user while it has a session or its clients are unknown', async () => {
     const old = await hub.login(kind)
     const session = await connect(provider, old)
     expect(await hub.as('operator', () => hub.rotate(kind))).toMatchObject({
@@ -60,7 +63,7 @@ describe.each(KINDS)('by %s', (kind) => {
     expect(await accepts(provider, old)).toBe(false)
   })
 
-  it.each([kind, `${kind}_solo`])('goes on with %s, at whichever write Vault was lost', async (id) => {
+  it.each([kind, `${kind}_solo`])('resumes %s after Vault becomes unavailable at any write', async (id) => {
     let writes = 0
     for (let wasCut = true; wasCut; writes += 1) {
       const old = await hub.login(id)
@@ -73,7 +76,7 @@ describe.each(KINDS)('by %s', (kind) => {
     expect(writes).toBeGreaterThan(8)
   })
 
-  it('has no password in a statement that is logged', async () => {
+  it('puts no password in a statement that is logged', async () => {
     const sent = vi.spyOn(Client.prototype, 'query')
     if (kind === 'mysql') await provider.query(kind, "SET GLOBAL log_output = 'TABLE', GLOBAL general_log = 1")
     for (const id of [kind, `${kind}_solo`]) {
@@ -88,7 +91,7 @@ describe.each(KINDS)('by %s', (kind) => {
     }
   })
 
-  it('does not retire a value that somebody has restored', async () => {
+  it('does not retire a value that a user has restored', async () => {
     const old = await hub.login(kind)
     await hub.rotate(kind)
     await hub.set(kind, 'login', old.login)
@@ -98,7 +101,7 @@ describe.each(KINDS)('by %s', (kind) => {
     expect(await accepts(provider, old)).toBe(true)
   })
 
-  it('uses the admin for no other host and no other user', async () => {
+  it('does not use the admin for another host or another user', async () => {
     const old = await hub.login(kind)
     for (const [change, words] of [
       [{ host: 'localhost' }, 'must have the same host'],
@@ -111,7 +114,7 @@ describe.each(KINDS)('by %s', (kind) => {
     await hub.write(`connections/trading/${kind}`, old)
   })
 
-  it('accepts an added connection once the lines of the refusal are written', async () => {
+  it("accepts an added connection once the lines from the error's hint are declared", async () => {
     const { host, port } = provider
     await provider.query(kind, `CREATE USER added ${kind === 'mysql' ? 'IDENTIFIED BY' : 'PASSWORD'} '${FIRST}'`)
     const own = await new RotatingHub().having({ variables: { region: 'north' } })
@@ -124,7 +127,7 @@ describe.each(KINDS)('by %s', (kind) => {
     expect([await accepts(provider, now), await accepts(provider, { ...now, password: FIRST })]).toEqual([true, false])
   })
 
-  it('leaves the entry alone when the database refuses', async () => {
+  it('leaves the entry unchanged when the database rejects the change', async () => {
     const old = await hub.login(kind)
     await provider.query(kind, kind === 'mysql' ? 'REVOKE UPDATE ON mysql.* FROM dba' : 'ALTER ROLE dba NOCREATEROLE')
     await expect(hub.rotate(kind, NOW)).rejects.toMatchObject(refused('privilege'))
@@ -153,7 +156,7 @@ const withKey = (rotate: object) => new RotatingHub().having({ variables: { key:
 const kept = (hub: RotatingHub, part: string) => `${hub.name}/data/plenum/${hub.name}/rotation/${part}/variable/key`
 const COMMAND = { by: 'command', command: ['sh', 'provider.sh'] }
 
-it('gives a command only a value that Vault keeps from all but the operator', async () => {
+it('stores a value in Vault, readable only by the operator, before passing it to a command', async () => {
   const hub = (await withKey(COMMAND)).put('broken', '')
   hub.put('provider.sh', 'tee "$1" >&2; echo "$* $PLENUM_ROTATE_ID $VAULT_TOKEN" >> calls; test ! -e broken')
   await expect(hub.rotate('key', NOW)).rejects.toMatchObject(refused('set exited with status 1'))
@@ -184,13 +187,13 @@ it('previews each stage of a rotation in a dry run, without running the command'
   expect(await changesOf(hub, 'rotate key --abandon')).toMatch(/^abandon the rotation of variable key at stage wait/)
 })
 
-it('asks for no value in a dry run of a manual rotation', async () => {
+it('does not prompt for a value in a dry run of a manual rotation', async () => {
   const hub = await withKey({ by: 'hand' })
   expect(await changesOf(hub, 'rotate key')).toMatch(/^ask for the new value of variable key/)
   expect(await changesOf(hub, 'rotate key --check --tested')).toBe('record that variable key works')
 })
 
-it('also replaces the value of an open rotation when it begins anew', async () => {
+it('also replaces the value of an unfinished rotation when it starts over', async () => {
   const hub = (await withKey(COMMAND)).put('provider.sh', 'cat >> "$1"')
   await hub.rotate('key')
   const leaked = await hub.reveal('key', 'value')
@@ -199,7 +202,7 @@ it('also replaces the value of an open rotation when it begins anew', async () =
 })
 
 embeddedOnly(() => {
-  it('keeps the old value while a part of the audit log is damaged or lost', async () => {
+  it('keeps the old value while part of the audit log is damaged or missing', async () => {
     const hub = (await withKey({ ...COMMAND, grace: '0s' })).put('provider.sh', 'cat >> "$1"')
     const auditLog = [join(hub.folder, 'audit.log')]
     const reasons = async () => (await hub.rotate('key', { auditLog })).notes.join()
@@ -210,7 +213,7 @@ embeddedOnly(() => {
   })
 })
 
-it('lets one of two rotations run', async () => {
+it('runs only one of two concurrent rotations', async () => {
   const hub = (await withKey(COMMAND)).put('provider.sh', 'until test -e go; do sleep 0.1; done')
   const both = [hub.rotate('key', NOW), hub.rotate('key', NOW)]
   await expect(Promise.race(both)).rejects.toMatchObject({ code: 'rotation-busy' })
@@ -219,7 +222,7 @@ it('lets one of two rotations run', async () => {
   expect(await Promise.any(both)).toMatchObject(ROTATED)
 })
 
-it('reminds a person, and takes the new value', async () => {
+it('reminds the user of a due manual rotation, and accepts the new value', async () => {
   const hub = await withKey({ by: 'hand', every: '0s' })
   const due = await hub.run((open, { observer, signal }) => rotateDue(open, { observer, signal }))
   expect(due).toMatchObject({ needsAttention: true, rotations: [{ status: 'needs-person', stage: null }] })
@@ -250,7 +253,7 @@ it('keeps the new value through apply and import', async () => {
   expect(await hub.reveal('key', 'value')).toBe(next)
 })
 
-it('finishes a stored rotation of format 1, and refuses a later format', async () => {
+it('finishes a rotation stored in format 1, and rejects a newer format', async () => {
   const hub = await withKey({ by: 'generate', every: '90d' })
   const stored = JSON.parse(readFileSync(join(import.meta.dirname, '../../vectors/rotation-1.json'), 'utf8'))
   const put = (part: string, data: object) => hub.target.request('POST', kept(hub, part), { body: { data } })

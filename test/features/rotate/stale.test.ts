@@ -1,4 +1,7 @@
-/** What `rotate` and `monitor` say about a login that was changed outside a rotation, or whose rotation stopped. */
+/**
+ * Tests what `rotate` and `monitor` report about a login that was changed outside a rotation, or whose rotation
+ * stopped.
+ */
 import { hostname } from 'node:os'
 import { expect, it } from 'vitest'
 import { inSession } from '../../../src/core/entries/find.ts'
@@ -59,7 +62,7 @@ it('reports a changed login until a test shows that it works', async () => {
   expect(await alerts(hub)).toEqual([])
 })
 
-it('keeps the result through changes of other fields, a rename and a move, and not through a foreign write', async () => {
+it('keeps the test result through edits of other fields, a rename and a move, but not an outside write', async () => {
   const hub = await start()
   await hub.rotate('api', NOW)
   await hub.having(declaring(COMMAND, 'second'))
@@ -73,7 +76,7 @@ it('keeps the result through changes of other fields, a rename and a move, and n
   expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: true, checks: [{ status: 'stale' }] })
 })
 
-it("takes a person's word for an entry that is rotated by hand", async () => {
+it("accepts the user's confirmation for an entry that is rotated by hand", async () => {
   const hub = await start({ by: 'hand' })
   await hub.rotate('api', { ...NOW, value: async () => sensitive(CANARY) })
   await hub.rotate('api', { retired: true })
@@ -85,7 +88,7 @@ it("takes a person's word for an entry that is rotated by hand", async () => {
   expect(await alerts(hub)).toEqual([])
 })
 
-it('judges an entry that an earlier release rotated by the time of its newest version', async () => {
+it('uses the time of the newest version for an entry that an earlier release rotated', async () => {
   const hub = await start()
   await hub.rotate('api', NOW)
   const path = `${hub.name}/metadata/airflow/connections/trading/api`
@@ -95,7 +98,7 @@ it('judges an entry that an earlier release rotated by the time of its newest ve
   expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:api'])
 })
 
-it('reports a rotation that failed, also after a rename by a token that cannot see the rotation', async () => {
+it('reports a failed rotation, even after a rename by a token that cannot see the rotation', async () => {
   const hub = (await start()).put('provider.sh', 'test "$1" = set')
   await expect(hub.rotate('api')).rejects.toMatchObject({ code: 'rotation-provider' })
   expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api'])
@@ -105,7 +108,7 @@ it('reports a rotation that failed, also after a rename by a token that cannot s
   expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api', 'PlenumLoginUntested connection:partner'])
 })
 
-it('lets the timer find a value that was changed at the provider', async () => {
+it('lets the timer detect a value that was changed at the provider', async () => {
   const hub = await start()
   expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: false, checks: [{ status: 'works' }] })
   expect(await hub.put('key', 'other').run(rotateDue)).toMatchObject({ needsAttention: true })
@@ -114,7 +117,7 @@ it('lets the timer find a value that was changed at the provider', async () => {
   expect(listText(await hub.run(listRotations))).toContain('missing from Vault')
 })
 
-it('keeps a waiting rotation in sight when its entry is restored or its rule is deleted', async () => {
+it('still reports a waiting rotation after its entry is restored or its rule is deleted', async () => {
   const unfinished = ['PlenumRotationUnfinished connection:api']
   const hub = (await start()).put('provider.sh', 'cat > /dev/null')
   await hub.rotate('api')

@@ -1,4 +1,4 @@
-/** The rotation timer logs in with a role of its own, and no timer is written without a login. */
+/** Tests that the rotation timer logs in with its own role, and that no timer is written if it could not log in. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, assert, beforeAll, expect, it } from 'vitest'
@@ -67,7 +67,7 @@ it('lists the rotations and tests in a dry run, and leaves the password valid', 
   expect(await accepts(provider, { login: 'solo', password: FIRST })).toBe(true)
 })
 
-it('rotates with nothing but its own credentials', async () => {
+it('rotates with only its own credentials', async () => {
   const written = await hub.as('operator', (token) => plenum(SCHEDULE, token))
   expect(written).toMatchObject({ status: 0, stderr: expect.not.stringContaining('warning') })
   expect(await plenum(TIMER)).toMatchObject({
@@ -80,7 +80,7 @@ it('rotates with nothing but its own credentials', async () => {
   expect(await hub.pending()).toEqual([])
 })
 
-it('writes only rotated entries, and reads only their admins and possible users', async () => {
+it('may write only rotated entries, and read only their admins and entries that may share the login', async () => {
   const token = await hub.tokenOf('rotate')
   const status = async (method: 'GET' | 'POST', path: string, body?: object) =>
     (await hub.target.request(method, path, { token, body })).status
@@ -97,7 +97,7 @@ it('writes only rotated entries, and reads only their admins and possible users'
     expect(await status('POST', path, body), path).toBe(403)
 })
 
-it("gets a new rule with the operator's apply, while a pipeline's only warns", async () => {
+it("gets access for a new rule from the operator's apply, while a pipeline's apply only warns", async () => {
   const [trading, platform] = projects({ key: { generate: {}, rotate: { every: '0s', by: 'generate' } } })
   hub.declare({ projects: JSON.stringify({ trading, platform }) })
   expect(await plenum('apply --yes', await hub.tokenOf('ci'))).toMatchObject({
