@@ -8,6 +8,7 @@ import { dirname, join, relative, resolve } from 'node:path'
 import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
 import { buildProgram } from '../src/cli/program.ts'
+import { commandsPage } from '../src/cli/reference.ts'
 import { GROUPS } from '../src/base/findings/catalogue.ts'
 import { withTables } from '../src/base/findings/tables.ts'
 import { formatHubMessage, loadHub } from '../src/hub/index.ts'
@@ -261,6 +262,35 @@ describe('commands', async () => {
   })
 })
 
+describe('the manual', () => {
+  const pages = DOCUMENTS.filter(({ name }) => /^docs\/(?!README|decisions)/.test(name))
+
+  it('has an up-to-date command reference (run `npm run docs`)', () => {
+    expect(read('docs/reference/commands.md')).toBe(commandsPage())
+  })
+
+  it('lists every page in its index', () => {
+    const index = read('docs/README.md')
+    expect(pages.map(({ name }) => relative('docs', name)).filter((name) => !index.includes(`(${name})`))).toEqual([])
+  })
+
+  it('keeps the guides under 28,000 words', () => {
+    const guides = pages.filter(({ name }) => /^docs\/(?:start|guides|operate)\//.test(name))
+    const words = guides.flatMap(({ text }) => text.match(/\S+/g) ?? [])
+    expect(words.length).toBeGreaterThan(0)
+    expect(words.length).toBeLessThan(28_000)
+  })
+
+  it('has every page and section that the sources link to', () => {
+    const sources = ['src', 'web', 'python', 'examples'].flatMap((folder) => filesBelow(join(root, folder), ''))
+    const links = sources
+      .filter((path) => /(?<!\.test)\.(?:tsx?|py|ya?ml|toml)$/.test(path))
+      .flatMap((path) => captures(readFileSync(path, 'utf8'), /(?<![\w/])(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g))
+    expect(links.length).toBeGreaterThan(10)
+    expect(links.filter((link) => isBroken('README.md', link))).toEqual([])
+  })
+})
+
 describe('paths', () => {
   const MAPS = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'docs/glossary.md']
   const files = ['src', 'test', 'scripts', 'bench'].flatMap((folder) =>
@@ -339,23 +369,25 @@ function anchorOf(heading: string): string {
     .replaceAll(/\s/g, '-')
 }
 
+/** Checks whether a link in the document `name` points to a missing file or heading. */
+function isBroken(name, target) {
+  const [path = '', anchor] = target.split('#')
+  const file = path === '' ? join(root, name) : join(root, dirname(name), path)
+  if (!existsSync(file)) return true
+  return (
+    anchor !== undefined &&
+    !captures(readFileSync(file, 'utf8'), /^#+ (.*)$/gm)
+      .map(anchorOf)
+      .includes(anchor)
+  )
+}
+
 describe('links', () => {
   it.each(DOCUMENTS)('of $name lead somewhere', ({ name, text }) => {
     const links = captures(text.replaceAll(/`[^`\n]*`/g, ''), /\]\(([^)\s]+)\)/g).filter(
-      (target) => !/^[a-z]+:/.test(target),
+      (target) => !/^(?:https?|mailto):/.test(target),
     )
-    const broken = links.filter((target) => {
-      const [path = '', anchor] = target.split('#')
-      const file = path === '' ? join(root, name) : join(root, dirname(name), path)
-      if (!existsSync(file)) return true
-      return (
-        anchor !== undefined &&
-        !captures(readFileSync(file, 'utf8'), /^#+ (.*)$/gm)
-          .map(anchorOf)
-          .includes(anchor)
-      )
-    })
-    expect(broken).toEqual([])
+    expect(links.filter((target) => isBroken(name, target))).toEqual([])
   })
 })
 
@@ -399,9 +431,9 @@ describe('docs/glossary.md', () => {
   })
 })
 
-describe('docs/pytest.md', () => {
+describe('docs/guides/testing.md', () => {
   it('shows its pytest as it stands in examples/testing', () => {
-    const [shown = ''] = captures(read('docs/pytest.md'), /^```python\n([^]*?)^```$/gm)
+    const [shown = ''] = captures(read('docs/guides/testing.md'), /^```python\n([^]*?)^```$/gm)
     const functions = shown.split('\n\n\n').map((text) => text.trim())
     const file = read('examples/testing/test_hub.py')
     expect(functions).toHaveLength(4)
