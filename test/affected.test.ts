@@ -29,7 +29,7 @@ it('selects nothing for docs and unit tests', () => {
   })
 })
 
-it('names shared code and slow suites as not fully tested', () => {
+it('reports shared code and slow suites as not fully tested', () => {
   expect(affected('src/core/store/index.ts', 'src/hub/load.ts', 'test/airflow/sync.test.ts', 'web/main.tsx')).toEqual({
     folders: ['test/core/'],
     untested: ['src/core', 'src/hub', 'test/airflow', 'web'],

@@ -1,12 +1,12 @@
 /**
- * Enforces the import rules of ARCHITECTURE.md. An import that the table does not allow fails, and so does an entry
- * of the table that no import uses.
+ * Enforces the import rules of ARCHITECTURE.md. Fails on any import that the table does not allow, and on any table
+ * entry that no import uses.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
-/** The folders of src, bottom first. A folder imports only from itself and from the rows before it. */
+/** The folders of src, lowest layer first. A folder may import only from itself and from earlier rows. */
 const LAYERS = [
   ['base'],
   ['airflow', 'vault', 'server'],
@@ -19,8 +19,8 @@ const LAYERS = [
 ]
 
 /**
- * What each part may import besides itself and what `defaultsOf` gives it: other parts, built-in modules and packages.
- * A feature needs a row only to import another feature or a package, or if it has a `model` folder.
+ * The other parts, built-in modules and packages that each part may import, in addition to itself and the defaults from
+ * `defaultsOf`. A feature needs a row only if it imports another feature or a package, or has a `model` folder.
  */
 const TABLE = parseTable({
   'base/concurrency': '',
@@ -126,7 +126,7 @@ const TABLE = parseTable({
   'features/ui': 'features/entries features/monitor features/publish features/test',
   'features/ui/cli': 'features/lifecycle/cli',
   'features/uses': 'features/doctor',
-  // The build of the web UI fails if the code that it takes from these parts needs Node.
+  // The web UI build fails if any code that it imports from these parts needs Node.
   web: 'airflow core/access core/apply core/backups core/people core/runtime core/store hub server/policy vault preact',
 })
 
@@ -141,7 +141,7 @@ const BASE = [
 ]
 const BELOW_TERMINAL = ['base*', 'airflow*', 'vault', 'server*', 'hub', 'sources*', 'core*']
 
-/** What a part may import without an entry in the table. A trailing `*` matches any rest. */
+/** Returns the imports that a part is allowed without a table entry. A trailing `*` is a wildcard. */
 function defaultsOf(part) {
   const [top, name, kind] = part.split('/')
   if (part === '' || part === 'features') return ['*']
@@ -155,7 +155,10 @@ function defaultsOf(part) {
 }
 
 const TERMINAL_PACKAGES = ['commander', '@clack/prompts', 'picocolors']
-/** Parts of the server that are below, or in front of, its shared contracts. */
+/**
+ * Server parts that may not import the server's shared contracts by default, because they are layered below or in front
+ * of them.
+ */
 const STANDALONE = new Set(['config', 'hcl', 'http', 'logical', 'snapshot', 'storage'])
 
 function parseTable(rows) {
@@ -164,7 +167,7 @@ function parseTable(rows) {
 
 const src = resolve(import.meta.dirname, '../src')
 
-/** The part that a file belongs to. Paths are relative to src, except those of `web/`. */
+/** Returns the part that a file belongs to. Paths are relative to src, except those in `web/`. */
 function partOf(file) {
   const folders = file.split('/').slice(0, -1)
   const [top = '', second, third] = folders
@@ -182,7 +185,10 @@ const TEXTS = new Map(
     .map((path) => [nameOf(path), readFileSync(path, 'utf8')]),
 )
 
-/** `file` is set for a relative import. `target` is its part, or the name of the module or package. */
+/**
+ * Resolves an import. `file` is set for a relative import. `target` is the imported file's part, or the name of the
+ * module or package.
+ */
 function importOf(from, specifier) {
   if (!specifier.startsWith('.')) return { from, target: /^(?:node:.*|@[^/]+\/[^/]+|[^/]+)/.exec(specifier)[0] }
   const file = nameOf(resolve(src, from.startsWith('web/') ? '..' : '', dirname(from), specifier))
@@ -202,7 +208,7 @@ function isAllowed({ from, file, target }) {
   const part = partOf(from)
   if (file !== undefined) {
     const differ = (of) => of(from) !== undefined && of(file) !== undefined && of(from) !== of(file)
-    // Secrets engines and auth methods do not know each other.
+    // Secrets engines and auth methods must not import each other.
     if (differ(pluginOf)) return false
     if (differ(featureOf) && !/^features\/[^/]+\/(?:cli\/)?index\.ts$/.test(file)) return false
     if (target === part) return true
@@ -210,7 +216,7 @@ function isAllowed({ from, file, target }) {
   return [...defaultsOf(part), ...(TABLE.get(part) ?? [])].some((pattern) => matches(pattern, target))
 }
 
-/** One cycle for each edge that closes one, as `a > b > a`. */
+/** Returns one cycle per back edge, formatted as `a > b > a`. */
 function cyclesIn(edges) {
   const next = new Map()
   for (const [from, to] of edges) if (from !== to) next.set(from, new Set(next.get(from)).add(to))
@@ -231,7 +237,7 @@ const internal = IMPORTS.filter(({ file }) => file !== undefined)
 const filesMatching = (pattern) => [...TEXTS].filter(([, text]) => pattern.test(text)).map(([file]) => file)
 
 describe('the import rules', () => {
-  it('name every folder of src', () => {
+  it('cover every folder of src', () => {
     const folders = readdirSync(src, { withFileTypes: true }).filter((entry) => entry.isDirectory())
     expect(folders.map(({ name }) => name).sort()).toEqual(LAYERS.flat().sort())
   })
@@ -285,7 +291,7 @@ describe('the import rules', () => {
     ['features/revoke/x.ts', '../rotate/rotate.ts'],
     ['features/rotate/model/x.ts', '../rotate.ts'],
     ['core/runtime/x.ts', '../../features/sync/index.ts'],
-  ])('refuse that %s imports %s', (from, specifier) => {
+  ])('do not let %s import %s', (from, specifier) => {
     expect(isAllowed(importOf(from, specifier))).toBe(false)
   })
 
@@ -300,7 +306,7 @@ describe('the import rules', () => {
     expect(imports.filter((one) => !isAllowed(one))).toEqual([])
   })
 
-  it('find a cycle', () => {
+  it('detect a cycle', () => {
     expect(
       cyclesIn([
         ['a', 'b'],
@@ -311,7 +317,7 @@ describe('the import rules', () => {
   })
 })
 
-/** The files that start processes themselves, and why `run` or `git` of base/system does not serve them. */
+/** The files that start processes directly, each with the reason it cannot use `run` or `git` from base/system. */
 const STARTS_PROCESSES = {
   'base/system/git.ts': 'is `git`',
   'base/system/program.ts': "a user's program gets the terminal and signals",
@@ -332,12 +338,12 @@ describe('the source code', () => {
   it('has no operation that writes to a terminal or reads arguments', () => {
     const printing = filesMatching(/\bprocess\.(?:stdout|stderr|stdin|argv|exit\b|exitCode)|\bconsole\./)
     expect(printing.filter((file) => /^(?:core|features)\//.test(file) && !file.includes('/cli/'))).toEqual([
-      // The text of a script that runs in another process.
+      // This file contains the source of a script that runs in another process.
       'features/backup/sandbox-bridge.ts',
     ])
   })
 
-  it('takes the environment and the streams of a command from `io`, not from the process', () => {
+  it("gets a command's environment and streams from `io`, not from the process", () => {
     const using = filesMatching(
       /\bprocess\.(?:env|stdin|stdout|stderr|argv(?!\.slice\(0, 2\)))|\bconsole\.|'node:process'/,
     )
@@ -357,7 +363,7 @@ describe('the source code', () => {
     expect(parts).toEqual(new Set(['airflow', 'cli', 'core/schedule', 'features/monitor/model', 'terminal']))
   })
 
-  it('has no file or folder for odds and ends, such as utils or helpers', () => {
+  it('has no catch-all file or folder, such as utils or helpers', () => {
     expect(
       [...TEXTS.keys()].filter((file) => /\/(?:utils?|helpers?|common|lib|shared|types)(?:\/|\.ts$)/.test(file)),
     ).toEqual([])

@@ -1,19 +1,19 @@
-/** No test builds the image, so this checks what pods rely on. */
+/** No test builds the image, so these tests check the parts of the Dockerfile that pods rely on. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 
 const read = (name: string): string => readFileSync(new URL(`../${name}`, import.meta.url), 'utf8')
 
-it('is based on the Node that the suites run on, and runs Plenum directly as a numeric user other than root', () => {
+it('uses the same Node version as the tests, and runs Plenum directly as a numeric non-root user', () => {
   const [, version] = /SUITE_NODE = '(.*)'/.exec(read('scripts/test.mjs')) ?? []
   const text = read('Dockerfile')
   expect(new Set(text.match(/(?<=^FROM )\S+/gm))).toEqual(new Set([`node:${version}-bookworm-slim`]))
   expect(text.match(/^(?:USER|ENTRYPOINT) .*/gm)).toEqual(['USER 1000:1000', 'ENTRYPOINT ["plenum"]'])
 })
 
-it('sends the build no store and no .env file', () => {
+it('excludes the store and .env files from the build context', () => {
   const rules = read('.dockerignore').match(/^[^#\n].*/gm) ?? []
-  // The last rule that matches a file decides.
+  // In .dockerignore, the last matching rule wins.
   const last = rules.slice(rules.findLastIndex((rule) => rule.startsWith('!')))
   expect([rules[0], last]).toEqual(['*', expect.arrayContaining(['**/.plenum', '**/.env'])])
 })

@@ -1,7 +1,6 @@
 /**
- * The documents against the code: the codes of errors both ways, examples that load, commands and flags, paths, links, tables.
- *
- * What a document says in words is not checked here; what it names is.
+ * Checks the docs against the code: error codes in both directions, examples that must load, commands and flags, paths,
+ * links and tables. Only the names that a document refers to are checked, not its prose.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
@@ -26,7 +25,7 @@ function filesBelow(folder: string, ending: string): string[] {
 }
 
 interface Document {
-  /** Path from the root of the project. */
+  /** The path, relative to the project root. */
   readonly name: string
   readonly text: string
 }
@@ -37,14 +36,14 @@ const DOCUMENTS: readonly Document[] = filesBelow(root, '.md').map((path) => ({
   text: readFileSync(path, 'utf8'),
 }))
 
-/** Groups of every match, without those that took no part. */
+/** Returns the capture groups of every match, omitting groups that did not match. */
 function captures(text: string, expression: RegExp): string[] {
   return [...text.matchAll(expression)].flatMap((match) => match.slice(1)).filter((group) => group !== undefined)
 }
 
 const quoted = (text: string): string[] => captures(text, /'([a-z0-9-]+)'/g)
 
-/** Every stable code that a source gives to an error: fields, literals, unions named `…Code`, and CommandErrors. */
+/** Returns every stable error code in a source file: from fields, literals, unions named `…Code`, and CommandErrors. */
 function codesIn(source: string): string[] {
   const text = source.replaceAll(/\/\*\*[^]*?\*\//g, '')
   const tables = captures(text, /\btype \w*Code = keyof typeof (\w+)/g).flatMap((name) =>
@@ -60,13 +59,16 @@ function codesIn(source: string): string[] {
   ]
 }
 
-/** The first word of a code. */
+/** Returns the first word of an error code, which identifies its family. */
 const familyOf = (code: string): string => code.replace(/-.*/, '')
 
-/** First words that other names begin with as well: sources (`airflow-db`), settings of roles, kinds of mounts. */
+/** Error code prefixes that other names also use, such as sources (`airflow-db`), role settings and mount types. */
 const OPEN_FAMILIES: ReadonlySet<string> = new Set(['airflow', 'token', 'kv', 'dag', 'secret'])
 
-/** Verdicts of sync, its keys in custom_metadata, modes of TLS and a header, which are no errors. */
+/**
+ * Strings that look like error codes but are not, such as sync results, sync's custom_metadata keys, TLS modes and a
+ * header.
+ */
 const NO_CODES: ReadonlySet<string> = new Set([
   'vault-ahead',
   'vault-wins',
@@ -81,9 +83,9 @@ const NO_CODES: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Codes that are passed on as an argument, through a variable, or stand in a list: every text that begins as the codes of
- * one family do. What is only compared is no place where a code comes from, nor is the kind of a union or its row in a
- * table of functions.
+ * Finds error codes that are passed as an argument, through a variable or in a list, by matching every string that
+ * starts with a known family prefix. Ignores strings that are only compared, a union's `kind`, and keys in a table of
+ * functions.
  */
 function codesOfFamilies(source: string, families: ReadonlySet<string>): string[] {
   const text = source.replaceAll(/\/\*[^]*?\*\/|^\s*\/\/.*$/gm, '')
@@ -94,7 +96,7 @@ function codesOfFamilies(source: string, families: ReadonlySet<string>): string[
 
 const sorted = (codes: Iterable<string>): string[] => [...new Set(codes)].sort()
 
-describe('the catalogue of codes', () => {
+describe('the error code catalogue', () => {
   const catalogue = join(root, 'src/base/findings/')
   const sources = filesBelow(join(root, 'src'), '.ts').filter(
     (path) =>
@@ -143,7 +145,7 @@ describe('the catalogue of codes', () => {
     ])
   })
 
-  it('finds what is passed on, and takes no other text for a code', () => {
+  it('finds codes that are passed as values, and mistakes no other string for a code', () => {
     const passed = `
       /* 'store-comment' */
       // 'store-comment'
@@ -164,11 +166,11 @@ describe('the catalogue of codes', () => {
     for (const family of ['import', 'hub', 'vault', 'finish', 'apply', 'store']) expect([...families]).toContain(family)
   })
 
-  it('has every code of the sources', () => {
+  it('contains every code in the source', () => {
     expect(inCode.filter((code) => !explained.includes(code))).toEqual([])
   })
 
-  it('has no code that the sources do not have', () => {
+  it('contains no code that is missing from the source', () => {
     expect(explained.filter((code) => !inCode.includes(code))).toEqual([])
   })
 
@@ -176,14 +178,14 @@ describe('the catalogue of codes', () => {
     expect(explained.filter((code, index) => explained.indexOf(code) !== index)).toEqual([])
   })
 
-  it('is what docs/errors.md shows: `npm run docs` makes its tables', () => {
+  it('matches the tables in docs/errors.md, which `npm run docs` generates', () => {
     expect(read('docs/errors.md')).toBe(withTables(read('docs/errors.md')))
   })
 })
 
 interface Block {
   readonly where: string
-  /** What stands behind the fence. */
+  /** The info string after the opening fence. */
   readonly info: string
   readonly text: string
 }
@@ -198,17 +200,17 @@ function blocksOf({ name, text }: Document): Block[] {
 
 const BLOCKS: readonly Block[] = DOCUMENTS.flatMap(blocksOf)
 
-/** What a project's own file has. */
+/** The contents used for any project file that an example refers to. */
 const OWN_FILE = 'owner: trading@example.com\nvariables: { of_its_own: x }\n'
 
 describe('examples of plenum.yaml', () => {
   const examples = BLOCKS.filter(({ info }) => info === 'yaml')
 
-  it('are there', () => {
+  it('exist', () => {
     expect(examples.length).toBeGreaterThan(5)
   })
 
-  it.each(examples)('$where loads without a word', ({ where, text }) => {
+  it.each(examples)('$where loads without errors or warnings', ({ where, text }) => {
     const result = loadHub({
       file: '/hub/plenum.yaml',
       text,
@@ -232,7 +234,7 @@ describe('commands', async () => {
     }))
     .filter(({ words }) => words[0] === 'plenum' && /^[a-z-]/.test(words[1] ?? ''))
 
-  /** What is wrong with a call of `plenum`; undefined when it could be made. */
+  /** Returns the problem with a `plenum` command line, or `undefined` if it is valid. */
   function complaint([, ...words]: readonly string[]): string | undefined {
     let command: Command = program
     // What follows `--` belongs to another program.
@@ -249,13 +251,13 @@ describe('commands', async () => {
     return unknown === undefined ? undefined : `no option ${unknown}`
   }
 
-  it('that documents show exist, with their options', () => {
+  it('shown in the docs exist, and so do their options', () => {
     expect(calls.length).toBeGreaterThan(20)
     const wrong = calls.map(({ name, words }) => ({ name, call: words.join(' '), wrong: complaint(words) }))
     expect(wrong.filter((one) => one.wrong !== undefined)).toEqual([])
   })
 
-  it('are told apart from what is none', () => {
+  it('are reported when they or their options do not exist', () => {
     expect(complaint(['plenum', 'plot'])).toBe('no command plot')
     expect(complaint(['plenum', 'up', '--port', '1', '--loud'])).toBe('no option --loud')
     expect(complaint(['plenum', 'airflow', 'config', 'cfg', '-e', 'prod'])).toBeUndefined()
@@ -297,20 +299,20 @@ describe('paths', () => {
     filesBelow(join(root, folder), '').map((path) => `/${relative(root, path)}`),
   )
 
-  it.each(MAPS)('that %s names below src are there', (name) => {
+  it.each(MAPS)('under src that %s mentions exist', (name) => {
     const named = captures(read(name), /`(src\/[^`\s]*)`/g)
     expect(named.filter((path) => !existsSync(join(root, path)))).toEqual([])
   })
 
-  it.each(MAPS)('of files that %s names lead to a file', (name) => {
+  it.each(MAPS)('of source files that %s mentions exist', (name) => {
     const named = captures(read(name), /`(\w[\w./-]*\.(?:ts|mjs))`/g).filter((path) => path !== 'x.test.ts')
     expect(named.filter((path) => !files.some((file) => file.endsWith(`/${path}`)))).toEqual([])
   })
 })
 
 /**
- * Calls that would fetch what stands under the name `plenum` in the public registry, which is not this project; and
- * addresses of registries, which are for each user's own settings.
+ * Finds commands that would fetch the package named `plenum` from the public registry, which is an unrelated project.
+ * Also finds registry addresses, which belong in each user's own settings.
  */
 function foreignIn(text: string): string[] {
   const tools = String.raw`\b(?:npx|bunx|(?:npm|pnpm|yarn|bun) (?:install|i|add|ci|exec|x|dlx|create))`
@@ -318,7 +320,7 @@ function foreignIn(text: string): string[] {
   return [...(text.match(calls) ?? []), ...(text.match(/\bregistry\.(?:npmjs|yarnpkg)\.\w+/g) ?? [])]
 }
 
-describe('the package of another project', () => {
+describe('the unrelated `plenum` package in the public registry', () => {
   const files = [
     'README.md',
     'CONTRIBUTING.md',
@@ -332,7 +334,7 @@ describe('the package of another project', () => {
     filesBelow(join(root, folder), '').map((path) => relative(root, path)),
   )
 
-  it('is what nobody is told to install', () => {
+  it('appears in no install instructions', () => {
     const found = [...files, ...folders].flatMap((name) => foreignIn(read(name)).map((call) => `${name}: ${call}`))
     expect(found).toEqual([])
   })
@@ -346,7 +348,7 @@ describe('the package of another project', () => {
     'yarn add plenum.',
     'pnpm dlx plenum up',
     'npm exec -- plenum up',
-  ])('is found in %s', (text) => {
+  ])('is detected in %s', (text) => {
     expect(foreignIn(text)).toHaveLength(1)
   })
 
@@ -356,12 +358,12 @@ describe('the package of another project', () => {
     'npm link      # puts `plenum` on the PATH',
     'npm uninstall --global plenum',
     'run `npm install openpgp@6` where plenum is installed',
-  ])('is not taken for ours in %s', (text) => {
+  ])('is not detected in %s', (text) => {
     expect(foreignIn(text)).toEqual([])
   })
 })
 
-/** As GitHub names a heading. */
+/** Returns the anchor that GitHub generates for a heading. */
 function anchorOf(heading: string): string {
   return heading
     .toLowerCase()
@@ -383,7 +385,7 @@ function isBroken(name, target) {
 }
 
 describe('links', () => {
-  it.each(DOCUMENTS)('of $name lead somewhere', ({ name, text }) => {
+  it.each(DOCUMENTS)('in $name are not broken', ({ name, text }) => {
     const links = captures(text.replaceAll(/`[^`\n]*`/g, ''), /\]\(([^)\s]+)\)/g).filter(
       (target) => !/^(?:https?|mailto):/.test(target),
     )
@@ -403,7 +405,7 @@ describe('docs/decisions', () => {
     expect(rows.map(([, number, name, title]) => [number, name, title])).toEqual(wanted)
   })
 
-  it('numbers them without a gap', () => {
+  it('numbers the decisions without gaps', () => {
     expect(files.map((name) => Number(name.slice(0, 4)))).toEqual(files.map((_, index) => index + 1))
   })
 })
@@ -425,14 +427,14 @@ describe('docs/glossary.md', () => {
     expect(cells.filter(([word]) => word === 'word')).toHaveLength(3)
   })
 
-  it('explains each word once', () => {
+  it('defines each term once', () => {
     const terms = words.flatMap(([word = '']) => word.split(', '))
     expect(terms.filter((term, index) => terms.indexOf(term) !== index)).toEqual([])
   })
 })
 
 describe('docs/guides/testing.md', () => {
-  it('shows its pytest as it stands in examples/testing', () => {
+  it('shows the same test code as examples/testing', () => {
     const [shown = ''] = captures(read('docs/guides/testing.md'), /^```python\n([^]*?)^```$/gm)
     const functions = shown.split('\n\n\n').map((text) => text.trim())
     const file = read('examples/testing/test_hub.py')

@@ -1,4 +1,7 @@
-/** An edit of plenum.yaml or of a `.env` file keeps every other byte: in the files of `examples/`, and in generated ones. */
+/**
+ * Checks that editing a value in plenum.yaml or a `.env` file preserves every other byte, using the files in
+ * `examples/` and generated files.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'

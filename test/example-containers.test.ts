@@ -1,6 +1,6 @@
 /**
- * The containers of the example hub: each gets the credentials of the role that it is named after, read-only, and nothing
- * else of `.plenum`; and finds there what `plenum up` writes.
+ * Checks the containers of the example hub. Each must mount the credentials of the role that it is named after,
+ * read-only, and nothing else from `.plenum`. Each must also look for its credentials where `plenum up` writes them.
  */
 import { readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
@@ -16,7 +16,7 @@ interface Mount {
   readonly source: string
   readonly target: string
   readonly readOnly: boolean
-  /** Docker makes the source, as root, when it is not there. */
+  /** Whether Docker creates the source, as root, if it is missing. */
   readonly makesSource: boolean
 }
 
@@ -44,7 +44,7 @@ const compose = parse(readFileSync(join(folder, 'docker-compose.yml'), 'utf8'), 
   readonly configs?: Files
 }
 
-/** Everything of this machine that a service sees, whichever way it comes in. */
+/** Returns all host paths that a service mounts, whether as volumes, secrets or configs. */
 function mountsOf({ volumes = [], secrets = [], configs = [] }: Service): Mount[] {
   const files = (names: NonNullable<Service['secrets']>, all: Files = {}) =>
     names.map((one): Mount => {
@@ -84,12 +84,12 @@ describe.each(Object.entries(compose.services))('the container %s', (name, servi
 
   it('is named after a role of the hub', () => expect(roles).toContain(name))
 
-  it('gets the folder of that role, read-only, and nothing else of .plenum', () => {
+  it("mounts that role's credential folder read-only, and nothing else from .plenum", () => {
     const target = `/opt/airflow/${relative(folder, files.folder)}`
     expect(ofPlenum).toEqual([{ source: files.folder, target, readOnly: true, makesSource: false }])
   })
 
-  it('looks for its credentials where they are', () => {
+  it('looks for its credentials at the mounted path', () => {
     const named = [service.command, Object.values(service.environment)]
       .flat()
       .join(' ')
@@ -98,7 +98,7 @@ describe.each(Object.entries(compose.services))('the container %s', (name, servi
       const mount = mounts.find(({ target }) => isWithin(path, target))
       return mount === undefined ? path : join(mount.source, relative(mount.target, path))
     })
-    // A project's code finds its role's folder beside `dags`, as on this machine.
+    // A project's code finds its role's credential folder next to `dags`, as it does on the host.
     expect(here).toEqual(name === 'airflow' ? [files.kwargs] : [])
     expect(mounts.find(({ source }) => source === join(folder, 'dags'))?.target).toBe('/opt/airflow/dags')
   })

@@ -1,4 +1,7 @@
-/** A real Airflow reads the connections that `add` has written, and its hooks find their logins in them. */
+/**
+ * Checks that a real Airflow reads the connections written by `plenum add`, and that its hooks get their credentials
+ * from them.
+ */
 import { generateKeyPairSync } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +15,7 @@ import { startBackend } from './backend.helper.ts'
 useTeamsTarget()
 usePlaces()
 
-it('Airflow gets what `add` and `set` have written', { timeout: 300_000 }, async () => {
+it('Airflow reads the connections that `add` and `set` wrote', { timeout: 300_000 }, async () => {
   const hub = await new EntriesHub().declare({ teams: 'together' }).up()
   const backend = await startBackend('3.3', { home: hub.folder, sourced: join(hub.folder, '.plenum/airflow.env') })
   try {
@@ -33,7 +36,7 @@ it('Airflow gets what `add` and `set` have written', { timeout: 300_000 }, async
   }
 })
 
-it('the hooks of Snowflake and AWS get the key pair and the role', { timeout: 300_000 }, async () => {
+it('the Snowflake hook gets the key pair and the AWS hook gets the role', { timeout: 300_000 }, async () => {
   const place = newPlace()
   const role = 'arn:aws:iam::123456789012:role/airflow'
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })

@@ -1,4 +1,7 @@
-/** Adopted projects in real Airflow, with the environment, user and mounts that docker compose gives each service. */
+/**
+ * Runs adopted projects in a real Airflow, with the environment, user and mounts that docker compose gives each
+ * service.
+ */
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -22,7 +25,7 @@ async function adoptAndStart(files: Readonly<Record<string, string>>): Promise<s
   return folder
 }
 
-it('serves an Astro project, whose services run as the user of the image', async ({ skip }) => {
+it("supports an Astro project, whose services run as the image's user", async ({ skip }) => {
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
   const folder = await adoptAndStart(ASTRO)
   const service = { image: 'tides', user: 'astro', env_file: '.env', volumes: ['./dags:/usr/local/airflow/dags'] }
@@ -40,7 +43,7 @@ it('serves an Astro project, whose services run as the user of the image', async
   })
 })
 
-it('gives an Airflow before 2.6.2 its credentials in the environment', async ({ skip }) => {
+it('passes credentials in the environment to Airflow older than 2.6.2', async ({ skip }) => {
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
   const compose = await composeServices(
     await adoptAndStart({ ...SMALL, 'compose.yaml': SMALL['compose.yaml'].replace('3.3.2', '2.4.2') }),
@@ -82,7 +85,7 @@ it.each(AIRFLOW_LINES)(
   },
 )
 
-it('writes no path of this machine into an airflow.cfg that git tracks', async () => {
+it('does not write a local path into an airflow.cfg that git tracks', async () => {
   const folder = project({
     '.gitignore': '.env\n',
     '.env': SMALL['.env'],
@@ -117,7 +120,7 @@ it.each([
   ])
 })
 
-it('with --airflow, finds the mounted DAGs, and lists a file that was broken before', async () => {
+it('with --airflow, finds the mounted DAGs and reports a file that was already broken', async () => {
   const folder = project({
     '.env': SMALL['.env'],
     'compose.yaml': `${SMALL['compose.yaml']}    volumes: [./pipeline:/opt/airflow/dags]\n`,

@@ -1,4 +1,4 @@
-/** The example after `plenum adopt`, in a real Airflow that has nothing but the settings for Vault. */
+/** Runs the example project after `plenum adopt`, in a real Airflow that has only the Vault settings. */
 import { execFileSync } from 'node:child_process'
 import { createHmac } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -13,13 +13,16 @@ import { AIRFLOW_LINES, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.
 
 useProjects()
 
-/** It covers the hook's key and secret, a connection's password, a variable and a former environment variable. */
+/**
+ * The expected signature. It depends on the hook's key and secret, a connection's password, a variable and a former
+ * environment variable.
+ */
 const SIGNATURE = createHmac('sha256', 'bns-example-8be4f19c03')
   .update('bnk-example-61d0c7e2aa&broker-example-31c4&osk-example-b7c2f04e91&stt-example-2c7a90d4')
   .digest('hex')
 
 const cache = join(import.meta.dirname, '../../.cache')
-/** Without the second, dag-factory reports runs to its makers. */
+/** DO_NOT_TRACK stops dag-factory from sending telemetry. */
 const FACTORY = { PYTHONPATH: join(cache, 'dag-factory'), DO_NOT_TRACK: '1' }
 
 beforeAll(() => {
@@ -37,7 +40,7 @@ it.each(AIRFLOW_LINES)(
     const compose = join(folder, 'docker-compose.yml')
     writeFileSync(compose, readFileSync(compose, 'utf8').replace('airflow:3.3.0', `airflow:${line}.2`))
     const { proof } = await adopt(folder, { ...YES, airflow: pythonOf(line) })
-    // Nine are written in Python, and one in YAML.
+    // Nine DAGs are written in Python, and one in YAML.
     expect(proof?.dags).toEqual({ loaded: 10, broken: [] })
 
     const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)

@@ -1,6 +1,6 @@
 /**
- * Both Airflows run DAGs through one agent while Vault is dead. A listener takes Vault's port meanwhile,
- * and counts who knocks. `npm run soak -- agent` makes the outage longer.
+ * Both Airflow versions run DAGs through one agent while Vault is down. During the outage, a listener on Vault's port
+ * counts connection attempts. `npm run soak -- agent` makes the outage longer.
  */
 import { once } from 'node:events'
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -14,7 +14,10 @@ import { AIRFLOW_LINES, type AirflowLine, environmentOf, pythonOf } from './airf
 import { startChild, until } from './child.helper.ts'
 import { hubFolder } from './hub.helper.ts'
 
-/** The outage lasts at least this long, and until the agent has knocked three times and each Airflow has run twice. */
+/**
+ * The minimum length of the outage. It also lasts until the agent has tried to connect three times and each Airflow has
+ * run twice.
+ */
 const OUTAGE_MS = Number(process.env['PLENUM_TEST_OUTAGE_MINUTES'] ?? 0) * 60_000
 
 const hubText = (port: number, symbols: string) => `version: 1
@@ -46,7 +49,7 @@ async function startDags(line: AirflowLine, home: string, settings: Record<strin
   return { home, child, ended, got, gets }
 }
 
-it('fails no task and serves no wrong value while Vault is dead', { timeout: 600_000 + OUTAGE_MS }, async () => {
+it('fails no task and serves no wrong value while Vault is down', { timeout: 600_000 + OUTAGE_MS }, async () => {
   const hub = hubFolder(mkdtempSync(join(tmpdir(), 'plenum-outage-')))
   onTestFinished(async () => {
     await hub.plenum(['down'])

@@ -1,7 +1,6 @@
 /**
- * Finds the Python of each real Airflow that the tests use (3.3 and 2.11, installed in `.cache/`), and runs programs.
- * From the environment of the tests a program gets PATH alone, so that no settings of the person who runs them reach
- * Airflow.
+ * Finds the Python interpreter of each real Airflow that the tests use (3.3 and 2.11, installed in `.cache/`), and runs
+ * programs. A program inherits only PATH, so that the developer's own settings cannot affect Airflow.
  */
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
@@ -14,8 +13,8 @@ export type AirflowLine = (typeof AIRFLOW_LINES)[number]
 export const pythonOf = (line: AirflowLine): string => join(root, '.cache', `airflow-${line}`, 'bin', 'python')
 
 /**
- * What a program of Airflow needs in its environment: `home` is both HOME and AIRFLOW_HOME, and Airflow takes the
- * process for one of its servers.
+ * Returns the environment variables for an Airflow process. `home` is both HOME and AIRFLOW_HOME, and Airflow treats
+ * the process as one of its servers.
  */
 export const environmentOf = (home: string): Readonly<Record<string, string>> => ({
   HOME: home,
@@ -25,7 +24,7 @@ export const environmentOf = (home: string): Readonly<Record<string, string>> =>
   PYTHONDONTWRITEBYTECODE: '1',
 })
 
-/** The arguments of Python that run these `airflow` commands in one process. */
+/** Returns the Python arguments that run these `airflow` commands in one process. */
 export const inTurn = (...commands: readonly (readonly string[])[]): string[] => [
   join(import.meta.dirname, 'in_turn.py'),
   ...commands.map((words) => JSON.stringify(words)),
@@ -46,7 +45,7 @@ export interface RunOptions {
   readonly timeoutMs?: number
 }
 
-/** Runs a program to its end and collects its output. */
+/** Runs a program until it exits and collects its output. */
 export function run(
   command: string,
   args: readonly string[],
@@ -64,7 +63,7 @@ export function run(
   const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
   return new Promise((resolve, reject) => {
     child.once('error', reject)
-    // A program may end without reading its input.
+    // A program may exit without reading its input.
     child.stdin.on('error', (error: NodeJS.ErrnoException) => error.code === 'EPIPE' || reject(error))
     child.stdin.end(input)
     child.once('close', (status) => {

@@ -1,9 +1,8 @@
 /**
- * Starts the REST API of a real Airflow on a database that has its tables: `airflow api-server` of 3.3 and `airflow
- * webserver` of 2.11, on loopback, on a free port, with one worker and everybody an administrator. Tests enter
- * connections and variables through it, as the user interface of Airflow 3 does.
- *
- * The server leads a process group of its own, which ends with `stop()` or with the test's process (child.helper.ts).
+ * Starts the REST API of a real Airflow on a migrated database: `airflow api-server` for 3.3, `airflow webserver` for
+ * 2.11. It listens on a free loopback port, has one worker and treats every user as an administrator. Tests create
+ * connections and variables through it, as the Airflow 3 UI does. The server runs in its own process group, which is
+ * stopped by `stop()` or when the test process exits (child.helper.ts).
  */
 import { writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
@@ -16,10 +15,10 @@ import type { Editor, Entered } from './entered.helper.ts'
 interface Program {
   readonly arguments: (port: number, apps: string) => readonly string[]
   readonly env: Readonly<Record<string, string>>
-  /** The path of the API. */
+  /** The base path of the API. */
   readonly api: string
   readonly prepare: (home: string) => void
-  /** The headers that a request needs. */
+  /** Returns the headers that authenticate a request. */
   readonly logIn: (address: string) => Promise<Readonly<Record<string, string>>>
 }
 
@@ -63,9 +62,9 @@ interface ApiServer extends Editor {
 
 interface ApiServerOptions {
   readonly env?: Readonly<Record<string, string>>
-  /** `core` leaves out the API that tasks of Airflow 3 use, which takes seconds to build. */
+  /** `core` omits the API for Airflow 3 tasks, which takes several seconds to build. */
   readonly apps?: 'all' | 'core'
-  /** For a server on which not everybody is an administrator. */
+  /** A custom login, for a server where not every user is an administrator. */
   readonly logIn?: Program['logIn']
 }
 
@@ -131,7 +130,7 @@ const pathOf = ({ kind, id }: Pick<Entered, 'kind' | 'id'>): string => `${COLLEC
 function bodyOf(entered: Entered): Json {
   if (entered.kind === 'variable') {
     const body = { key: entered.id, value: entered.value }
-    // Airflow 2.11 refuses a description of `null`.
+    // Airflow 2.11 rejects a description of `null`.
     return entered.description === null ? body : { ...body, description: entered.description }
   }
   const { id, connType, description, host, login, password, schema, port, extra } = entered

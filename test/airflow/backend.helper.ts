@@ -1,6 +1,6 @@
 /**
- * Starts a process of a real Airflow that asks its VaultBackend for one secret after the other. The answers are what a
- * task of that Airflow would get at this moment.
+ * Starts a real Airflow process that looks up secrets through its VaultBackend, one at a time. Each result is what a
+ * task in that Airflow would get at that moment.
  */
 import { createInterface } from 'node:readline'
 import { join } from 'node:path'
@@ -10,12 +10,12 @@ import { type Child, startChild } from './child.helper.ts'
 
 export interface Backend {
   readonly pid: number
-  /** Returns the value in the form of found.py, `null` for none. Ask one question at a time. */
+  /** Returns the value in found.py's format, or `null` if it is not found. Do not call it concurrently. */
   ask(kind: 'connection' | 'variable', id: string): Promise<Json>
   stop(): Promise<void>
 }
 
-/** `sourced` is a file of settings that a shell reads before it starts the process. */
+/** Starts the lookup process. `sourced` is an env file that a shell sources first. */
 export async function startBackend(
   line: AirflowLine,
   { home, sourced }: { readonly home: string; readonly sourced: string },
@@ -29,7 +29,7 @@ export async function startBackend(
   return backendOf(line, child)
 }
 
-/** `child` runs ask_backend.py, and the test reads its output. */
+/** Wraps a running ask_backend.py process as a Backend. `child` must have been started with `reads: true`. */
 export async function backendOf(line: AirflowLine, child: Child): Promise<Backend> {
   const lines = createInterface({ input: child.process.stdout })[Symbol.asyncIterator]()
   const next = async (): Promise<Json> => {

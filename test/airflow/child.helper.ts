@@ -1,6 +1,6 @@
 /**
- * Starts long-running processes for tests. Each leads a process group of its own, so that what it starts ends with it,
- * also when the test's own process ends early.
+ * Starts long-running processes for tests. Each runs in its own process group, so that its children are stopped with
+ * it, even if the test process exits early.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Readable, Writable } from 'node:stream'
@@ -8,16 +8,16 @@ import { setTimeout as wait } from 'node:timers/promises'
 
 export interface Child {
   readonly process: ChildProcessByStdio<Writable, Readable, Readable>
-  /** The end of its output on standard error, and on standard output unless the test reads that. */
+  /** Returns the tail of the process's stderr, combined with its stdout unless the test reads stdout itself. */
   said(): string
-  /** SIGTERM, and after ten seconds SIGKILL, to all of the group. Resolves to the status it ended with. */
+  /** Sends SIGTERM to the process group, then SIGKILL after ten seconds. Resolves to the exit status. */
   stop(): Promise<number | null>
 }
 
 export interface ChildOptions {
   readonly env?: Readonly<Record<string, string>>
   readonly cwd?: string
-  /** Whether the test reads standard output itself. Otherwise it is kept together with standard error. */
+  /** Whether the test reads stdout itself. Otherwise stdout is captured together with stderr. */
   readonly reads?: boolean
 }
 
@@ -47,7 +47,7 @@ export function startChild(command: string, args: readonly string[], options: Ch
     try {
       process.kill(-child.pid, name)
     } catch (error) {
-      // The whole group has ended.
+      // ESRCH means that every process in the group has already exited.
       if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
     }
   }
@@ -68,7 +68,7 @@ export function startChild(command: string, args: readonly string[], options: Ch
   }
 }
 
-/** Asks again until there is an answer. `undefined` when `timeoutMs` have passed without. */
+/** Polls `ask` until it returns a value. Returns `undefined` after `timeoutMs`. */
 export async function until<T>(
   ask: () => Promise<T | undefined>,
   { everyMs, timeoutMs }: { readonly everyMs: number; readonly timeoutMs: number },

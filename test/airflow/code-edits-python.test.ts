@@ -1,4 +1,7 @@
-/** The edits of DAG code over much Python: generated DAG files, which CPython compiles, and its standard library. */
+/**
+ * Runs the DAG code editor on a large body of Python: generated DAG files, which CPython then compiles, and the
+ * standard library.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
@@ -12,7 +15,7 @@ async function python(code: string, input = ''): Promise<string> {
   return out
 }
 
-/** `§` is the number of a piece. A line with `keep` in it must come through unchanged. */
+/** `§` is replaced with the snippet's number. Lines that contain `keep` must stay unchanged. */
 const READS = ['Variable.get("v§")', "Variable.get(\n'v-§',\n'x')", 'os.environ["T§_TOKEN"]', "os.getenv('T§_TOKEN')"]
 const NOISE = [
   '',
@@ -51,7 +54,7 @@ const dagFile = fc
       .replaceAll('\n', lineEnd),
   )
 
-it('changes only the lines that it must in generated files, once, and CPython compiles them', async () => {
+it('edits generated files minimally and idempotently, and CPython compiles the result', async () => {
   const edited: string[] = []
   const kept = (text: string): string[] => text.split('\n').filter((line) => line.includes('keep'))
   for (const text of fc.sample(dagFile, { numRuns: 200, seed: 1 })) {
@@ -78,7 +81,7 @@ home = pathlib.Path(sysconfig.get_path("stdlib"))
 print(home, *(p.relative_to(home) for p in home.rglob("*.py") if "site-packages" not in p.parts), sep="\\n")`
   const [home = '', ...paths] = (await python(listing)).trim().split('\n')
   expect(paths.length).toBeGreaterThan(400)
-  // One by one: of a large project only the files with telling words are parsed.
+  // Pass one file at a time, because in a large project only files that contain certain keywords are parsed.
   for (const path of paths) {
     const text = `# airflow dag\n${readFileSync(join(home, path), 'utf8')}`
     const environment = new Set(text.match(/\b[A-Z_]{3,}\b/g))

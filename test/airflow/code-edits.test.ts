@@ -1,4 +1,7 @@
-/** Real Airflow judges the edits of DAG code: the table of templated arguments, and what tasks get before and after. */
+/**
+ * Checks DAG code edits against a real Airflow: the table of templated arguments, and the values that tasks get before
+ * and after an edit.
+ */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { type CodeEdits, editDagCode, type NeededEntry } from '../../src/sources/dags/edits/index.ts'
 import { OPERATORS } from '../../src/sources/dags/operators.ts'
@@ -98,7 +101,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   })
 
   const edited = [...OPERATORS].filter(([, { fields }]) => fields !== undefined)
-  it.each(edited)('renders the arguments of %s that the table names', (name, { fields = {}, endings = [] }) => {
+  it.each(edited)('renders the arguments of %s that the table lists', (name, { fields = {}, endings = [] }) => {
     expect(answer.operators[name]).toEqual({ fields: expect.arrayContaining(Object.keys(fields)), endings })
   })
 

@@ -1,6 +1,6 @@
 /**
  * Compares how Plenum and Airflow read the same connection URIs and stored secrets, and how Plenum and
- * python-cryptography encrypt and decrypt Fernet tokens. One Python process answers for each line of Airflow.
+ * python-cryptography encrypt and decrypt Fernet tokens. One Python process runs per Airflow version.
  */
 import { beforeAll, describe, expect, it } from 'vitest'
 import {
@@ -19,11 +19,11 @@ import { runProgram } from './program.helper.ts'
 
 type JsonObject = Readonly<Record<string, Json>>
 
-/** Airflow's fields, or the exception that it raised. */
+/** The fields that Airflow parsed, or the exception that it raised. */
 type Real = JsonObject & { readonly error?: string }
 
 interface Answer {
-  /** For each URI, by Connection class: `model`, and `sdk` in Airflow 3. */
+  /** The result for each URI, keyed by Connection class: `model`, plus `sdk` in Airflow 3. */
   readonly uris: readonly Readonly<Record<string, Real>>[]
   readonly stored: readonly Readonly<Record<string, Real>>[]
   readonly fernet: {
@@ -100,7 +100,7 @@ const KEYS = [1, 2, 3].map((byte) =>
 const fernet = new Fernet(sensitive(KEYS.join(',')))
 const plains = [...sample(text, 50), '', 'a'.repeat(16), 'x'.repeat(10_000)]
 const tokens = plains.map((plain, index) =>
-  // Every key has made some of the tokens.
+  // Cycle through the keys, so that each key encrypts some of the tokens.
   new Fernet(sensitive(KEYS[index % KEYS.length] ?? '')).encrypt(sensitive(plain), {
     now: 1_000_000_000_000 + index,
     iv: Buffer.alloc(16, index),
@@ -109,12 +109,15 @@ const tokens = plains.map((plain, index) =>
 
 const GENERATIONS: Readonly<Record<AirflowLine, ProviderGeneration>> = { '2.11': 'constructor', '3.3': 'json' }
 
-/** Whether Python refuses text around square brackets depends on its patch release: what we refuse is not compared. */
+/**
+ * Whether Python rejects text around square brackets depends on its patch release, so URIs with brackets that Plenum
+ * rejects are not compared.
+ */
 const BRACKETS = /[[\]]/
 
 const FIELDS = ['conn_type', 'description', 'host', 'login', 'password', 'schema', 'port', 'extra'] as const
 
-/** Fields by Airflow's names, clear, without the absent ones. Empty text is kept. */
+/** Returns a connection's fields in plaintext, under Airflow's names. Omits unset fields but keeps empty strings. */
 function clearFields(connection: Readonly<Record<string, unknown>>): JsonObject {
   const { connType, ...rest } = connection
   const named: Readonly<Record<string, unknown>> = { ...rest, conn_type: connType }
@@ -125,7 +128,10 @@ function clearFields(connection: Readonly<Record<string, unknown>>): JsonObject 
   return Object.fromEntries(clear.filter(([, value]) => value !== undefined)) as JsonObject
 }
 
-/** The same for a connection that Airflow read. `undefined` where Plenum counts the connection as lost. */
+/**
+ * Returns the fields of a connection that Airflow read, in the format of `clearFields`. Returns `undefined` if Plenum
+ * would classify the connection as `lost`.
+ */
 function realFields(real: Real): JsonObject | undefined {
   if (real.error !== undefined) return undefined
   const { extra, password, ...rest } = real
@@ -200,7 +206,7 @@ describe.each(AIRFLOW_LINES)(`Airflow %s (seed ${SEED})`, (line) => {
     ) as Answer
   })
 
-  it('reads every URI as parseConnectionUri does, or refuses it too', () => {
+  it('reads or rejects every URI as parseConnectionUri does', () => {
     const different = uris.flatMap((text, index) => {
       const expected = ours(text)
       if (expected === undefined && BRACKETS.test(text)) return []
@@ -220,7 +226,7 @@ describe.each(AIRFLOW_LINES)(`Airflow %s (seed ${SEED})`, (line) => {
     expect(read).toBeLessThan((uris.length * 9) / 10)
   })
 
-  it('reads a URI of formatConnectionUri back as the connection that it was', () => {
+  it('parses a URI from formatConnectionUri back into the original connection', () => {
     const different = written.flatMap((connection: Connection, index) => {
       const { description: _, ...rest } = clearFields({ ...connection })
       const expected = withoutEmpty({
@@ -242,10 +248,10 @@ describe.each(AIRFLOW_LINES)(`Airflow %s (seed ${SEED})`, (line) => {
         [secret['uri'], secret['conn_uri']].some((one) => typeof one === 'string' && BRACKETS.test(one))
       )
         return []
-      // Airflow reads such a URI, but with a part of the password in another field.
+      // Airflow accepts such a URI, but puts part of the password in another field.
       if (reading.kind === 'lost' && reading.reason.includes('the password is truncated')) return []
       const type = secret['conn_type']
-      // Whether Airflow returns a connection with such a type or not, it finds no hook for the type.
+      // Airflow finds no hook for a type that is not a string, so it does not matter whether it returns the connection.
       if (reading.kind === 'lost' && type !== undefined && type !== null && typeof type !== 'string') return []
       const all = Object.entries(answer.stored[index] ?? {})
       const fields = all.map(([, real]) => realFields(real))

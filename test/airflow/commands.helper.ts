@@ -1,7 +1,7 @@
 /**
- * Edits Airflow's database with Airflow's own command functions: `connections add|import|delete` and `variables
- * set|delete`, in one process that keeps running. A connection is edited by an import over it, because there is no
- * other command for that.
+ * Edits Airflow's database with Airflow's own CLI functions (`connections add|import|delete` and `variables
+ * set|delete`) in one long-running process. Airflow has no command to edit a connection, so an edit is an import that
+ * overwrites it.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ export interface Commands extends Editor {
   run(...words: readonly string[]): Promise<void>
 }
 
-/** Run one command at a time. */
+/** Starts the process that runs Airflow commands. Run one command at a time. */
 export async function startCommands(line: AirflowLine, home: string): Promise<Commands> {
   const child = startChild(pythonOf(line), [join(import.meta.dirname, 'run_commands.py')], {
     cwd: home,

@@ -24,7 +24,10 @@ import {
   type User,
 } from './container.helper.ts'
 
-/** Why these helpers cannot run here, if they cannot. For `context.skip(NO_COMPOSE !== undefined, NO_COMPOSE)`. */
+/**
+ * The reason these helpers cannot run on this machine, or `undefined` if they can. Use it as `context.skip(NO_COMPOSE
+ * !== undefined, NO_COMPOSE)`.
+ */
 export const NO_COMPOSE: string | undefined =
   spawnSync('docker-compose', ['version']).status === 0 ? containerProblem() : 'docker-compose is not on PATH'
 if (NO_COMPOSE !== undefined) process.stderr.write(`skipped: tests that run compose services (${NO_COMPOSE})\n`)
@@ -37,7 +40,7 @@ export interface Volume {
   readonly bind?: { readonly create_host_path?: boolean }
 }
 
-/** As `docker-compose config` prints it, with the values that the container would get. */
+/** A service as `docker-compose config` prints it, with the values that the container would get. */
 export interface Service {
   readonly image?: string
   readonly environment: Readonly<Record<string, string>>
@@ -52,19 +55,21 @@ export interface Service {
 
 export interface ComposeProject {
   readonly services: Readonly<Record<string, Service>>
-  /** Holds the named volumes. */
+  /** The temporary folder that contains the named volumes. */
   readonly scratch: string
 }
 
 export interface ServiceOptions {
-  /** By default OpenBao's if the service names it, and otherwise that of Airflow 3.3. */
+  /** Defaults to the OpenBao image if the service specifies it, and to the Airflow 3.3 image otherwise. */
   readonly image?: Image
   /** Added to the service's environment. */
   readonly env?: Readonly<Record<string, string>>
   readonly input?: string
 }
 
-/** Reads the project in `folder`, or the `files` that `-f` would name. Throws if compose rejects it. */
+/**
+ * Reads the compose project in `folder`. Each of `files` is passed with `-f`. Throws if compose rejects the project.
+ */
 export async function composeServices(
   folder: string,
   { files = [] }: { readonly files?: readonly string[] } = {},
@@ -77,7 +82,7 @@ export async function composeServices(
     env: { HOME: scratch, PWD: folder },
   })
   if (status !== 0) throw new Error(`docker-compose rejects the project: ${errors}`)
-  // The output is a compose file again, so each `$` is doubled. A variable without a value is null, and stays unset.
+  // The output is itself a compose file, so each `$` is doubled. A variable without a value is null, and stays unset.
   const config = JSON.parse(out, (_, value: unknown) =>
     typeof value === 'string' ? value.replaceAll('$$', '$') : (value ?? undefined),
   ) as { services: Record<string, Partial<Service>> }
@@ -144,7 +149,10 @@ export interface AirflowRequest {
   readonly home?: string
 }
 
-/** Loads the DAGs and runs the lookups in real Airflow inside a service. An empty SQLite replaces its database. */
+/**
+ * Loads the DAGs and runs the lookups in a real Airflow inside a service, using an empty SQLite database instead of the
+ * service's own.
+ */
 export async function airflowInService(
   project: ComposeProject,
   name: string,
@@ -152,7 +160,7 @@ export async function airflowInService(
   { connections = [], variables = [], home }: AirflowRequest = {},
 ): Promise<AirflowView> {
   const image = airflowImage(line, home)
-  // By its full path, because a service may set its own PATH.
+  // Use the full path, because a service may set its own PATH.
   const python = `${image.programs[0]?.target}/bin/python`
   const argv = [python, '-B', '-', JSON.stringify({ connections, variables })]
   const { status, out, errors } = await runInService(project, name, argv, {
@@ -196,7 +204,10 @@ function argumentsFor(
   return bwrapArguments(container, argv, project.scratch)
 }
 
-/** Any name but root is taken for the image's own user. As in Docker, a number without a group gets group 0. */
+/**
+ * Parses a service's `user`. Any name except root means the image's default user. As in Docker, a numeric ID without a
+ * group gets group 0.
+ */
 function parseUser(text: string | undefined, image: Image): User {
   const [user = '', group = ''] = (text ?? '').split(':').map((part) => (part === 'root' ? '0' : part))
   const { uid, gid } = /^\d+$/.test(user) ? { uid: Number(user), gid: 0 } : image.user
@@ -205,7 +216,7 @@ function parseUser(text: string | undefined, image: Image): User {
 
 function mountOf(volume: Volume, user: User, scratch: string): Mount | undefined {
   const { type, source = '', target, read_only: readOnly = false, bind } = volume
-  // A test gets no socket of this machine, such as Docker's.
+  // Never mount a host socket, such as Docker's, in a test.
   if (type === 'bind' && existsSync(source))
     return statSync(source).isSocket() ? undefined : { source, target, readOnly }
   if (type === 'bind' && (bind === undefined || bind.create_host_path === false))
@@ -214,7 +225,7 @@ function mountOf(volume: Volume, user: User, scratch: string): Mount | undefined
     type === 'volume' && source !== '' ? join(scratch, `volume-${source}`) : mkdtempSync(join(scratch, 'empty-'))
   mkdirSync(folder, { recursive: true })
   chmodSync(folder, 0o755)
-  // Docker creates a missing bind source for root. A volume gets its owner from the image.
+  // In Docker, a missing bind source is created as root, but a volume gets its owner from the image.
   if (IS_ROOT && type !== 'bind') chownSync(folder, user.uid, user.gid)
   return { source: folder, target, readOnly }
 }

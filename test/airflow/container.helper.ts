@@ -1,9 +1,8 @@
 /**
- * A stand-in for a container where there is no Docker engine: a plain process in a mount namespace (bubblewrap) that
- * sees the system's programs, its image's folders and its mounts, and nothing else of this machine.
- *
- * The network is the host's, so ports are not mapped. Only root can switch users: for anyone else the process reports
- * the container's user ID, but has the file permissions of the user who runs the tests.
+ * Simulates a container without a Docker engine: a plain process in a mount namespace (bubblewrap) that sees only the
+ * system's programs, its image's folders and its mounts. It uses the host's network, so ports are not mapped. Only root
+ * can switch users. For other users, the process reports the container's user ID but has the file permissions of the
+ * user who runs the tests.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
@@ -22,13 +21,13 @@ export interface User {
   readonly gid: number
 }
 
-/** What a real image would provide. */
+/** The settings and files that a real image would provide. */
 export interface Image {
   readonly environment: Readonly<Record<string, string>>
   readonly user: User
   readonly workingDir: string
   readonly programs: readonly Mount[]
-  /** Empty at each start. */
+  /** Writable folders, which are empty at each start. */
   readonly writable: readonly string[]
 }
 
@@ -38,7 +37,7 @@ export interface Container {
   readonly user: User
   readonly workingDir: string
   readonly mounts: readonly Mount[]
-  /** Names that resolve to 127.0.0.1. */
+  /** Host names that resolve to 127.0.0.1. */
   readonly hosts: readonly string[]
 }
 
@@ -46,7 +45,10 @@ export const IS_ROOT: boolean = process.getuid?.() === 0
 
 const SYSTEM_PATH = '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
-/** Not all of /usr and /etc, which would leave no room for targets such as /usr/local/airflow. */
+/**
+ * The system paths to mount. Mounting all of /usr and /etc read-only would prevent mounts at targets such as
+ * /usr/local/airflow.
+ */
 const SYSTEM = [
   ...['bin', 'sbin', 'lib', 'lib64'].flatMap((name) => [`/${name}`, `/usr/${name}`]),
   '/usr/share',
@@ -57,7 +59,10 @@ const SYSTEM = [
 
 const NAMESPACES = ['--unshare-pid', '--die-with-parent', '--proc', '/proc', '--dev', '/dev']
 
-/** The virtual environment and its base interpreter keep their paths, because their links and scripts name them. */
+/**
+ * Returns a simulated Airflow image. The virtual environment and its base interpreter keep their host paths, because
+ * their symlinks and scripts refer to those paths.
+ */
 export function airflowImage(line: AirflowLine, home = '/opt/airflow'): Image {
   const venv = realpathSync(join(pythonOf(line), '../..'))
   const base = dirname(/^home = (.*)/m.exec(readFileSync(join(venv, 'pyvenv.cfg'), 'utf8'))?.[1] ?? '/usr/bin')
@@ -81,7 +86,7 @@ export function openBaoImage(): Image {
   }
 }
 
-/** Why containers cannot run here, if they cannot. */
+/** Returns the reason containers cannot run on this machine, or `undefined` if they can. */
 export function containerProblem(): string | undefined {
   const { error, status, stderr } = spawnSync('bwrap', [
     ...NAMESPACES,
@@ -93,7 +98,7 @@ export function containerProblem(): string | undefined {
   return status === 0 ? undefined : `bwrap cannot create a mount namespace here: ${String(stderr).trim()}`
 }
 
-/** The arguments of `bwrap` that run `argv` in the container. Files for /etc are written below `scratch`. */
+/** Returns the `bwrap` arguments that run `argv` in the container. Writes the files for /etc under `scratch`. */
 export function bwrapArguments(container: Container, argv: readonly string[], scratch: string): string[] {
   const { image, user, workingDir } = container
   const environment = { ...image.environment, ...container.environment }
@@ -107,13 +112,13 @@ export function bwrapArguments(container: Container, argv: readonly string[], sc
     writeFileSync(join(etc, name), text, { mode: 0o644 })
     return { source: join(etc, name), target: `/etc/${name}`, readOnly: true }
   })
-  // A parent is mounted before what is inside it.
+  // Mount parent folders before their children.
   const mounts = [...image.programs, ...files, ...container.mounts].sort((a, b) => a.target.length - b.target.length)
   const folders = ['/usr', '/etc/ssl', workingDir, ...image.writable, ...mounts.map(({ target }) => dirname(target))]
   return [
     ...NAMESPACES,
     ...['/tmp', ...image.writable].flatMap((path) => ['--perms', '1777', '--tmpfs', path]),
-    // The parents that bwrap creates by itself can be closed to other users.
+    // Create the parent folders explicitly, because the ones that bwrap creates can be inaccessible to other users.
     ...folders.flatMap((path) => ['--perms', '0755', '--dir', path]),
     ...SYSTEM,
     ...mounts.flatMap(({ source, target, readOnly }) => [readOnly ? '--ro-bind' : '--bind', source, target]),
@@ -130,6 +135,6 @@ export function bwrapArguments(container: Container, argv: readonly string[], sc
 function asUser({ uid, gid }: User): string[] {
   if (!IS_ROOT) return ['--unshare-user', '--uid', String(uid), '--gid', String(gid)]
   const setpriv = existsSync('/usr/bin/setpriv') ? '/usr/bin/setpriv' : '/bin/setpriv'
-  // Root in a container cannot remount a read-only folder.
+  // Drop all capabilities: in a real container, root cannot remount a read-only folder.
   return [setpriv, `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups', '--inh-caps=-all', '--bounding-set=-sys_admin']
 }

@@ -1,4 +1,7 @@
-/** The secret-id of Airflow's role is renewed and retired while a real Airflow reads: on the embedded server, and on HashiCorp Vault. */
+/**
+ * Renews and revokes the secret ID of Airflow's role while a real Airflow reads secrets, on both the embedded server
+ * and HashiCorp Vault.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +15,7 @@ import { startBackend } from './backend.helper.ts'
 import { hubFolder } from './hub.helper.ts'
 
 const ROLE = 'plenum-quay-airflow'
-/** Tokens are short, so that a process has to log in again with the secret-id that it keeps. */
+/** A short token lifetime forces a process to log in again with its cached secret ID. */
 const TOKEN_SECONDS = 3
 const outliveToken = () => sleep(TOKEN_SECONDS * 1000 + 500)
 
@@ -42,7 +45,9 @@ projects: { cranes: { variables: { shift: night } } }
   return { hub, client: other.client, auditLog: [file] }
 }
 
-it('no look-up fails, and the old secret-id goes only after the restart', { timeout: 400_000 }, async ({ skip }) => {
+it('no lookup fails, and the old secret ID is revoked only after the restart', { timeout: 400_000 }, async ({
+  skip,
+}) => {
   skip(process.platform !== 'linux', 'restarts are seen in /proc')
   const { hub, client, auditLog } = await bringUp()
   onTestFinished(() => client.close())
@@ -74,7 +79,7 @@ it('no look-up fails, and the old secret-id goes only after the restart', { time
   await outliveToken()
   await first.idle()
   const second = await start()
-  // The log now shows the new one alone, at the same address. The silent process still needs the old one.
+  // The audit log now shows only the new secret ID from this address, but the idle process still needs the old one.
   expect((await renewCredentials(open, how)).waiting).toEqual([
     { role: 'airflow', why: `Airflow has not restarted (process ${first.backend.pid})` },
   ])

@@ -1,6 +1,6 @@
 /**
- * Runs the examples of docs/guides/dags.md exactly as written: its plenum.yaml, its DAG, and its commands in a shell,
- * with a database and an API that the DAG's connections lead to. What each task got must be what Plenum wrote to Vault.
+ * Runs the examples in docs/guides/dags.md exactly as written: its plenum.yaml, its DAG and its shell commands. The
+ * DAG's connections point to a test database and a test API. Each task must get the values that Plenum wrote to Vault.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
@@ -16,7 +16,7 @@ import { hubFolder } from './hub.helper.ts'
 const root = join(import.meta.dirname, '../..')
 const page = readFileSync(join(root, 'docs/guides/dags.md'), 'utf8')
 
-/** The code blocks that are marked with exactly this. */
+/** Returns the code blocks whose info string is exactly `info`. */
 const blocks = (info: string): string[] =>
   [...page.matchAll(/^```([^\n]*)\n([^]*?)^```$/gm)].flatMap(([, mark, text = '']) => (mark === info ? [text] : []))
 
@@ -24,13 +24,16 @@ const [tasks = '', dag = ''] = blocks('python')
 const [onYourMachine = '', whoAsks = ''] = blocks('sh')
 const importsOf = (line: AirflowLine): string => blocks(`python ${line}`).join('')
 
-/** What the page's table says to write outside of a task, and what instead. */
+/** The rows of the page's table: code to avoid outside a task, and its replacement. */
 const table = [...page.matchAll(/^\| (`.*) \| (.*) \|$/gm)].map(([, wrong = '', right = '']) => ({
   wrong: /`([^`]+)`/.exec(wrong)?.[1] ?? '',
   right: /`([^`]+)`/.exec(right)?.[1],
 }))
 
-/** One more task for the DAG of the page. It makes the calls that the page describes in words, and those that fail. */
+/**
+ * An extra task for the page's DAG. It makes the calls that the page describes only in prose, and the calls that are
+ * expected to fail.
+ */
 const MORE = `
     @task
     def say(calls):
@@ -87,7 +90,7 @@ SHOP_API_PASSWORD='${API_PASSWORD}'
   mkdirSync(join(work, 'bin'))
   symlinkSync(join(root, 'bin/plenum.js'), join(work, 'bin/plenum'))
   mkdirSync(join(work, 'dags'))
-  // On a free port, where the page's own `plenum up` then finds it.
+  // Start the server on a free port first. The page's own `plenum up` then reuses it.
   await hub.up()
 })
 afterAll(async () => {
@@ -97,7 +100,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-/** Runs commands as somebody types them who has this Airflow and `plenum` on the PATH. */
+/** Runs a shell script with this Airflow version and `plenum` on the PATH, as a user would. */
 function shell(line: AirflowLine, script: string): Promise<Ran> {
   const folders = [join(work, 'bin'), dirname(pythonOf(line)), dirname(process.execPath), process.env['PATH'] ?? '']
   const airflow = { AIRFLOW_HOME: join(work, `airflow-${line}`), AIRFLOW__CORE__LOAD_EXAMPLES: 'False' }
@@ -105,7 +108,7 @@ function shell(line: AirflowLine, script: string): Promise<Ran> {
 }
 
 describe.each(AIRFLOW_LINES)('docs/guides/dags.md with Airflow %s', (line) => {
-  it('gives the tasks what Plenum wrote to Vault', async () => {
+  it('gives the tasks the values that Plenum wrote to Vault', async () => {
     const more = MORE.replace('CALLS', JSON.stringify(CALLS[line]))
     writeFileSync(join(work, 'dags/shop.py'), [importsOf(line), tasks, dag + more].join('\n\n'))
     const { status, out, errors } = await shell(line, onYourMachine)
@@ -117,24 +120,24 @@ describe.each(AIRFLOW_LINES)('docs/guides/dags.md with Airflow %s', (line) => {
     for (const said of SAID[line]) expect(log).toContain(said)
   })
 
-  it('asks while the file is loaded only for what the table warns of', async () => {
+  it('queries Vault at parse time only for the calls that the table warns about', async () => {
     const wrong = table.map(({ wrong: text }) => (text.endsWith(':') ? `${text} pass` : text))
     writeFileSync(join(work, 'dags/shop.py'), [importsOf(line), tasks, dag, ...wrong].join('\n'))
     const { status, out, errors } = await shell(line, `set -a; . .plenum/airflow.env; set +a\n${whoAsks}`)
     expect(status, errors.slice(-2000)).toBe(0)
     const [before, after] = [...out.matchAll(/^\d+$/gm)].map(Number)
-    // The request and its answer are an entry each.
+    // The audit log has one entry for the request and one for the response.
     expect(Number(after) - Number(before)).toBe(2 * wrong.length)
   })
 })
 
 describe('docs/guides/dags.md', () => {
-  it('has in its examples what the table says to write instead', () => {
+  it('uses the replacements that the table recommends in its examples', () => {
     expect(table).toHaveLength(3)
     for (const { wrong, right = wrong } of table) expect(`${tasks}${dag}`).toContain(right)
   })
 
-  it('quotes what Airflow says of a misspelt id', () => {
+  it("quotes Airflow's error for a misspelt ID", () => {
     for (const said of AIRFLOW_LINES.flatMap((line) => SAID[line].slice(1))) expect(page).toContain(said)
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Makes folders (AIRFLOW_HOME) for a real Airflow on SQLite, PostgreSQL or MariaDB. As in a real installation,
- * `airflow.cfg` names the database and the Fernet keys: Airflow and Plenum find both there.
+ * Creates AIRFLOW_HOME folders for a real Airflow on SQLite, PostgreSQL or MariaDB. As in a real installation, both
+ * Airflow and Plenum read the database address and the Fernet keys from `airflow.cfg`.
  */
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,17 +10,17 @@ import { FERNET_KEY } from './fernet-keys.helper.ts'
 
 export type DatabaseKind = 'sqlite' | 'postgres' | 'mariadb'
 
-/** Makes AIRFLOW_HOME, with a database of this name that has no tables yet. Returns the database's address. */
+/** Creates AIRFLOW_HOME and an empty database called `name`. Returns the database's address. */
 export type MakeHome = (folder: string, name: string) => Promise<string>
 
 export interface DatabaseServer {
   readonly makeHome: MakeHome
-  /** Runs SQL as the server's administrator. `undefined` where there is no server to ask. */
+  /** Runs SQL as the server's administrator. `undefined` for SQLite, which has no server. */
   readonly query: RunningDatabase['query'] | undefined
   stop(): Promise<void>
 }
 
-/** `undefined` where this machine has no such database. */
+/** Functions that start each kind of database. They return `undefined` if the database is not installed. */
 export const STARTERS: Readonly<Record<DatabaseKind, () => Promise<DatabaseServer | undefined>>> = {
   sqlite: () =>
     Promise.resolve({
@@ -54,7 +54,7 @@ async function serverOf(
 function writeHome(folder: string, dsn: string): string {
   mkdirSync(join(folder, 'config'), { recursive: true })
   const file = join(folder, 'airflow.cfg')
-  // Python's configuration parser reads the file: every % has to be written twice.
+  // Python's configuration parser requires every % to be doubled.
   const text = `[core]\nload_examples = False\nfernet_key = ${FERNET_KEY}\n\n[database]\nsql_alchemy_conn = ${dsn}\n`
   writeFileSync(file, text.replaceAll('%', '%%'))
   chmodSync(file, 0o600)

@@ -1,4 +1,7 @@
-/** Compares Plenum's list of Airflow's default connections with those that each line of Airflow really creates. */
+/**
+ * Compares Plenum's list of Airflow's default connections with the connections that each Airflow version actually
+ * creates.
+ */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { parseConnectionJson, parseConnectionUri, storedConnection } from '../../src/airflow/index.ts'
 import { DEFAULT_CONNECTIONS, type FoundEntry, isUntouchedDefault } from '../../src/sources/read/index.ts'
@@ -12,7 +15,7 @@ interface Made {
   readonly [field: string]: Json
 }
 
-/** Connections that only one line of Airflow has. They do no harm with the other. */
+/** Default connections that exist in only one Airflow version. Listing them is harmless for the other version. */
 const ONLY: Readonly<Record<AirflowLine, readonly string[]>> = {
   '3.3': ['gremlin_default', 'opensearch_default'],
   '2.11': ['tabular_default'],
@@ -59,13 +62,13 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(unknown.map(({ conn_id: id, uri }) => ({ id, uri }))).toEqual([])
   })
 
-  it('creates exactly these connections that the other line of Airflow does not', () => {
+  it('creates only the expected connections that the other Airflow version lacks', () => {
     const others = AIRFLOW_LINES.filter((other) => other !== line).flatMap(ids)
     expect(ids(line).filter((id) => !others.includes(id))).toEqual(ONLY[line])
   })
 })
 
-it('the list has no connection that neither Airflow creates', () => {
+it('every listed connection is created by at least one Airflow version', () => {
   const both = AIRFLOW_LINES.flatMap(ids)
   expect(Object.keys(DEFAULT_CONNECTIONS).filter((id) => !both.includes(id))).toEqual([])
 })

@@ -1,7 +1,7 @@
 /**
- * Connections and variables as a person enters them into Airflow, and `Editor`, the interface of the ways to do that
- * (api-server.helper.ts, commands.helper.ts). Each way goes through Airflow's own code, so that the rows are those that a
- * real hub has.
+ * Types for connections and variables as a user enters them in Airflow, and the `Editor` interface that
+ * api-server.helper.ts and commands.helper.ts implement. Each editor uses Airflow's own code, so the database rows
+ * match those of a real hub.
  */
 import type { Json } from '../../src/base/sensitive/index.ts'
 
@@ -21,7 +21,7 @@ export interface EnteredConnection {
 export interface EnteredExtra {
   /** The text as it is typed into the form. */
   readonly text: string
-  /** What Python reads from that text, in the form of found.py. */
+  /** The value that Python parses from `text`, in found.py's format. */
   readonly found: Json
 }
 
@@ -35,12 +35,12 @@ export interface EnteredVariable {
 export type Entered = EnteredConnection | EnteredVariable
 
 /**
- * A way to edit what is in Airflow's database. Each call resolves when Airflow has stored the change, and fails when
- * Airflow refuses it.
+ * Edits entries in Airflow's database. Each call resolves once Airflow has stored the change, and fails if Airflow
+ * rejects it.
  */
 export interface Editor {
   create(entered: Entered): Promise<void>
-  /** Replaces all fields of an object that exists. */
+  /** Replaces all fields of an existing entry. */
   edit(entered: Entered): Promise<void>
   remove(entered: Pick<Entered, 'kind' | 'id'>): Promise<void>
   stop(): Promise<void>
@@ -48,7 +48,7 @@ export interface Editor {
 
 const text = (value: string | null): Json => (value === null ? null : { str: value })
 
-/** What a VaultBackend must return for the object, in the form of found.py. */
+/** Returns the value that a VaultBackend must return for the entry, in found.py's format. */
 export function asFound(entered: Entered): Json {
   if (entered.kind === 'variable') return { str: entered.value }
   const { connType, description, host, login, password, schema, port, extra } = entered

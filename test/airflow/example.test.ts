@@ -1,7 +1,7 @@
 /**
- * Tests the whole way with the example hub: `plenum up`, then a real Airflow with only the settings that it wrote.
- * Airflow's own commands read every connection and variable, every DAG runs to success, and the audit log shows that
- * Airflow's role read exactly those paths, and no value in clear.
+ * End-to-end test of the example hub: `plenum up`, then a real Airflow with only the generated settings. Airflow's own
+ * commands read every connection and variable, and every DAG succeeds. The audit log shows that Airflow's role read
+ * exactly those paths, and it contains no plaintext values.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -47,7 +47,7 @@ afterAll(async () => {
   expect(down.status, down.errors).toBe(0)
 })
 
-/** Runs Airflow's Python, in a shell that has read the settings that `plenum up` wrote. */
+/** Runs Airflow's Python in a shell that has sourced the settings from `plenum up`. */
 function python(line: AirflowLine, program: readonly string[]): Promise<Ran> {
   return run(
     'bash',
@@ -64,7 +64,7 @@ function python(line: AirflowLine, program: readonly string[]): Promise<Ran> {
   )
 }
 
-/** Runs commands in one process. Returns the output of each that has succeeded, by its words. */
+/** Runs commands in one process. Returns the output of each successful command, keyed by its command line. */
 async function many(line: AirflowLine, commands: readonly (readonly string[])[]) {
   const ran = await python(line, inTurn(...commands))
   const [outs = [], errors = []] = [ran.out, ran.errors].map((text) => text.split('in_turn: done\n'))
@@ -114,7 +114,8 @@ describe.each(AIRFLOW_LINES)('Airflow %s with the settings of plenum up', (line)
 
   beforeAll(async () => {
     readBefore = readBy('plenum-example-hub-airflow')
-    // Alone, because in Airflow 2.11 it turns off the log that says how a run has ended.
+    // Run the migration in its own process, because in Airflow 2.11 it disables the log that reports a DAG run's
+    // result.
     const migrated = await python(line, ['-m', 'airflow', 'db', 'migrate'])
     expect(migrated.status, migrated.errors.slice(-2000)).toBe(0)
     ;({ results, lastWords } = await many(line, [...GETS, ...DAGS.map((dag) => ['dags', 'test', dag])]))
@@ -142,7 +143,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s with the settings of plenum up', (line)
     })
   })
 
-  it('answers through the airflow command itself', async () => {
+  it('looks up entries through the airflow command itself', async () => {
     const one = await python(line, ['-m', 'airflow', 'connections', 'get', 'project_analytics_warehouse', '-o', 'json'])
     expect(one.status, one.errors.slice(-2000)).toBe(0)
     expect(one.out).toContain('not-a-real-warehouse-password')
@@ -150,14 +151,14 @@ describe.each(AIRFLOW_LINES)('Airflow %s with the settings of plenum up', (line)
     expect(missing.status).not.toBe(0)
   })
 
-  it.each(DAGS)('runs the DAG %s to success', (dag) => {
+  it.each(DAGS)('runs the DAG %s successfully', (dag) => {
     const ran = results.get(`dags test ${dag}`)
     expect(ran, lastWords).toBeDefined()
     expect(`${ran?.out}${ran?.errors}`).toMatch(/state=success|DagRun Finished|Marking run .* success/i)
     expect(`${ran?.out}${ran?.errors}`).not.toMatch(/Marking run .* failed/i)
   })
 
-  it('has read exactly the declared paths, and the one that is missing, according to the audit log', () => {
+  it('reads only the declared paths and the missing one, according to the audit log', () => {
     const read = readBy('plenum-example-hub-airflow')
     const asked = [...read].filter((path) => path.startsWith('secret/'))
     for (const path of declaredPaths) expect(asked).toContain(path)
@@ -167,7 +168,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s with the settings of plenum up', (line)
 })
 
 describe('the audit log', () => {
-  it('holds no value in clear', () => {
+  it('contains no plaintext values', () => {
     const log = readFileSync(auditLog, 'utf8')
     const values = readFileSync(join(hub, '.env.example'), 'utf8')
       .split('\n')
@@ -177,7 +178,7 @@ describe('the audit log', () => {
     for (const value of [...values, 'AAPL,MSFT,NVDA']) expect(log.includes(value)).toBe(false)
   })
 
-  it('shows each project reading its own secrets and nothing of Airflow', () => {
+  it("shows each project reading its own secrets and none of Airflow's", () => {
     for (const [project, name] of [
       ['trading', 'exchange'],
       ['analytics', 'dashboards'],

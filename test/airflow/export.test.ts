@@ -1,6 +1,7 @@
 /**
- * Plenum reads exports of a real Airflow, of each line and in every format. Each object must be as Airflow has it,
- * except for what a `lossy` note says, and no such note may be wrong. PLENUM_SEED repeats a run.
+ * Checks that Plenum reads exports from a real Airflow, for each version and in every format. Each entry must match
+ * Airflow's database unless a `lossy` note reports the difference, and every such note must be accurate. Set
+ * PLENUM_SEED to repeat a run.
  */
 import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -89,13 +90,13 @@ const connections = [...LOTS.flatMap((lot) => lot.connections), ...AWKWARD]
 const variables = [...LOTS.flatMap((lot) => lot.variables), ...AWKWARD_VALUES]
 
 const say = (message: string): boolean => process.stderr.write(`export (PLENUM_SEED=${SEED}): ${message}\n`)
-/** The number of differences and the first two: few enough to read, and to compare quickly. */
+/** Returns the number of differences and the first two, to keep failures readable and comparisons fast. */
 const firstOf = (different: readonly unknown[]): object => ({ count: different.length, first: different.slice(0, 2) })
 const NONE = { count: 0, first: [] }
 
 /**
- * What JSON text means to Python: integers of any size, floats, the last of equal keys. Undefined for text that is not
- * JSON.
+ * Normalizes JSON as Python parses it: integers of any size, floats, and the last of any duplicate keys. Returns
+ * `undefined` for invalid JSON.
  */
 function meaning(text: string): string | undefined {
   const node = readLocatedJson({ shown: '', text, findings: [] })
@@ -113,7 +114,7 @@ function plainOf(node: YamlNode): Json {
     case 'scalar': {
       const { text, isPlain } = node
       if (!isPlain) return { text }
-      // Python reads no integer with more digits than this from a text.
+      // Python does not parse integers of more than 4300 digits.
       if (/^-?\d{1,4300}$/.test(text)) return { int: String(BigInt(text)) }
       return /\d|Inf|NaN/.test(text) ? { float: String(Number(text)) } : text
     }
@@ -164,7 +165,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
   })
 
   it.each(['connections.json', 'connections.yaml', 'connections-json.env'])(
-    '%s: every connection as Airflow has it',
+    "%s: every connection matches Airflow's database",
     (name) => {
       const reading = read(name)
       const found = find(reading)
@@ -181,10 +182,10 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
     },
   )
 
-  it('connections.env: every connection that a URI can express, but for what its note says', () => {
+  it('connections.env: every connection that fits in a URI matches, except as noted', () => {
     const reading = read('connections.env')
     const found = find(reading)
-    // Every reader takes a key that is named __extra__ for the whole extra.
+    // Every URI parser treats a key named __extra__ as the whole extra.
     const inexpressible = exported.connections.filter(
       ({ conn_type, port, extra }) =>
         !/^[a-z][\w-]*$/i.test(conn_type ?? '') || (port ?? 0) > 65_535 || extra?.startsWith('{"__extra__"') === true,
@@ -215,7 +216,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
   })
 
   it.each(['variables.json', 'variables.yaml', 'variables.env'])(
-    '%s: every variable, but for what its notes say',
+    '%s: every variable matches, except as noted',
     (name) => {
       const reading = read(name)
       const found = find(reading)
@@ -235,7 +236,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
     },
   )
 
-  it('connections.env: a note says where Airflow itself reads another host', () => {
+  it('connections.env: adds a note when Airflow itself would read a different host', () => {
     const different = read('connections.env').found.flatMap(({ id, data, notes }) => {
       const isExplicit = notes.some(({ text }) => text.startsWith('the host is imported exactly'))
       const host = data.reveal()['host'] ?? ''
@@ -246,7 +247,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
     expect(Object.keys(exported.hosts).length).toBeGreaterThanOrEqual(connections.length)
   })
 
-  it('variables.json: every variable as Airflow imports it', () => {
+  it('variables.json: every variable matches what Airflow imports', () => {
     const imported = new Map(exported.imported.map((row) => [row.key, row]))
     const different = read('variables.json').found.flatMap(({ id, data, description = null }) => {
       const theirs = imported.get(id)
@@ -258,7 +259,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
     expect(firstOf(different)).toEqual(NONE)
   })
 
-  it(`reads ${SCALARS.length} plain scalars of YAML as we do`, () => {
+  it(`reads ${SCALARS.length} plain YAML scalars as Plenum does`, () => {
     const different = SCALARS.flatMap((text, index) => {
       const [[type, value] = []] = Object.entries(exported.scalars[index] ?? {})
       return isSameScalar(type, value, pythonPlain(text)) ? [] : [{ text, type, value, ours: pythonPlain(text) }]
@@ -286,8 +287,8 @@ function variableDifferences(row: VariableRow, ours: FoundEntry, keepsAll: boole
 }
 
 /**
- * Whether Airflow's YAML reader and ours agree. `ours` is `undefined` for text. That is also what dates are to us, and
- * scalars that Airflow's reader fails over.
+ * Checks whether Airflow's and Plenum's YAML parsers agree. `ours` is `undefined` when Plenum reads the scalar as a
+ * string, which includes dates and scalars that Airflow's parser fails on.
  */
 function isSameScalar(type: string | undefined, value: string | undefined, ours: string | undefined): boolean {
   switch (type) {

@@ -1,4 +1,4 @@
-/** A real Airflow takes a generated Fernet key from Vault, and accepts the same keys as Plenum. */
+/** Checks that a real Airflow reads a generated Fernet key from Vault, and accepts the same keys as Plenum. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'

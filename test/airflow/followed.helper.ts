@@ -1,7 +1,7 @@
 /**
- * Sets up `plenum sync` for a real Airflow: a hub with its embedded server, `plenum sync` as a process that follows
- * Airflow's database, and a real VaultBackend that knows nothing of the database and shows what a task of that Airflow
- * would get.
+ * Sets up `plenum sync` for a real Airflow: a hub with an embedded server, a `plenum sync` process that watches
+ * Airflow's database, and a real VaultBackend. The backend does not use the database, and shows what a task in that
+ * Airflow would get.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -20,7 +20,7 @@ const PATIENCE_MS = 60_000
 const ASK_EVERY_MS = 75
 const PROVIDERS: Readonly<Record<AirflowLine, string>> = { '3.3': '4.8', '2.11': '4.7' }
 
-/** A hub that declares none of the objects that the tests edit. */
+/** Returns a plenum.yaml that declares none of the entries that the tests edit. */
 const declaration = (line: AirflowLine): string => `version: 1
 hub: followed
 airflow: { version: "${line}", provider: "${PROVIDERS[line]}" }
@@ -37,28 +37,31 @@ type Named = Pick<Entered, 'kind' | 'id'>
 export interface Followed {
   /** AIRFLOW_HOME. */
   readonly home: string
-  /** Airflow's own commands, which note the time of each edit. */
+  /** An editor that uses Airflow's own commands and records the time of each edit. */
   readonly commands: Commands
-  /** Returns the same editor, which also notes the time of each edit, and is stopped with everything else. */
+  /** Wraps an editor so that it records the time of each edit and is stopped by `stop()`. */
   through(editor: Promise<Editor>): Promise<Editor>
-  /** Runs `plenum sync` on this Airflow, to its end. */
+  /** Runs `plenum sync` on this Airflow and waits for it to exit. */
   sync(...args: readonly string[]): Promise<Ran>
-  /** Starts `plenum sync` on this Airflow in the background. One at a time. */
+  /** Starts `plenum sync` on this Airflow in the background. Only one such process may run at a time. */
   follow(...args: readonly string[]): void
-  /** Stops the process in the background with SIGTERM. Returns its exit status, `null` when it had to be killed. */
+  /** Stops the background process with SIGTERM. Returns its exit status, or `null` if it had to be killed. */
   unfollow(): Promise<number | null>
-  /** The output of all processes that ran in the background. */
+  /** Returns the output of all background processes so far. */
   said(): string
-  /** Waits until such a process has printed the text. Returns false when it does not. */
+  /** Waits until a background process prints `text`. Returns false on timeout. */
   says(text: string): Promise<boolean>
-  /** Waits until the backend returns each object as it was entered, and fails when it does not. */
+  /** Waits until the backend returns each entry as it was entered. Fails on timeout. */
   arrive(...entered: readonly Entered[]): Promise<void>
-  /** Waits until the backend returns nothing for each object. */
+  /** Waits until the backend no longer finds any of the entries. */
   leave(...removed: readonly Named[]): Promise<void>
   metadata(entered: Named): Promise<SecretMetadata | undefined>
-  /** The number of versions that each object has in Vault. */
+  /** Returns the number of versions of each entry in Vault. */
   versions(...entered: readonly Named[]): Promise<readonly number[]>
-  /** How long each edit since the last call took, in ms: from Airflow's answer until the backend returned it. */
+  /**
+   * Returns the latency of each edit since the last call, in ms: from Airflow's response until the backend returned the
+   * new value.
+   */
   takeTimes(): readonly number[]
   stop(): Promise<void>
 }
@@ -211,7 +214,7 @@ class Following implements Followed {
     throw new Error(`after ${PATIENCE_MS} ms: ${JSON.stringify(late)}\nplenum sync says: ${this.said().slice(-2000)}`)
   }
 
-  /** Notes how long it took, once for each time that something was entered. */
+  /** Records how long an edit took to reach the backend, once per edit. */
   #time(name: string): void {
     const enteredAt = this.#enteredAt.get(name)
     if (enteredAt === undefined) return

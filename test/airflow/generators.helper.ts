@@ -1,6 +1,6 @@
 /**
- * Random connections, variables and URIs. One seed for a run, printed, so that a failure can be repeated:
- * `PLENUM_SEED=123 npx vitest run --project airflow`.
+ * Generates random connections, variables and URIs. Each run uses one seed and prints it, so that a failure can be
+ * reproduced: `PLENUM_SEED=123 npx vitest run --project airflow`.
  */
 import * as fc from 'fast-check'
 import type { Connection } from '../../src/airflow/index.ts'
@@ -8,7 +8,7 @@ import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 
 export const SEED: number = Number(process.env['PLENUM_SEED'] ?? 20_261_125)
 
-/** `count` values of a generator, always the same for a seed. */
+/** Returns `count` values from a generator. The same seed always gives the same values. */
 export function sample<T>(arbitrary: fc.Arbitrary<T>, count: number): T[] {
   return fc.sample(arbitrary, { seed: SEED, numRuns: count })
 }
@@ -45,7 +45,7 @@ const NASTY = [
   'e\u0301',
 ]
 
-/** Never empty. */
+/** Generates non-empty strings. */
 const filled = fc.oneof(
   { weight: 3, arbitrary: fc.constantFrom(...NASTY) },
   { weight: 3, arbitrary: fc.string({ unit: 'binary', minLength: 1, maxLength: 40 }) },
@@ -93,7 +93,7 @@ const connType = fc.oneof(
   filled,
 )
 
-/** Everything `[A-Za-z0-9_.-]{1,200}` but the two that are path segments. */
+/** Generates IDs that match `[A-Za-z0-9_.-]{1,200}`, except `.` and `..`. */
 export const id: fc.Arbitrary<string> = fc
   .oneof(
     { weight: 3, arbitrary: fc.stringMatching(/^[A-Za-z0-9_.-]{1,30}$/) },
@@ -120,7 +120,7 @@ export const connection: fc.Arbitrary<Connection> = fc.record({
   extra: option(extra.map(sensitive)),
 })
 
-/** A connection whose type a URI can carry. */
+/** Generates connections whose type can be written in a URI. */
 export const uriConnection: fc.Arbitrary<Connection> = fc
   .tuple(
     connection,
@@ -195,7 +195,7 @@ const PIECES = [
 const soup = fc.array(fc.constantFrom(...PIECES), { minLength: 1, maxLength: 12 }).map((parts) => parts.join(''))
 const part = fc.oneof(fc.constantFrom(...PIECES), fc.stringMatching(/^[A-Za-z0-9%_.~-]{0,12}$/), fc.constant(''))
 
-/** URIs as people write them: mostly right, often not. */
+/** Generates URIs as users write them, including many invalid ones. */
 export const uri: fc.Arbitrary<string> = fc
   .oneof(
     soup,
@@ -250,7 +250,7 @@ const odd: fc.Arbitrary<Json> = fc.oneof(
   ),
 )
 
-/** Secrets as somebody else may have put them into Vault. */
+/** Generates secrets that another user or tool might have written to Vault. */
 export const foreignSecret: fc.Arbitrary<Readonly<Record<string, Json>>> = fc
   .record(
     {
@@ -271,7 +271,7 @@ export const foreignSecret: fc.Arbitrary<Readonly<Record<string, Json>>> = fc
   )
   .chain((full) => {
     const keys = Object.keys(full)
-    // A record with every field is seldom a valid connection: most records get a few fields only.
+    // A record with every field is rarely a valid connection, so most records get only a few fields.
     return keys.length === 0
       ? fc.constant(full)
       : fc

@@ -1,6 +1,6 @@
 /**
- * Runs the command `plenum` for a hub in a folder of its own and with a home folder of its own: no
- * settings or credentials of the person who runs the tests are used.
+ * Runs the `plenum` command with a separate hub folder and home folder, so that the developer's own settings and
+ * credentials are never used.
  */
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,16 +11,16 @@ import type { Ran } from './airflow.helper.ts'
 
 export interface HubFolder {
   readonly folder: string
-  /** The settings for Airflow that Plenum writes, for a shell to read. */
+  /** The Airflow settings file that Plenum writes, for a shell to source. */
   readonly settings: string
-  /** The command line of `plenum`, for a process that the test starts itself. */
+  /** Returns the arguments that run `plenum`, for a process that the test starts itself. */
   readonly command: (args: readonly string[]) => readonly string[]
   readonly env: Readonly<Record<string, string>>
   plenum(args: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ran>
-  /** `plenum up` in the background, on a free port. */
+  /** Runs `plenum up` in the background, on a free port. */
   up(): Promise<void>
   down(): Promise<void>
-  /** A client of the running server, as the hub's operator. The caller closes it. */
+  /** Returns a client for the running server, with the operator's credentials. The caller must close it. */
   operator(): VaultClient
 }
 

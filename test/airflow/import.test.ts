@@ -1,7 +1,8 @@
 /**
- * Proves `plenum import airflow-db` with real Airflows. An Airflow fills a database of each kind through its
- * own models, and one command moves everything to Vault. Then the same Airflow reads every object from its database
- * and, with the settings that Plenum wrote, through its VaultBackend: both must be the same. PLENUM_SEED repeats a run.
+ * Tests `plenum import airflow-db` against real Airflow installations. Airflow populates each kind of database through
+ * its own models, and one command imports everything into Vault. The same Airflow then reads every entry from its
+ * database and, using the settings that Plenum wrote, through its VaultBackend. The results must match. Set PLENUM_SEED
+ * to repeat a run.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,10 +17,7 @@ import { runProgram } from './program.helper.ts'
 import { CONNECTION_IDS, LOTS, VARIABLE_KEYS } from './rows.helper.ts'
 import { type Comparison, compareObjects, type LookUp, lookUpBoth } from './same-objects.helper.ts'
 
-/**
- * How the import finds its source: by the folder of the installation, or by the database's address and a file with the
- * keys.
- */
+/** How the import finds its source: from AIRFLOW_HOME, or from the database address and a key file. */
 type Way = 'home' | 'dsn'
 
 interface Case {
@@ -28,7 +26,10 @@ interface Case {
   readonly way: Way
 }
 
-/** With the cases of the `sync` tests, which use the same reader, each line of Airflow is read from each database. */
+/**
+ * Together with the `sync` tests, which use the same database reader, these cases cover every Airflow version on every
+ * database.
+ */
 const CASES: readonly Case[] = [
   { line: '3.3', kind: 'postgres', way: 'dsn' },
   { line: '3.3', kind: 'sqlite', way: 'home' },
@@ -36,7 +37,7 @@ const CASES: readonly Case[] = [
 ]
 
 interface Populated {
-  /** Connection types that the installed providers know. */
+  /** The connection types that the installed providers support. */
   readonly types: readonly string[]
   /** Ids of Airflow's own default connections. */
   readonly defaults: readonly string[]
@@ -45,10 +46,10 @@ interface Populated {
 interface Moved extends Populated {
   readonly imported: Ran
   readonly lookUps: readonly LookUp[]
-  /** What `--check` printed afterwards, and the same import a second time. */
+  /** The results of running `--check` after the import, and of repeating the import. */
   readonly checked: Ran
   readonly again: Ran
-  /** plenum.yaml after the first time and after the second. */
+  /** The contents of plenum.yaml after the first and second import. */
   readonly declared: readonly [string, string]
 }
 
@@ -93,7 +94,7 @@ async function move({ line, kind, way }: Case, server: DatabaseServer): Promise<
   }
 }
 
-describe.each(CASES)('Airflow $line on $kind, by its $way', (one) => {
+describe.each(CASES)('Airflow $line on $kind, located by $way', (one) => {
   const { line, kind } = one
 
   let moved: Moved | undefined
@@ -111,14 +112,14 @@ describe.each(CASES)('Airflow $line on $kind, by its $way', (one) => {
 
   const movedOr = (skip: (note: string) => never): Moved => moved ?? skip(`no ${kind} on this machine`)
 
-  it('is moved by one command', ({ skip }) => {
+  it('is imported with one command', ({ skip }) => {
     const { imported, types, declared } = movedOr(skip)
     expect(imported.status).toBe(0)
     expect(declared[0]).toMatch(new RegExp(`^ +version: "?${line}"?$`, 'm'))
     expect(types.length).toBeGreaterThan(100)
   })
 
-  it('returns the same objects from Vault as from its database', ({ skip }) => {
+  it('returns the same entries from Vault as from its database', ({ skip }) => {
     const { lookUps, defaults } = movedOr(skip)
     const ours = lookUps.filter(({ kind: what, id }) => what === 'variable' || !defaults.includes(id))
     expect(firstOf(compareObjects(ours, line))).toEqual({
@@ -131,7 +132,7 @@ describe.each(CASES)('Airflow $line on $kind, by its $way', (one) => {
     expect(Math.min(CONNECTION_IDS.length, VARIABLE_KEYS.length)).toBeGreaterThanOrEqual(500)
   })
 
-  it("leaves Airflow's own default connections where they are", ({ skip }) => {
+  it("does not import Airflow's default connections", ({ skip }) => {
     const { lookUps, defaults } = movedOr(skip)
     expect(defaults.length).toBeGreaterThan(50)
     const found = lookUps.filter(({ kind: what, id }) => what === 'connection' && defaults.includes(id))
@@ -147,7 +148,7 @@ describe.each(CASES)('Airflow $line on $kind, by its $way', (one) => {
   })
 })
 
-/** The counts and the first two differences: few enough to read, and to compare quickly. */
+/** Returns the counts and the first two differences, to keep failures readable and comparisons fast. */
 function firstOf({ connections, variables, compared, different }: Comparison): object {
   return { connections, variables, compared, count: different.length, first: different.slice(0, 2) }
 }

@@ -1,4 +1,7 @@
-/** The role of the page inside Airflow, and what the plugin lists with it: on the embedded server and on HashiCorp Vault. */
+/**
+ * Tests the Vault role of Plenum's page inside Airflow, and the entries that the plugin lists with that role, on both
+ * the embedded server and HashiCorp Vault.
+ */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -91,7 +94,7 @@ describe('the role', () => {
     )
   })
 
-  it('exists only while plenum.yaml asks for it, and is renewed and revoked like the others', async () => {
+  it('exists only while plenum.yaml enables the page, and is renewed and revoked like other roles', async () => {
     const hub = await new TeamsHub().declare({ teams: 'together' }).up()
     const settings = (): string => readFileSync(join(hub.folder, '.plenum/airflow.env'), 'utf8')
     const login = (): string => readFileSync(hub.file('airflow', 'page_login.json'), 'utf8')
@@ -143,7 +146,7 @@ describe('the role', () => {
 })
 
 describe('the list', () => {
-  it('has no request per entry, follows changes, and marks only what Vault really shadows', async () => {
+  it('makes no request per entry, tracks changes, and flags only entries that Vault shadows', async () => {
     const hub = await new TeamsHub().declare({ airflow, teams: 'together' }).up()
     const { target, name } = hub
     const hasDetailedList = target.server !== 'vault'
@@ -193,7 +196,7 @@ describe('the list', () => {
     expect(unindexed.notices).toEqual(hasDetailedList ? [] : [expect.stringContaining('may be deleted or copies')])
   })
 
-  it('leaves out copies, and names the teams whose tasks get the value in Vault', async () => {
+  it('omits copies, and lists the teams whose tasks get the value from Vault', async () => {
     const hub = await new TeamsHub().declare({ airflow, teams: 'moving' }).up()
     const inDatabase = ['broker', 'prices', 'logs']
     const moving = await list(hub, inDatabase)

@@ -1,4 +1,7 @@
-/** The page inside a real Airflow: the plugin installed as the npm package ships it, one API server, and real logins. */
+/**
+ * Tests Plenum's page inside a real Airflow, with one API server, real logins, and the plugin installed as the npm
+ * package ships it.
+ */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
@@ -29,7 +32,10 @@ let base: string
 let uiUrl: string
 const tokens = new Map<string, string>()
 
-/** Stands between Airflow and Vault. While `hanging` is set, it accepts connections and never responds. */
+/**
+ * The connections that the proxy between Airflow and Vault leaves unanswered. While this is set, the proxy accepts
+ * connections but never responds.
+ */
 let hanging: Socket[] | undefined
 const relay = createServer((socket) => {
   socket.on('error', () => socket.destroy())
@@ -124,14 +130,14 @@ async function entries(user = 'admin'): Promise<Entries> {
 const idsFor = async (user: string) => (await entries(user)).rows?.map(({ id }) => id)
 const SLOW = { timeout: 60_000, interval: 250 }
 
-it('lists for each user what Airflow lets that user view', async () => {
+it('lists only the entries that Airflow lets each user view', async () => {
   await expect
     .poll(() => idsFor('admin'), SLOW)
     .toEqual(['broker', 'logs', 'prices', 'warehouse', MARKUP, 'day', 'literal', 'region', 'symbols'])
   expect(await idsFor('limited')).toEqual(['broker', 'logs', 'prices'])
 })
 
-it.each(ROUTES)('gives nothing at %s to an anonymous request or a user without the permission', async (route) => {
+it.each(ROUTES)('denies %s to anonymous requests and to users without the permission', async (route) => {
   const statuses = []
   for (const user of [undefined, 'not-a-token', 'viewer']) {
     const response = await get(`/plenum${route}`, user)
@@ -174,10 +180,10 @@ it("opens from Airflow's menu, follows its theme, and links to the web UI", asyn
   await page.close()
 })
 
-it('says that Vault does not respond, and keeps Airflow responsive', async () => {
+it('reports that Vault is not responding, and keeps Airflow responsive', async () => {
   const sockets: Socket[] = (hanging = [])
   await expect.poll(async () => (await entries()).refreshing && sockets.length > 0, SLOW).toBe(true)
-  // More requests than Airflow's pool has threads. They share one request to Vault.
+  // Send more requests than Airflow's thread pool has threads. They must all share one request to Vault.
   const waiting = Array.from({ length: 50 }, () => entries())
   expect((await get('/api/v2/connections', 'admin')).status).toBe(200)
   await Promise.all(waiting)
@@ -188,7 +194,7 @@ it('says that Vault does not respond, and keeps Airflow responsive', async () =>
   expect(rows?.[0]).toMatchObject({ id: 'broker', database: { state: 'unchecked' } })
 })
 
-it('says that Vault is sealed', async () => {
+it('reports that Vault is sealed', async () => {
   hanging = undefined
   await hub.target.request('PUT', 'sys/seal')
   await expect.poll(async () => (await entries()).error, SLOW).toBe('Vault is unavailable: it is sealed.')

@@ -1,6 +1,6 @@
 /**
- * Generated connections and variables are exported from Vault. Airflow's own import into an empty database, the dotenv
- * file and `plenum import` must each give what the real VaultBackend gives. PLENUM_SEED repeats a run.
+ * Exports generated connections and variables from Vault. Airflow's own import into an empty database, the dotenv file
+ * and `plenum import` must each produce the same values as the real VaultBackend. Set PLENUM_SEED to repeat a run.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -30,7 +30,7 @@ const AWKWARD_CONNECTIONS = [
 ]
 const AWKWARD_VALUES = ['', 'null', '"quoted"', ' 12 ', '1.0', '{"a":1}', '{"value": 1, "description": "d"}', "it's\\"]
 
-/** Most ids are valid names of environment variables, so that dotenv has most entries too. */
+/** Makes most IDs valid environment variable names, so that the dotenv export also contains most entries. */
 const idAt = (generated: string, index: number): string => (index % 4 === 0 ? generated : `entry_${index}`)
 const CONNECTIONS = new Map<string, SecretData>([
   ...sample(connection, 200).map((one, index) => [idAt(one.connId, index), storedConnection(one)] as const),
@@ -69,7 +69,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-/** Makes a hub that declares nothing, and returns its folder and its `plenum`. */
+/** Creates a hub that declares no entries. Returns its folder and a function that runs `plenum` in it. */
 function hubFor(name: string, line: AirflowLine, mount = 'secret') {
   const folder = join(work, name)
   mkdirSync(folder)
@@ -141,7 +141,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     ).toEqual([])
   })
 
-  it('gets the same entries from the dotenv file, except for those that the export names', () => {
+  it('gets the same entries from the dotenv file, except those reported as skipped', () => {
     expect([...inDotenv, ...leftOut].toSorted()).toEqual(NAMES.toSorted())
     expect(inDotenv.length).toBeGreaterThan(350)
     expect(leftOut.filter((name) => /^connection:(?:entry|uri|awkward)_/.test(name))).toEqual([])
@@ -171,7 +171,7 @@ it('`plenum import` of the export gives another hub the same entries', async () 
   const options = ['--project', 'all', '--yes', ...except.flatMap((one) => ['--except', one])]
   const imported = await second.plenum('import', 'airflow-export', ...files, ...options)
   expect(imported.status, imported.stderr.slice(-500)).toBe(0)
-  // Plenum stores no empty fields, and this provider takes a port of 0 for none.
+  // Plenum does not store empty fields, and this provider version treats port 0 as no port.
   const entriesOf = (json: string) =>
     Object.entries<Json>(JSON.parse(json))
       .filter(([key]) => !except.includes(key))

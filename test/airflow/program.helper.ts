@@ -1,6 +1,6 @@
 /**
- * Runs a Python program of this folder in a real Airflow. Its input and output are files in a private folder: they look
- * like secrets, and arguments, environment variables and pipes could be logged.
+ * Runs a Python program from this folder in a real Airflow. Input and output go through files in a private folder,
+ * because they look like secrets and arguments, environment variables and pipes could be logged.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,11 +10,11 @@ import { type AirflowLine, pythonOf, run } from './airflow.helper.ts'
 export interface ProgramOptions {
   /** AIRFLOW_HOME. Default: an empty folder that is removed afterwards. */
   readonly home?: string
-  /** A file of settings, as `plenum up` writes it. A shell reads it before it starts the program. */
+  /** A settings file as written by `plenum up`. A shell sources it before starting the program. */
   readonly sourced?: string
 }
 
-/** The text that the program wrote to its output file. */
+/** Runs the program and returns the contents of its output file. */
 export async function runProgram(
   line: AirflowLine,
   program: string,

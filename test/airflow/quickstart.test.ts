@@ -1,6 +1,6 @@
 /**
  * Types the commands of docs/start/quickstart.md into a terminal, in an empty folder, with real Airflow and PostgreSQL.
- * Only its first section, which installs the programs, is left out.
+ * Skips only the first section, which installs the programs.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -14,7 +14,10 @@ import { startPostgres } from '../support/postgres.helper.ts'
 import { AIRFLOW_LINES, pythonOf } from './airflow.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
-/** Names the `plenum` of an installed package. Default: the link that `npm link` makes. */
+/**
+ * The `plenum` executable to test. PLENUM_TEST_INSTALLED selects an installed package. The default is the script that
+ * `npm link` points to.
+ */
 const PLENUM = process.env['PLENUM_TEST_INSTALLED'] ?? join(root, 'bin/plenum.js')
 const page = readFileSync(join(root, 'docs/start/quickstart.md'), 'utf8')
 const blocks = [...page.slice(page.indexOf('## 2.')).matchAll(/```(\w+)\n([^]*?)```/g)]
@@ -52,7 +55,7 @@ function openTerminal(cwd, env) {
   return { begin, type, until, finish, text, interrupt: () => tmux('send-keys', 'C-c') }
 }
 
-/** The processes that run in this folder. */
+/** Returns the names of the processes whose working directory is `folder`. */
 const processesIn = (folder) =>
   readdirSync('/proc')
     .filter((pid) => /^\d+$/.test(pid))
@@ -60,7 +63,7 @@ const processesIn = (folder) =>
     .map((pid) => readProcFile(Number(pid), 'comm').trim())
 
 it.for(AIRFLOW_LINES)(
-  'leads to a DAG that queries PostgreSQL, on Airflow %s',
+  'ends with a DAG that queries PostgreSQL, on Airflow %s',
   { timeout: 900_000 },
   async (line, { skip }) => {
     skip(spawnSync('tmux', ['-V']).status !== 0, 'tmux is not installed')
@@ -72,7 +75,7 @@ it.for(AIRFLOW_LINES)(
       PATH: [home, dirname(pythonOf(line)), dirname(process.execPath), process.env['PATH']].join(':'),
       HOME: home,
       LANG: 'C.UTF-8',
-      // Other tests run at the same time.
+      // Use free ports and few workers, because other tests run at the same time.
       AIRFLOW__API__HOST: '127.0.0.1',
       AIRFLOW__API__PORT: port,
       AIRFLOW__WEBSERVER__WEB_SERVER_HOST: '127.0.0.1',

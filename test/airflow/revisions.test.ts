@@ -1,6 +1,6 @@
 /**
- * Plenum recognises the version of an Airflow database by the head of its migrations. These tests compare the heads
- * that Plenum knows with the map that each installed Airflow keeps itself.
+ * Plenum detects the version of an Airflow database from its head migration revision. These tests compare Plenum's list
+ * of heads with the map in each installed Airflow.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 import { airflowLines } from '../../src/airflow/db/airflow-line.ts'
 import { AIRFLOW_LINES, type AirflowLine, pythonOf } from './airflow.helper.ts'
 
-/** The pairs of version and head in Airflow's `airflow/utils/db.py`. */
+/** Returns the version and head revision pairs from Airflow's `airflow/utils/db.py`. */
 function headsOf(line: AirflowLine): [version: string, head: string][] {
   const lib = join(dirname(dirname(pythonOf(line))), 'lib')
   const [python = ''] = readdirSync(lib).filter((name) => name.startsWith('python3'))
@@ -27,11 +27,11 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
 
   it('has its own version in its map', () => {
     expect(heads.length).toBeGreaterThan(6)
-    // 2.11 changed no table: its head is that of 2.10.3.
+    // Airflow 2.11 has no migrations, so it has the same head as 2.10.3.
     expect(heads.map(([version]) => version)).toContain(line === '2.11' ? '2.10.3' : `${line}.0`)
   })
 
-  it.each(heads)('version %s has the head %s, by which Plenum recognises it', (version, revision) => {
+  it.each(heads)('Plenum recognises version %s by its head revision %s', (version, revision) => {
     const { lines } = airflowLines({ schema: undefined, connection: [], variable: [], hasTeams: false, revision })
     expect(lines).toContain(version.split('.').slice(0, 2).join('.'))
   })

@@ -1,6 +1,7 @@
 /**
- * Real Airflow queries PostgreSQL and MariaDB while `plenum rotate` changes their passwords, and is killed every second
- * time. Only the sessions and the audit log say when an old password may end. `npm run soak -- rotation` runs more rounds.
+ * A real Airflow queries PostgreSQL and MariaDB while `plenum rotate` changes their passwords. Every second rotation is
+ * killed partway. Only the database sessions and the audit log determine when an old password may be retired. `npm run
+ * soak -- rotation` runs more rounds.
  */
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -19,7 +20,7 @@ useTeamsTarget()
 
 const ROUNDS = Number(process.env['PLENUM_TEST_ROTATIONS'] ?? 4)
 const SEED = process.env['PLENUM_TEST_SEED'] ?? '1'
-/** So many writes to Vault lie between the start of a rotation and the end of its old password. */
+/** The number of writes to Vault from the start of a rotation until the old password is retired. */
 const WRITES = 13
 
 async function startDag(hub: RotatingHub, providers: readonly Provider[]) {
@@ -39,7 +40,7 @@ async function startDag(hub: RotatingHub, providers: readonly Provider[]) {
   return dag
 }
 
-/** Runs the command, and kills it when Vault has carried out so many of its writes. */
+/** Runs `plenum rotate`, and kills it once Vault has executed `writes` of its write requests. */
 async function rotate(hub: RotatingHub, id: string, log: string, writes = Infinity) {
   let left = writes
   const between = await startBetween(hub.target.address, ({ method, url }) => {
@@ -62,7 +63,7 @@ async function rotate(hub: RotatingHub, id: string, log: string, writes = Infini
   return child.said()
 }
 
-it('fails no task, and each old password ends up refused', { timeout: 400_000 + ROUNDS * 30_000 }, async () => {
+it('fails no task, and every old password is eventually rejected', { timeout: 400_000 + ROUNDS * 30_000 }, async () => {
   const providers = (await Promise.all([startProvider('postgres'), startProvider('mysql')])).filter(
     (one) => one !== undefined,
   )

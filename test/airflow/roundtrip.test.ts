@@ -1,7 +1,7 @@
 /**
- * Checks that everything that Plenum stores arrives in Airflow unchanged. Random connections and variables are written
- * with our codec to a Vault over HTTP, and read back by the real VaultBackend of both provider lines; they are compared
- * field by field and type by type.
+ * Checks that everything Plenum stores reaches Airflow unchanged. Random connections and variables are written to Vault
+ * over HTTP with Plenum's codec, and read back by the real VaultBackend of both provider versions. The value and type
+ * of every field are compared.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Connection, normalizeConnType, storedConnection, storedVariable } from '../../src/airflow/index.ts'
@@ -17,7 +17,7 @@ const CONNECTIONS = 1600
 const VARIABLES = 700
 const PATHS = { connections: 'airflow/connections', variables: 'airflow/team a/variables' }
 
-/** Keeps one item for each id. Ids that differ in case alone are different secrets. */
+/** Keeps one item per ID. IDs that differ only in case are different secrets. */
 function distinct<T>(items: readonly T[], idOf: (item: T) => string, count: number): T[] {
   return [...new Map(items.map((item) => [idOf(item), item])).values()].slice(0, count)
 }
@@ -26,7 +26,7 @@ const connections = distinct(sample(connection, CONNECTIONS * 2), ({ connId }) =
 const keys = distinct(sample(id, VARIABLES * 2), (key) => key, VARIABLES)
 const values = sample(text, keys.length)
 const variables = keys.map((key, index) => ({ key, value: values[index] ?? '' }))
-/** Names that were not written: the backend must find nothing, not the secret of a similar name. */
+/** Names that are never written. The backend must return nothing for them, rather than a secret with a similar name. */
 const absent = ['absent', 'ABSENT', 'absent.', `${'y'.repeat(199)}-`].filter(
   (name) => !connections.some(({ connId }) => connId === name),
 )
@@ -38,12 +38,12 @@ interface Line {
   readonly found: Json
 }
 
-/** A value with its type, as read_backend.py tags what it gets. */
+/** Tags a value with its Python type, as read_backend.py does. */
 function typed(value: Json | undefined): Json {
   if (value === undefined || value === null) return null
   if (typeof value === 'string') return { str: value }
   if (typeof value === 'boolean') return { bool: value }
-  // Python goes by the JSON text of a number: without point and exponent it is an int, of any size.
+  // Python picks the type from the JSON text: a number without a decimal point or exponent is an int of any size.
   if (typeof value === 'number') return /^-?\d+$/.test(String(value)) ? { int: String(value) } : { float: value }
   if (Array.isArray(value)) return { list: value.map(typed) }
   return {
@@ -53,7 +53,10 @@ function typed(value: Json | undefined): Json {
   }
 }
 
-/** What Airflow must get. An empty field counts as absent, and so does a port of 0 for providers from 4.7.2 on. */
+/**
+ * Returns the connection as Airflow must read it. An empty field counts as unset, and so does port 0 from provider
+ * 4.7.2 on.
+ */
 function expected(one: Connection, line: AirflowLine): Json {
   const { connType, description, host, login, password, schema, port, extra } = one
   const filled = (value: string | undefined): Json => typed(value === '' ? undefined : value)
@@ -70,7 +73,7 @@ function expected(one: Connection, line: AirflowLine): Json {
   }
 }
 
-/** The number of differences and the first two: few enough to read, and to compare quickly. */
+/** Returns the number of differences and the first two, to keep failures readable and comparisons fast. */
 const firstOf = (different: readonly unknown[]): object => ({ count: different.length, first: different.slice(0, 2) })
 const NONE = { count: 0, first: [] }
 
@@ -95,7 +98,7 @@ afterAll(() => vault.close())
 const seconds = (begin: number): string => `${((performance.now() - begin) / 1000).toFixed(1)} s`
 
 describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
-  /** One look-up for each class, by kind and name. */
+  /** The lookup results, keyed by kind and name. Each key has one result per class. */
   const found = new Map<string, Line[]>()
   const classes = line === '2.11' ? ['model'] : ['model', 'sdk']
 
@@ -150,6 +153,6 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   })
 })
 
-it('tried at least 2,000 secrets', () => {
+it('covers at least 2,000 secrets', () => {
   expect(connections.length + variables.length).toBeGreaterThanOrEqual(2000)
 })

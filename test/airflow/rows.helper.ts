@@ -1,10 +1,9 @@
 /**
- * Random rows for a real Airflow's database, with everything that Airflow's own models can store. They come in three
- * lots, each written with another `[core] fernet_key`, as in an installation whose keys have changed.
- *
- * Left out are rows that one of the databases refuses (NUL, over 500 characters of host or schema) and ids that no
- * other place of Airflow could hold (beyond `[A-Za-z0-9_.-]`, or different in case alone): the importer's own tests
- * have these.
+ * Generates random rows for a real Airflow's database, covering everything that Airflow's own models can store. The
+ * rows come in three batches, each written with a different `[core] fernet_key`, as in an installation whose keys were
+ * rotated. The importer's own tests cover what is omitted here: rows that one of the databases rejects (NUL, or a host
+ * or schema over 500 characters), and IDs that Airflow could not store anywhere else (characters outside
+ * `[A-Za-z0-9_.-]`, or IDs that differ only in case).
  */
 import * as fc from 'fast-check'
 import { FERNET_KEY, OLD_KEY } from './fernet-keys.helper.ts'
@@ -12,7 +11,7 @@ import { connection, id, sample, text } from './generators.helper.ts'
 
 export interface ConnectionRow {
   readonly conn_id: string
-  /** `null`: whoever writes the row takes the next of all types that the installed providers know. */
+  /** If `null`, the program that writes the row uses the next connection type that the installed providers support. */
   readonly conn_type: string | null
   readonly description: string | null
   readonly host: string | null
@@ -20,7 +19,7 @@ export interface ConnectionRow {
   readonly password: string | null
   readonly schema: string | null
   readonly port: number | null
-  /** The text as Airflow stores it, not always as JSON.stringify would write it. */
+  /** The string as Airflow stores it, which may differ from the output of JSON.stringify. */
   readonly extra: string | null
 }
 
@@ -31,7 +30,7 @@ export interface VariableRow {
 }
 
 export interface Lot {
-  /** Airflow's `[core] fernet_key` while it writes this lot. Empty: the values are stored in clear. */
+  /** Airflow's `[core] fernet_key` while it writes this batch. If empty, the values are stored in plaintext. */
   readonly fernetKey: string
   readonly connections: readonly ConnectionRow[]
   readonly variables: readonly VariableRow[]
@@ -42,7 +41,7 @@ const VARIABLES = 520
 
 const KEYS = ['', OLD_KEY, FERNET_KEY]
 
-/** Texts that JSON.stringify never makes. Airflow stores them unchanged. */
+/** `extra` strings that Airflow stores unchanged, in forms that the generated values do not cover. */
 const OWN_EXTRAS = [
   '{"id": 12345678901234567890, "small": -9007199254740993}',
   '{"whole": 1.0, "exponent": 1e2, "zero": -0.0, "pi": 3.14159265358979323846264338327950288}',

@@ -1,8 +1,7 @@
 /**
- * Compares what Airflow returns from its database with what it returns from Vault, field by field and type by type.
- *
- * Three differences do not count, because Airflow makes them itself or sees none: the backend normalises connection
- * types, an empty text is the same as an absent one, and providers from 4.7.2 on take a port of 0 for no port.
+ * Compares the value and type of every field that Airflow returns from its database and from Vault. Ignores three
+ * differences that Airflow itself causes or does not notice: the backend normalises connection types, an empty string
+ * equals an unset field, and providers from 4.7.2 on treat port 0 as no port.
  */
 import { normalizeConnType } from '../../src/airflow/index.ts'
 import { canonicalJson, type Json } from '../../src/base/sensitive/index.ts'
@@ -10,7 +9,7 @@ import type { AirflowLine } from './airflow.helper.ts'
 import { type ProgramOptions, runProgram } from './program.helper.ts'
 
 type Kind = 'connection' | 'variable'
-/** A value with its Python type, as found.py writes it. `null` for none. */
+/** A value tagged with its Python type, as found.py writes it. `null` if there is no value. */
 export type Typed = Readonly<Record<string, Json>> | null
 
 export interface LookUp {
@@ -22,10 +21,10 @@ export interface LookUp {
 }
 
 export interface Comparison {
-  /** Objects that Airflow has in its database. */
+  /** The number of connections in Airflow's database. */
   readonly connections: number
   readonly variables: number
-  /** Answers of the VaultBackend that were compared. */
+  /** The number of VaultBackend results that were compared. */
   readonly compared: number
   readonly different: readonly {
     readonly kind: Kind
@@ -41,7 +40,7 @@ export interface Asked {
 }
 
 /**
- * Asks a real Airflow for the same ids in its database and in its secrets backend. `options` name the settings for
+ * Looks up the same IDs in a real Airflow's database and in its secrets backend. `options` specifies the settings for
  * both.
  */
 export async function lookUpBoth(line: AirflowLine, asked: Asked, options: ProgramOptions): Promise<readonly LookUp[]> {
@@ -69,7 +68,7 @@ export function compareObjects(lookUps: readonly LookUp[], line: AirflowLine): C
   }
 }
 
-/** Whether the look-up raised an exception. Two that raise the same one are not equal objects. */
+/** Checks whether the lookup raised an exception. Two lookups that raise the same exception do not count as a match. */
 const isError = (found: Typed): boolean => found !== null && Object.hasOwn(found, 'error')
 
 const nameOf = ({ kind, id }: LookUp): string => `${kind}:${id}`

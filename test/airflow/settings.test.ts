@@ -1,7 +1,7 @@
 /**
- * Real Airflow reads the settings that Plenum writes, both as a file that a shell sources and as airflow.cfg. The file
- * with the keyword arguments is in a folder whose name has every character that a shell or a configuration parser could
- * stumble over, and the AppRole mount has an unusual name.
+ * Checks that a real Airflow reads the settings that Plenum writes, both as a file sourced by a shell and as
+ * airflow.cfg. The backend kwargs file is in a folder whose name contains every character that could break a shell or a
+ * configuration parser, and the AppRole mount has an unusual name.
  */
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -32,7 +32,8 @@ let kwargs: string
 beforeAll(async () => {
   vault = await openTestVault()
   const { client, mount, address } = vault
-  // The mount's name is unique to this run: the policy and the auth mount take it too, to be apart from another run's.
+  // The mount name is unique to this run. Reuse it for the policy and the auth mount, to avoid collisions with other
+  // runs.
   await writePolicy(client, mount, `path "${mount}/data/airflow/*" { capabilities = ["read"] }`)
   await enableAuth(client, mount, { type: 'approle' })
   await writeRole(client, mount, 'airflow', { token_policies: [mount], token_ttl: 600 })
@@ -81,36 +82,39 @@ const CONNECTION = {
 const LOOK = { class: 'VaultBackend', connection: CONNECTION, variable: '100% {"a": "ü"}' }
 
 describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
-  it.each(['env', 'cfg'] as const)('reads all keyword arguments and its secrets from the %s form', async (format) => {
-    const home = mkdtempSync(join(work, `${format}-`))
-    const target = join(home, 'output.json')
-    writeFileSync(target, '', { mode: 0o600 })
-    const settings = secretsSettings({ ...options, airflowVersion: line, providerVersion: PROVIDERS[line] })
-    const written = join(home, format === 'cfg' ? 'airflow.cfg' : 'airflow.env')
-    appendFileSync(written, renderSettings(settings, format))
-    const source = format === 'env' ? 'set -a; . "$0"; set +a; ' : ''
-    const { status, errors } = await run(
-      'sh',
-      ['-c', `${source}exec "$@"`, written, pythonOf(line), join(import.meta.dirname, 'settings.py'), target],
-      {
-        cwd: home,
-        env: {
-          HOME: home,
-          AIRFLOW_HOME: home,
-          AIRFLOW__CORE__LOAD_EXAMPLES: 'False',
-          _AIRFLOW_PROCESS_CONTEXT: 'server',
-          PYTHONDONTWRITEBYTECODE: '1',
+  it.each(['env', 'cfg'] as const)(
+    'reads all keyword arguments and its secrets with settings in %s format',
+    async (format) => {
+      const home = mkdtempSync(join(work, `${format}-`))
+      const target = join(home, 'output.json')
+      writeFileSync(target, '', { mode: 0o600 })
+      const settings = secretsSettings({ ...options, airflowVersion: line, providerVersion: PROVIDERS[line] })
+      const written = join(home, format === 'cfg' ? 'airflow.cfg' : 'airflow.env')
+      appendFileSync(written, renderSettings(settings, format))
+      const source = format === 'env' ? 'set -a; . "$0"; set +a; ' : ''
+      const { status, errors } = await run(
+        'sh',
+        ['-c', `${source}exec "$@"`, written, pythonOf(line), join(import.meta.dirname, 'settings.py'), target],
+        {
+          cwd: home,
+          env: {
+            HOME: home,
+            AIRFLOW_HOME: home,
+            AIRFLOW__CORE__LOAD_EXAMPLES: 'False',
+            _AIRFLOW_PROCESS_CONTEXT: 'server',
+            PYTHONDONTWRITEBYTECODE: '1',
+          },
         },
-      },
-    )
-    expect({ status, errors: status === 0 ? '' : errors.slice(-2000) }).toEqual({ status: 0, errors: '' })
-    expect(JSON.parse(readFileSync(target, 'utf8'))).toEqual({
-      kwargs,
-      backend: 'airflow.providers.hashicorp.secrets.vault.VaultBackend',
-      unknown: [],
-      server: LOOK,
-      // `[workers] secrets_backend` is not set: tasks of Airflow 3 fall back to `[secrets]`.
-      task: line === '3.3' ? LOOK : null,
-    })
-  })
+      )
+      expect({ status, errors: status === 0 ? '' : errors.slice(-2000) }).toEqual({ status: 0, errors: '' })
+      expect(JSON.parse(readFileSync(target, 'utf8'))).toEqual({
+        kwargs,
+        backend: 'airflow.providers.hashicorp.secrets.vault.VaultBackend',
+        unknown: [],
+        server: LOOK,
+        // `[workers] secrets_backend` is not set, so Airflow 3 tasks fall back to `[secrets]`.
+        task: line === '3.3' ? LOOK : null,
+      })
+    },
+  )
 })

@@ -1,7 +1,7 @@
 /**
- * Airflow finds `AIRFLOW_VAR_TIDE_TABLE` for `TIDE_TABLE` and for `tide_table`. After `plenum import env-file` has
- * moved the variable to Vault and removed it from the file, the real VaultBackend must find it under both names too,
- * because the DAGs ask for both.
+ * Airflow finds `AIRFLOW_VAR_TIDE_TABLE` for both `TIDE_TABLE` and `tide_table`. After `plenum import env-file` moves
+ * the variable from the file to Vault, the real VaultBackend must also find it under both names, because the DAGs use
+ * both.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,7 @@
-/** The steps of `plenum sync` that depend on the database, for pairs of Airflow and database that sync.test.ts lacks. */
+/**
+ * Tests the database-specific parts of `plenum sync`, on the Airflow and database combinations that sync.test.ts does
+ * not cover.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -38,7 +41,7 @@ describe.each([
     await server?.stop()
   })
 
-  it('brings what is created, edited and deleted', async ({ skip }) => {
+  it('syncs created, edited and deleted entries', async ({ skip }) => {
     if (server === undefined) return skip(`no ${kind} on this machine`)
     const { commands } = airflow
     airflow.follow(...OFTEN)
@@ -55,7 +58,7 @@ describe.each([
   })
 
   it.each([kind].filter(hasTrigger))(
-    'brings changes at once by the trigger in %s, an hour before the next pass',
+    'syncs changes immediately with the trigger in %s, an hour before the next pass',
     async () => {
       if (server === undefined) throw new Error(`no ${kind} on this machine`)
       await followByTrigger(airflow, server, [airflow.commands, airflow.commands])

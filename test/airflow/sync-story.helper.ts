@@ -1,4 +1,7 @@
-/** What the tests of `plenum sync` share: the objects that they enter and edit, and the steps with the trigger. */
+/**
+ * Shared fixtures for the `plenum sync` tests: the entries that they create and edit, and the steps that test the
+ * database trigger.
+ */
 import { expect } from 'vitest'
 import type { DatabaseKind, DatabaseServer } from './database.helper.ts'
 import type { Editor, EnteredConnection, EnteredVariable } from './entered.helper.ts'
@@ -6,7 +9,7 @@ import type { Followed } from './followed.helper.ts'
 
 export const DATABASE = 'airflow'
 export const OFTEN = ['--interval', '300ms'] as const
-/** With so long an interval no regular pass brings anything. */
+/** An interval so long that no scheduled pass runs during a test. */
 const EVERY_HOUR = ['--interval', '1h'] as const
 const BURST = 40
 
@@ -85,7 +88,9 @@ export const notes2 = { ...notes, value: 'one line' }
 
 export const hasTrigger = (kind: DatabaseKind): boolean => kind === 'postgres'
 
-/** Installs the trigger, starts following, and expects each edit to arrive. It edits in two ways by turns. */
+/**
+ * Installs the trigger, starts `plenum sync`, and expects each edit to reach Vault. Alternates between the two editors.
+ */
 export async function followByTrigger(
   airflow: Followed,
   server: DatabaseServer,
@@ -115,7 +120,7 @@ export async function followByTrigger(
     await airflow.leave(one, value)
     expect(await airflow.versions(one, value)).toEqual([2, 2])
   }
-  // Edits as fast as Airflow accepts them: the last may come during the pass for the one before.
+  // Edit as fast as Airflow allows, so that the last edit may happen while the previous one is being synced.
   const burst = (n: number): EnteredVariable => variable('burst', `edit ${n}`)
   for (let n = 0; n < BURST; n += 1) await (n % 2 === 0 ? commands : rest).edit(burst(n))
   await airflow.arrive(burst(BURST - 1))

@@ -1,9 +1,7 @@
 /**
- * `plenum sync`, proved by Airflow: connections and variables are entered through the REST API and the commands of a real
- * Airflow, and its VaultBackend returns what was entered, one version for each edit, and nothing for what was deleted.
- *
- * The tests of one Airflow are one story: each begins with what the last one left. How long an edit takes to arrive is
- * printed and not judged.
+ * Tests `plenum sync` against a real Airflow. Connections and variables are entered through its REST API and CLI. Its
+ * VaultBackend must return what was entered, with one version per edit, and nothing for deleted entries. The tests for
+ * each Airflow run in order and share state. The latency of edits is printed but not asserted.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -41,7 +39,7 @@ interface Case {
   readonly kind: DatabaseKind
 }
 
-/** Each line and each kind of database once. sync-databases.test.ts has other pairs. */
+/** Covers each Airflow version once. sync-databases.test.ts covers other combinations of version and database. */
 const CASES: readonly Case[] = [
   { line: '3.3', kind: 'postgres' },
   { line: '2.11', kind: 'sqlite' },
@@ -70,7 +68,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     await server?.stop()
   })
 
-  /** Resolves when a whole pass, begun after this call, has done all that it found to do. */
+  /** Resolves once a sync pass that started after this call has finished. */
   async function aWholePass(): Promise<void> {
     for (const value of [new Date().toISOString(), 'done']) {
       const mark = variable('mark', value)
@@ -79,7 +77,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     }
   }
 
-  it('brings new objects', async () => {
+  it('syncs new entries', async () => {
     for (const one of [broker, feed, archive, limits]) await rest.create(one)
     for (const one of [desk, notes]) await commands.create(one)
     await airflow.arrive(broker, feed, archive, limits, desk, notes)
@@ -87,15 +85,15 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     expect((await airflow.metadata(broker))?.customMetadata).toMatchObject({ 'managed-by': 'plenum', source: 'sync' })
   })
 
-  it('brings edits, one version for each', async () => {
+  it('syncs edits, with one version per edit', async () => {
     for (const one of [broker2, desk2, notes2]) await rest.edit(one)
     for (const one of [feed2, limits2]) await commands.edit(one)
     await airflow.arrive(broker2, desk2, notes2, feed2, limits2, archive)
     expect(await airflow.versions(broker, desk, notes, feed, limits, archive)).toEqual([2, 2, 2, 2, 2, 1])
   })
 
-  it('makes no new version when a row changes but not its value', async () => {
-    // Encrypted anew, to the same content; and a description that is no part of a variable's value.
+  it('creates no new version when a row changes but its value does not', async () => {
+    // Re-encrypt the same content, and change a description, which is not part of a variable's value.
     await rest.edit(broker2)
     await commands.edit(feed2)
     await rest.edit({ ...limits2, description: 'of another desk' })
@@ -105,7 +103,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     expect((await airflow.metadata(limits))?.customMetadata).toMatchObject({ description: 'of another desk' })
   })
 
-  it('brings the description of a connection, which Airflow reads too, and loses nothing else of it', async () => {
+  it("syncs a connection's description, which Airflow also reads, and keeps its other fields", async () => {
     await rest.edit(desk2Described)
     await airflow.arrive(desk2Described)
     expect(await airflow.versions(desk)).toEqual([3])
@@ -120,7 +118,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     expect(await airflow.versions(archive, limits, notes)).toEqual([1, 2, 2])
   })
 
-  it('brings what is created again', async () => {
+  it('syncs entries that are recreated', async () => {
     const again = { ...archive, password: 'archive-password-again' }
     await rest.create(again)
     await commands.create(notes)
@@ -128,7 +126,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     expect(await airflow.versions(archive, notes)).toEqual([2, 3])
   })
 
-  it('warns of ids that differ in case alone, writes nothing for them, and goes on once one is gone', async () => {
+  it('warns about IDs that differ only in case, skips them, and resumes once one is deleted', async () => {
     const [upper, upper2] = ['first', 'second'].map((password) => connection('Orders_API', { password }))
     const lower = connection('orders_api', { password: 'third' })
     if (upper === undefined || upper2 === undefined) throw new Error('two are made')
@@ -144,14 +142,14 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     expect(await airflow.versions(upper, lower)).toEqual([2, 0])
   })
 
-  it('ends with status 0 at SIGTERM, and has printed no secret', async () => {
+  it('exits with status 0 on SIGTERM, and has printed no secret', async () => {
     sayTimes(`Airflow ${line} on ${kind}, by polling`, airflow.takeTimes())
     expect(await airflow.unfollow()).toBe(0)
     const secrets = [broker, broker2, feed, archive, desk, desk2, limits, limits2, notes].map(secretOf)
     expect(secrets.filter((secret) => airflow.said().includes(secret)).length).toBe(0)
   })
 
-  it('brings in one pass what was edited while it did not run, and writes nothing with --dry-run', async () => {
+  it('catches up in one pass on edits made while it was stopped, and writes nothing with --dry-run', async () => {
     const late = variable('late', 'entered while nobody followed')
     await commands.create(late)
     await rest.edit(broker)
@@ -169,7 +167,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
   })
 
   it.each([kind].filter(hasTrigger))(
-    'brings changes at once by the trigger in %s, an hour before the next pass',
+    'syncs changes immediately with the trigger in %s, an hour before the next pass',
     async () => {
       await followByTrigger(airflow, server, [rest, commands])
       sayTimes(`Airflow ${line} on ${kind}, by the trigger`, airflow.takeTimes())
@@ -177,7 +175,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     },
   )
 
-  it('deletes nothing after a reset until --delete-gone confirms it, and --undelete brings it back', async () => {
+  it('deletes nothing after a reset until --delete-gone is passed, and --undelete restores the entries', async () => {
     const one = connection('before_reset', { password: 'password-before-reset' })
     await commands.create(one)
     airflow.follow(...OFTEN)

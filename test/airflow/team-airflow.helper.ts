@@ -1,4 +1,4 @@
-/** A real Airflow with a DAG for each team, and what each team's DAG must get. */
+/** Sets up a real Airflow with one DAG per team, and defines the values that each team's DAG must get. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
@@ -19,7 +19,7 @@ export const GETS = {
 
 type Commands = readonly (readonly string[])[]
 
-/** An Airflow on PostgreSQL that has no tables yet, with `team_dag.py` in a folder for each team. */
+/** Sets up an Airflow on an empty PostgreSQL database, with `team_dag.py` in a folder for each team. */
 export async function makeAirflow(line: AirflowLine, hub: TeamsHub) {
   const home = join(hub.folder, 'home')
   const database = await STARTERS.postgres()
@@ -41,7 +41,7 @@ export async function makeAirflow(line: AirflowLine, hub: TeamsHub) {
   }
   const got = (name: string): unknown =>
     existsSync(join(home, name)) ? JSON.parse(readFileSync(join(home, name), 'utf8')) : undefined
-  /** Runs the team's DAG processor once, after the commands of `first`. */
+  /** Runs the commands in `first`, then runs the team's DAG processor once. */
   const parseDags = async (project: (typeof TEAMS)[number], env: Record<string, string>, first: Commands = []) => {
     const { command, environment } = await config({ format: 'compose', project, process: 'dag-processor' })
     const words = [...command.map((word: string) => word.replace('/opt/airflow', home)), '--num-runs', '1']

@@ -1,5 +1,5 @@
 /**
- * Real Airflow runs a DAG of each team with the settings that Plenum prints for that team. Runs against HashiCorp Vault.
+ * A real Airflow runs each team's DAG with the settings that Plenum prints for that team. Runs against HashiCorp Vault.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,10 +14,11 @@ import { GETS, makeAirflow, NO_CONNECTION, TEAMS } from './team-airflow.helper.t
 useTeamsTarget()
 vi.setConfig({ testTimeout: 600_000 })
 
-it('keeps the tasks of Airflow 2.11 apart, with a provider that takes one path', async () => {
+it("isolates each team's tasks on Airflow 2.11, with a provider that accepts only one path", async () => {
   const hub = await new TeamsHub().declare({ airflow: { version: '2.11', provider: '4.7.1' } }).up()
   const { home, config, airflow, got, parseDags } = await makeAirflow('2.11', hub)
-  // The DAG processor of 2.11.2 uses this module without importing it, and nothing else in this installation does.
+  // The DAG processor of 2.11.2 uses this module without importing it, and nothing else in this installation imports
+  // it.
   writeFileSync(join(home, 'config/airflow_local_settings.py'), 'import multiprocessing.connection\n')
   await parseDags('trading', {}, [MIGRATE])
   expect(got('analytics.parsed')).toBeUndefined()
@@ -33,7 +34,7 @@ it('keeps the tasks of Airflow 2.11 apart, with a provider that takes one path',
   expect([isVerified(verified), verified.real?.findings.length]).toEqual([true, 12])
 })
 
-it('moves the example hub over and back while Airflow reads, without a failed look-up', async () => {
+it('isolates the teams of the example hub and reverts that while Airflow reads, with no failed lookup', async () => {
   const example = join(import.meta.dirname, '../../examples/hub')
   const hub = new TeamsHub()
   writeFileSync(join(hub.folder, '.env'), readFileSync(join(example, '.env.example')))

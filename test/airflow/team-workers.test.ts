@@ -1,5 +1,5 @@
 /**
- * Airflow 3.3 with an API server for all, and a DAG processor and a worker for each team, on the embedded server.
+ * Tests Airflow 3.3 with one shared API server, and a DAG processor and a worker for each team, on the embedded server.
  * team-tasks.test.ts tests the teams on OpenBao.
  */
 import { join } from 'node:path'
@@ -13,12 +13,13 @@ import { GETS, makeAirflow, TEAMS } from './team-airflow.helper.ts'
 useTeamsTarget()
 vi.setConfig({ testTimeout: 600_000 })
 
-// A DAG asks for the objects of all teams, so one team shows whether Airflow's own teams change the answers.
+// Each DAG looks up the entries of all teams, so one team is enough to show whether Airflow's multi_team mode changes
+// the results.
 it.each([
   [false, TEAMS],
   [true, ['trading']],
 ] as const)(
-  'keeps the tasks of Airflow 3.3 apart, also by way of the API server (multi_team: %s)',
+  "isolates each team's tasks on Airflow 3.3, including through the API server (multi_team: %s)",
   async (isMultiTeam, running) => {
     const hub = await new TeamsHub().declare().up()
     const { home, base, config, got, parseDags } = await makeAirflow('3.3', hub)
@@ -38,7 +39,8 @@ it.each([
     }
     const setUp = isMultiTeam ? [MIGRATE, ['teams', 'sync']] : [MIGRATE]
     for (const [index, team] of running.entries()) await parseDags(team, common, index === 0 ? setUp : [])
-    // Only the API server has this connection. A task that gets it has asked the API server for the others too.
+    // Only the API server has this connection. If a task gets it, that proves that the task's other lookups also fall
+    // back to the API server.
     const central = { ...common, ...(await config({ format: 'json' })), AIRFLOW_CONN_CENTRAL: 'http://central' }
     const server = await startApiServer('3.3', home, { env: central })
     onTestFinished(() => server.stop())

@@ -33,7 +33,7 @@ beforeAll(async () => {
   await postgres.query('postgres', `CREATE USER etl PASSWORD '${PASSWORD}'`)
   await trustUser(postgres, 'trusted')
   silent = await listen()
-  // An FTP server whose error, and so the hook's message, has the password.
+  // An FTP server that puts the password in its error, so that the hook's message contains the password too.
   echoing = await listen(createServer((socket) => socket.end(`421 ${PASSWORD}\r\n`)))
 })
 
@@ -53,7 +53,7 @@ const pg = (more: object = {}): object => ({
   ...more,
 })
 
-it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the repository', async (line) => {
+it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs no code from the repository', async (line) => {
   const hub = new TestedHub()
   const { hub: folder, home } = hub.place
   const ran = join(home, 'ran')
@@ -65,7 +65,7 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
       const status = { '/public/me': 200, '/away/me': 302, '/me': 0, '/garbled/me': 0 }[url] ?? 404
       response.writeHead(status || (headers['x-api-key'] === PASSWORD ? 200 : 401), {
         location: `http://${host}:${elsewhere.port}/`,
-        // Only the hook reads the body.
+        // Claim a wrong encoding. Only the hook reads the body, so only the hook fails.
         ...(url === '/garbled/me' && { 'content-encoding': 'gzip' }),
       })
       response.end('text')
@@ -104,7 +104,7 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
   }
   const part = (index: number) => Object.fromEntries(Object.entries(cases).map(([id, one]) => [id, one[index]]))
   await hub.declare(part(1)).applied()
-  // As before the first `up`, when Airflow's role has no credentials.
+  // Simulate the state before the first `up`, when Airflow's role has no credentials.
   rmSync(join(hub.place.run, 'credentials'), { recursive: true })
   for (const file of [
     'json.py',
@@ -139,7 +139,7 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
   expect([folder, home].flatMap((one) => searchFolder(searchFor([PASSWORD, WRONG]), one))).toEqual([])
 })
 
-it("stops a hook that hangs, at the time limit and at Ctrl-C, with the role of the connection's team", async () => {
+it("stops a hanging hook on timeout and on Ctrl-C, using the role of the connection's team", async () => {
   const projects = { etl: { connections: { hanging: pg({ port: silent.port }) } } }
   const hub = new TestedHub().declare({}, { teams: 'apart', projects })
   const server = await hub.up()

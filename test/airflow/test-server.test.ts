@@ -1,6 +1,6 @@
 /**
- * Real Airflow reads a test server of `plenum/testing` with the environment variables that the server gives: it finds
- * the placeholders of the hub, and the values that the test gave.
+ * Checks that a real Airflow reads from a `plenum/testing` server, using the environment variables that the server
+ * provides. Airflow must find the hub's placeholders and the values that the test passed.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -25,7 +25,7 @@ print("ANSWER" + json.dumps([
 `
 
 describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
-  it('reads a test server with the environment variables that the server gives', async () => {
+  it('reads from a test server with the environment variables that the server provides', async () => {
     await using server = await startTestServer({
       hub: join(import.meta.dirname, '../../examples/hub'),
       secrets: {

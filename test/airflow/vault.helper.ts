@@ -1,6 +1,6 @@
 /**
- * The Vault that these tests talk to: Plenum's embedded server, or the one at PLENUM_TEST_VAULT_ADDR with the token
- * PLENUM_TEST_VAULT_TOKEN. Either way in a KV version 2 mount of their own, which is gone afterwards.
+ * Opens the Vault for these tests: Plenum's embedded server, or the Vault at PLENUM_TEST_VAULT_ADDR with the token
+ * PLENUM_TEST_VAULT_TOKEN. In both cases the tests get their own KV version 2 mount, which is removed afterwards.
  */
 import { randomBytes } from 'node:crypto'
 import { type Sensitive, sensitive } from '../../src/base/sensitive/index.ts'
@@ -19,7 +19,7 @@ export async function openTestVault(): Promise<TestVault> {
   const mount = `plenum-test-${randomBytes(6).toString('hex')}`
   const { PLENUM_TEST_VAULT_ADDR: address, PLENUM_TEST_VAULT_TOKEN: clear } = process.env
   if (address === undefined || clear === undefined) {
-    // Not needed, and not loaded, where a Vault is given.
+    // Imported lazily, because the embedded server is not needed when an external Vault is specified.
     const { startTestServer } = await import('../../src/testing/index.ts')
     const server = await startTestServer({ mount })
     const { rootToken, client } = server

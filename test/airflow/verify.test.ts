@@ -1,6 +1,6 @@
 /**
- * Tests `plenum verify --airflow`, which asks for secrets as a task of that Airflow does: with its environment, its
- * airflow.cfg and its way to Vault. Where a task would not find a secret, the command must fail and name the cause.
+ * Tests `plenum verify --airflow`, which looks up secrets as an Airflow task would: with the same environment,
+ * airflow.cfg and network path to Vault. If a task would not find a secret, the command must fail and report the cause.
  */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
@@ -15,7 +15,7 @@ const work = mkdtempSync(join(tmpdir(), 'plenum-verify-'))
 const hub = hubFolder(work)
 const KWARGS = join(work, '.plenum/credentials/dev/airflow/backend_kwargs.json')
 const VAULT_BACKEND = 'airflow.providers.hashicorp.secrets.vault.VaultBackend'
-/** An option of Airflow's own configuration, which Airflow reads from Vault. */
+/** The value of an Airflow configuration option that Airflow reads from Vault. */
 const DATABASE = `sqlite:///${join(work, '100% of airflow.db')}`
 const FOUND = '3 of 3 lookups return the same'
 let proxy: Server
@@ -63,7 +63,7 @@ function airflowHome(name: string, cfg: string): string {
 }
 
 describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
-  it('finds all with the settings that Plenum wrote, and leaves nothing in its folder', async () => {
+  it('finds all entries with the settings that Plenum wrote, and does not create AIRFLOW_HOME', async () => {
     const AIRFLOW_HOME = join(work, `no-home-${line}`)
     const { status, out, errors } = await verify(line, { AIRFLOW_HOME })
     expect(`${out}${errors}`).toContain(FOUND)
@@ -71,7 +71,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(existsSync(AIRFLOW_HOME)).toBe(false)
   })
 
-  it('finds all with an airflow.cfg of its own that has the same settings', async () => {
+  it('finds all entries with its own airflow.cfg that has the same settings', async () => {
     const { out: cfg } = await hub.plenum(['airflow', 'config', 'cfg'])
     const home = airflowHome(`own-${line}`, cfg)
     const { status, out, errors } = await verify(line, { AIRFLOW_HOME: home })
@@ -79,7 +79,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(status).toBe(0)
   })
 
-  it('reads options of its own configuration from Vault', async () => {
+  it('reads its configuration options from Vault', async () => {
     const home = join(work, `option-${line}`)
     const script = 'set -a; . "$0"; set +a; exec "$@"'
     const value = [pythonOf(line), '-m', 'airflow', 'config', 'get-value', 'database', 'sql_alchemy_conn']
@@ -124,7 +124,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(status).toBe(1)
   })
 
-  it('names the setting that no backend can be built with', async () => {
+  it('reports the setting that prevents creating the backend', async () => {
     const { status, errors } = await verify(line, { AIRFLOW__SECRETS__BACKEND_KWARGS: "{'mount_point': 'planted'}" })
     expect(errors).toMatch(
       /cannot create the secrets backend: \w+ \(keyword arguments from AIRFLOW__SECRETS__BACKEND_KWARGS/,

@@ -1,8 +1,8 @@
 /**
- * What `plenum` does when something around a hub is damaged or in use: it prints one clear message with what to do,
- * ends with a status, loses nothing, writes nothing by halves, and shows no stack trace. What is forbidden or full is
- * in `machine-limits.test.ts`; wrong calls, wrong files and servers that are not there are transcripts
- * (`test/cli/transcripts`); requests beyond a limit are in `test/server/http.test.ts`. It runs the built package.
+ * Tests the built `plenum` when a hub's files or server are damaged or in use. It must print one clear message that
+ * says what to do, exit with an error status, lose no data, leave no partial writes and show no stack trace. Permission
+ * errors and full disks are tested in `machine-limits.test.ts`. Usage errors, invalid files and unreachable servers are
+ * tested in `test/cli/transcripts`, and requests that exceed a limit in `test/server/http.test.ts`.
  */
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -38,7 +38,7 @@ import {
 
 useGoodPlace()
 
-/** A digest of everything below a folder, except the lock file, which a start may touch, and the log of starts. */
+/** Hashes all files under a folder, except the lock file and the server log, which starting the server may modify. */
 function digest(folder: string): string {
   const hash = createHash('sha256')
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).toSorted()) {
@@ -143,7 +143,7 @@ describe('a store that cannot be opened', () => {
     expect(existsSync(join(place.run, 'server.json'))).toBe(false)
   })
 
-  it('that another process holds', async () => {
+  it('because another process has locked it', async () => {
     const place = goodPlace()
     const storage = openLmdbStorage({ folder: place.vault })
     try {
@@ -157,9 +157,9 @@ describe('a store that cannot be opened', () => {
     expect(await plenum(place, ['down', '-q'])).toMatchObject({ status: 0 })
   })
 
-  it('opens when the process that held it has ended, also when that is a zombie', async ({ skip }) => {
+  it('opens once the process that locked it has exited, even if that process is a zombie', async ({ skip }) => {
     if (!existsSync('/proc/self/stat')) skip('needs /proc')
-    // `sleep` replaces the shell and never collects its child, which so becomes a zombie.
+    // `sleep` replaces the shell and never reaps the shell's child, so the child becomes a zombie.
     const parent = spawn('sh', ['-c', 'sleep 0.3 & echo $!; exec sleep 60'], { stdio: ['ignore', 'pipe', 'ignore'] })
     try {
       const pid = Number(await new Promise<Buffer>((resolve) => parent.stdout.once('data', resolve)))
@@ -175,7 +175,7 @@ describe('a store that cannot be opened', () => {
     }
   })
 
-  it('opens after its folder was moved, and audits there', async () => {
+  it('opens after its folder was moved, and writes the audit log in the new location', async () => {
     const place = goodPlace()
     const moved = newPlace()
     rmSync(moved.hub, { recursive: true })
@@ -189,7 +189,7 @@ describe('a store that cannot be opened', () => {
     expect(existsSync(place.hub)).toBe(false)
   })
 
-  it('shows a stack trace with --debug, and the code of the error with --json', async () => {
+  it('shows a stack trace with --debug, and the error code with --json', async () => {
     const place = goodPlace()
     writeFileSync(join(place.vault, 'store.json'), '{')
     const debug = await plenum(place, [...UP, '--debug'])
@@ -202,7 +202,7 @@ describe('a store that cannot be opened', () => {
 describe('a server', () => {
   const portOf = (server: { address(): unknown }): number => (server.address() as AddressInfo).port
 
-  it('whose port is taken', async () => {
+  it('fails to start when its port is in use', async () => {
     const place = newPlace()
     const other = createServer()
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve))
@@ -217,7 +217,7 @@ describe('a server', () => {
     expect(existsSync(join(place.run, 'server.json'))).toBe(false)
   })
 
-  it('of a hub is not taken for the server of a copy of its folder', async () => {
+  it("is not mistaken for the server of a copy of its hub's folder", async () => {
     const place = goodPlace()
     expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0 })
     try {
@@ -232,7 +232,7 @@ describe('a server', () => {
     }
   })
 
-  it('is named by `down` after its folder has moved', async () => {
+  it('is reported by `down` after its folder has moved', async () => {
     const place = goodPlace()
     expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0 })
     const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
@@ -246,7 +246,7 @@ describe('a server', () => {
     }
   })
 
-  it('counts as not running when its server.json is broken', async () => {
+  it('counts as not running when its server.json is corrupt', async () => {
     const place = goodPlace()
     for (const text of ['', '{"pid":', JSON.stringify({ pid: process.pid, address: 'nowhere', storeId: 'x' })]) {
       writeFileSync(join(place.run, 'server.json'), text)
@@ -255,7 +255,7 @@ describe('a server', () => {
     }
   })
 
-  it('at whose address there is no Vault, or no TLS', async () => {
+  it('is reported when it is not Vault or does not use TLS', async () => {
     const place = newPlace()
     const other = createHttpServer((_, response) => response.end('<html>hello</html>'))
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve))
@@ -272,7 +272,7 @@ describe('a server', () => {
     }
   })
 
-  describe('that answers', () => {
+  describe('that responds', () => {
     let server: EmbeddedServer
     beforeAll(async () => {
       server = await startServer({ storage: { kind: 'memory' }, port: 0 })
@@ -291,7 +291,7 @@ describe('a server', () => {
       expect(server.core.initialized).toBe(true)
     })
 
-    it('that the token is wrong', async () => {
+    it('that the token is invalid', async () => {
       for (const args of [['plan'], ['apply', '--yes']]) {
         const ran = await ask('planted-token', args)
         expectRefusal(ran, { message: /403 permission denied.*\n +run `plenum whoami` to check your login/ })
@@ -301,15 +301,15 @@ describe('a server', () => {
   })
 })
 
-describe('an output that goes away', () => {
-  it('is no failure when its reader has seen enough', async () => {
+describe('a failed write to stdout', () => {
+  it('is not an error when the reader closed the pipe', async () => {
     for (const args of [['--help'], ['airflow', 'config', '-q']]) {
       const { status, stderr } = await plenum(newPlace(), args, { redirect: '| true' })
       expect([status, stderr]).toEqual([0, ''])
     }
   })
 
-  it('is a failure when data was lost', async ({ skip }) => {
+  it('is an error when data was lost', async ({ skip }) => {
     if (!existsSync('/dev/full')) skip('needs /dev/full')
     const { status, stderr } = await plenum(newPlace(), ['airflow', 'config', '-q'], { redirect: '> /dev/full' })
     expect([status, stderr]).toEqual([

@@ -1,7 +1,7 @@
 /**
- * Invariant 1 of ARCHITECTURE.md: no secret value may be anywhere but in the encrypted store and in what the user asked
- * to be written. The test plants known values ("canaries"), runs the commands of a hub, also with mistakes, and
- * searches all that was printed, written and left behind.
+ * Tests invariant 1 of ARCHITECTURE.md: secret values may appear only in the encrypted store and in output that the
+ * user requested. The test plants known values ("canaries"), runs a hub's commands, including failing ones, and
+ * searches everything that was printed, written or left behind.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +16,9 @@ const said: string[] = []
 
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
-/** Each part of a value between special characters has it, so that a part alone is found too. */
+/**
+ * A marker placed in each segment of a value between special characters, so that the search also detects partial leaks.
+ */
 const PIECE = 'canaryPiece7'
 const CANARIES = {
   BROKER_PASSWORD: `canary-Pa55 "quoted" w/ord%41 $${PIECE}a \`${PIECE}b\`://${PIECE}c \${${PIECE}d #${PIECE}e`,
@@ -45,7 +47,7 @@ projects:
       keys: { main: { env: PROJECT } }
 ${more}`
 
-/** Values in places where they do not belong, and pieces of values that lack their quotes. */
+/** YAML with secret values in the wrong fields, and with unquoted values that YAML splits into pieces. */
 const MISPLACED = `  two:
     connections:
       comma: { conn_type: http, password: x,${PIECE} }
@@ -61,7 +63,7 @@ function optionsWith(env: Record<string, string>): RunOptions {
   return { cwd: hub, env: { HOME: home, XDG_CONFIG_HOME: join(home, '.config'), TMPDIR: join(work, 'tmp'), ...env } }
 }
 
-/** Keeps the output for the search. Returns the exit status. */
+/** Records a command's output for the search. Returns the exit status. */
 function keep(args: readonly string[], { status, stdout, stderr }: Ran): number | null {
   said.push(`$ plenum ${args.join(' ')}\n${stdout}\n${stderr}`)
   return status
@@ -71,7 +73,7 @@ async function plenum(args: readonly string[], env: Record<string, string> = CAN
   return keep(args, await runPlenum(args, optionsWith(env)))
 }
 
-/** Runs a server in a process of its own, and stops it as Ctrl-C does. */
+/** Runs a server in a separate process, and stops it with SIGINT, as Ctrl-C does. */
 async function serve(args: readonly string[]): Promise<number | null> {
   const { child, stdout, stderr, ended } = startPlenum(args, optionsWith(CANARIES))
   try {
@@ -83,7 +85,7 @@ async function serve(args: readonly string[]): Promise<number | null> {
 }
 
 describe('canaries', () => {
-  it('are found by this search in every form', () => {
+  it('are found by the search in every encoding', () => {
     for (const value of Object.values(CANARIES)) {
       for (const before of ['', '.', '..']) {
         const text = `${before}${value} b`
@@ -110,7 +112,7 @@ describe('canaries', () => {
     }
     for (const format of ['cfg', 'json', 'compose']) expect(await plenum(['airflow', 'config', format])).toBe(0)
     expect(await plenum(['apply', '--yes'], changed)).toBe(0)
-    // Errors must not show them either.
+    // Error messages must not show the canaries either.
     expect(await plenum(['apply', '--yes', '--debug'], { ...CANARIES, VAULT_TOKEN: CANARIES.VARIABLE })).toBe(1)
     expect(
       await plenum(['plan', '--debug'], {

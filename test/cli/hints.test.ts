@@ -1,6 +1,6 @@
 /**
- * Error messages say what to do. These tests do it to the letter, as somebody would who copies the command, and expect
- * that all is well afterwards. Each test brings about one problem, takes the commands out of the message and runs them.
+ * Checks that the commands suggested by error messages work when copied verbatim. Each test causes one problem,
+ * extracts the commands from the message, runs them, and expects the problem to be fixed.
  */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,7 +24,7 @@ afterAll(async () => {
 })
 
 let hubs = 0
-/** A hub whose environment `staging` is on the server above, with a mount of its own there. */
+/** Creates a hub whose `staging` environment has its own mount on the shared test server. */
 function newHub(variables: string): Place & { readonly name: string } {
   const place = newPlace()
   hubs += 1
@@ -33,7 +33,7 @@ function newHub(variables: string): Place & { readonly name: string } {
   return { ...place, name }
 }
 
-/** Writes plenum.yaml. Each hub has a mount of its own on the server that they share. */
+/** Writes plenum.yaml. Each hub gets its own mount on the shared server. */
 function write(place: Place, name: string, variables: string): void {
   writeFileSync(
     join(place.hub, 'plenum.yaml'),
@@ -54,12 +54,12 @@ projects:
 
 const TOKEN = { env: { VAULT_TOKEN: 'root' } }
 
-/** The commands of `plenum` that a text names. */
+/** Extracts the `plenum` commands from a message. */
 function commandsIn(text: string): string[][] {
   return [...text.matchAll(/`plenum ([^`]+)`/g)].map(([, call = '']) => call.split(' '))
 }
 
-/** Runs the commands one after another. `--yes` and a free port are added, which a person would answer and choose. */
+/** Runs the commands in order. Adds `--yes` and a free port, in place of a user's confirmation and choice of port. */
 async function follow(place: Place, commands: readonly (readonly string[])[], how = {}): Promise<void> {
   expect(commands).not.toEqual([])
   for (const [command = '', ...rest] of commands) {
@@ -81,10 +81,10 @@ async function withEmbedded(place: Place, work: () => Promise<void>): Promise<vo
   }
 }
 
-describe('an external entry that Vault lacks', () => {
+describe('an external entry that is missing from Vault', () => {
   const declared = 'team_key: { external: true }\n      team_day: monday'
 
-  it('no message says that apply writes it', async () => {
+  it('is never reported with a hint to run apply', async () => {
     const place = newHub(declared)
     await withEmbedded(place, async () => {
       for (const command of ['plan', 'verify', 'up']) {
@@ -95,7 +95,7 @@ describe('an external entry that Vault lacks', () => {
     })
   })
 
-  it('comes from the Vault that has it, from its source, or is declared otherwise', async () => {
+  it('is fixed by importing it from another Vault or its source, or by changing its declaration', async () => {
     const place = newHub(declared)
     const theirs = `${place.name}-theirs`
     await root.request('POST', `sys/mounts/${theirs}`, { body: { type: 'kv', options: { version: '2' } } })
@@ -119,7 +119,7 @@ describe('an external entry that Vault lacks', () => {
   })
 })
 
-describe('in another environment than dev', () => {
+describe('in an environment other than dev', () => {
   const staging = ['verify', '-e', 'staging']
 
   async function broken(breakIt: (name: string) => Promise<unknown>): Promise<[Place, string]> {
@@ -138,7 +138,7 @@ describe('in another environment than dev', () => {
       (name) => root.request('POST', `${name}/data/airflow/variables/team_day`, { body: { data: { val: 'monday' } } }),
     ],
     ['a deleted role', (name) => root.request('DELETE', `auth/approle/role/plenum-${name}-airflow`)],
-  ])('%s is repaired by the command that the message names', async (_, breakIt) => {
+  ])('%s is fixed by the command that the message suggests', async (_, breakIt) => {
     const [place, said] = await broken(breakIt)
     await follow(place, commandsIn(said), TOKEN)
     expect((await plenum(place, staging, TOKEN)).status).toBe(0)
@@ -154,7 +154,7 @@ describe('in another environment than dev', () => {
       (name) =>
         root.request('POST', `auth/approle/role/plenum-${name}-airflow`, { body: { token_policies: 'default' } }),
     ],
-  ])('%s is repaired with --overwrite, as the message says', async (_, breakIt) => {
+  ])('%s is fixed with --overwrite, as the message suggests', async (_, breakIt) => {
     const [place, said] = await broken(breakIt)
     expect(said).toContain('add --overwrite')
     const [apply = []] = commandsIn(said)
@@ -162,7 +162,7 @@ describe('in another environment than dev', () => {
     expect((await plenum(place, staging, TOKEN)).status).toBe(0)
   })
 
-  it('the advice also works from another folder, and with --json', async () => {
+  it('the hint also works from another folder, and with --json', async () => {
     const place = newHub('team_day: monday')
     const elsewhere = { ...place, hub: work }
     const args = ['verify', '--hub', place.hub, '-e', 'staging', '--json']
@@ -174,7 +174,7 @@ describe('in another environment than dev', () => {
 })
 
 describe('on the embedded server', () => {
-  it('VAULT_ADDR that leads elsewhere is what to unset', async () => {
+  it('the hint says to unset a VAULT_ADDR that points to another Vault', async () => {
     const place = newHub('team_day: monday')
     await withEmbedded(place, async () => {
       const elsewhere = { env: { VAULT_ADDR: address, VAULT_TOKEN: 'root' } }
@@ -187,7 +187,7 @@ describe('on the embedded server', () => {
     })
   })
 
-  it('lost credentials of the operator are issued by a new start', async () => {
+  it('a restart reissues lost operator credentials', async () => {
     const place = newHub('team_day: monday')
     await withEmbedded(place, async () => {
       rmSync(join(place.home, 'config/plenum/credentials'), { recursive: true })
@@ -197,7 +197,7 @@ describe('on the embedded server', () => {
     })
   })
 
-  it('what the operator may not read yet, it may after a new start', async () => {
+  it('a restart lets the operator read a newly referenced path', async () => {
     const place = newHub('team_day: monday')
     await withEmbedded(place, async () => {
       write(place, place.name, 'team_day: { vault: { path: elsewhere/day, field: name } }')

@@ -1,6 +1,6 @@
 /**
- * What `plenum` does when the user lacks a right, or the disk is full: it refuses and says what to do, and nothing is
- * lost. It runs the built package.
+ * Tests the built `plenum` when the user lacks a permission or the disk is full. It must fail, say what to do, and lose
+ * no data.
  */
 import { spawnSync } from 'node:child_process'
 import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -23,7 +23,7 @@ useGoodPlace()
 
 const OTHER_USER = 65_533
 
-/** Why nothing can be run here as somebody who is not root; undefined when it can. */
+/** Returns the reason commands cannot be run as a non-root user here, or `undefined` if they can. */
 function whyNoOtherUser(): string | undefined {
   if (process.getuid?.() !== 0) return 'needs root, to become another user'
   const tried = spawnSync('setpriv', [
@@ -36,7 +36,7 @@ function whyNoOtherUser(): string | undefined {
   return tried.status === 0 ? undefined : 'needs setpriv, and a folder that other users may enter'
 }
 
-describe('what the user may not do', () => {
+describe('fails cleanly when the user may not', () => {
   const why = whyNoOtherUser()
 
   it.for<{ name: string; args?: readonly string[]; forbid: (place: Place) => void; message: RegExp }>([
@@ -96,7 +96,7 @@ describe('what the user may not do', () => {
     const files = () => readdirSync(dirname(place.hub), { recursive: true }).length
     const before = files()
     expectRefusal(await plenum(place, args, { uid: OTHER_USER }), { message })
-    // A new store may have its folder by then, with the file that says whose it is, and nothing else.
+    // A new store may already have created its folder and the file that identifies its owner, but nothing else.
     expect(files() - before).toBeLessThan(8)
     expect(existsSync(join(place.run, 'server.json'))).toBe(false)
   })
@@ -114,7 +114,7 @@ describe('a full disk', () => {
   }
   const free = (): void => rmSync(join(disk, 'ballast'), { force: true })
 
-  /** Why there is no small disk to fill; undefined when there is one. */
+  /** Mounts a small disk to fill. Returns the reason if that is not possible, and `undefined` on success. */
   function mountDisk(): string | undefined {
     mkdirSync(disk, { recursive: true })
     if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root on Linux, to mount a small disk'
@@ -131,7 +131,7 @@ describe('a full disk', () => {
   })
 
   it.for([2044, 2000, 1700, 1450])(
-    'with %i KiB of 2048 taken: does not start, and starts well once there is room',
+    'with %i of 2048 KiB used: fails to start, and starts once space is freed',
     async (kib, { skip }) => {
       if (why !== undefined) skip(why)
       const place = newPlace(disk)
@@ -145,7 +145,7 @@ describe('a full disk', () => {
     },
   )
 
-  it('while the server runs: requests are refused, nothing ends, and it goes on once there is room', async ({
+  it('while the server runs: requests fail, but the server stays up and recovers once space is freed', async ({
     skip,
   }) => {
     if (why !== undefined) skip(why)

@@ -1,4 +1,4 @@
-/** A message about a file that is missing or empty must name that file, and the setting that led to it. */
+/** A message about a missing or empty file must identify the file and the setting that refers to it. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -21,14 +21,14 @@ projects:
   return place
 }
 
-it('a missing ca_cert is blamed on plenum.yaml, not on a variable that nobody has set', async () => {
+it('a missing ca_cert is attributed to plenum.yaml, not to an unset environment variable', async () => {
   const place = hubWith('{ address: "https://127.0.0.1:9", ca_cert: none.pem }')
   const { stderr } = await plenum(place, ['plan'], { env: { VAULT_TOKEN: 'unused' } })
   expect(stderr).toMatch(/environments\.dev\.vault\.ca_cert: .*none\.pem cannot be read/)
   expect(stderr).not.toContain('VAULT_CACERT')
 })
 
-it('an empty folder of authorities is blamed on VAULT_CAPATH', async () => {
+it('an empty CA folder is attributed to VAULT_CAPATH', async () => {
   const place = hubWith('{ address: "https://127.0.0.1:9" }')
   const folder = join(place.hub, 'authorities')
   mkdirSync(folder)
@@ -36,7 +36,7 @@ it('an empty folder of authorities is blamed on VAULT_CAPATH', async () => {
   expect(stderr).toMatch(/VAULT_CAPATH.*authorities contains no files/)
 })
 
-it('an empty project map gives a warning', async () => {
+it('an empty project map causes a warning', async () => {
   const place = hubWith('embedded')
   writeFileSync(join(place.hub, 'more.env'), 'AIRFLOW_VAR_C=d\n')
   writeFileSync(join(place.hub, 'map.yaml'), '')

@@ -1,7 +1,4 @@
-/**
- * Commands that only look, such as dry runs, must leave no store, key or log behind, need no port, and change none of
- * the files that are there.
- */
+/** Read-only commands, such as dry runs, must not create a store, key or log, need a port, or change existing files. */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { dirname, join } from 'node:path'
@@ -24,7 +21,7 @@ afterAll(async () => {
   await new Promise((resolve) => other.close(resolve))
 })
 
-/** Every file of the hub and of its user's home. */
+/** Returns the contents of every file in the hub and in its user's home folder, by path. */
 function filesOf({ hub }: Place): Map<string, string> {
   const folder = dirname(hub)
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
@@ -39,8 +36,8 @@ const LOOKS: readonly (readonly [string, readonly string[], RegExp])[] = [
   ['import --undo --list', ['import', 'env-file', '.env', '--undo', '--list'], /plenum/],
 ]
 
-describe('where there is no store', () => {
-  it.each(LOOKS)('%s makes none', async (_, args, said) => {
+describe('without a store', () => {
+  it.each(LOOKS)('%s does not create one', async (_, args, said) => {
     const place = newPlace()
     const before = filesOf(place)
     expect((await plenum(place, [...args, '--port', taken])).stderr).toMatch(said)
@@ -48,12 +45,12 @@ describe('where there is no store', () => {
     expect(existsSync(place.run)).toBe(false)
   })
 
-  it('sync --dry-run makes none', async () => {
+  it('sync --dry-run does not create one', async () => {
     const place = newPlace()
     const { options } = await sqliteTables(work)
     const before = filesOf(place)
     const ran = await plenum(place, ['sync', ...options, '--dry-run', '--port', taken])
-    // Vault has nothing yet that sync could follow.
+    // The command fails because Vault has no mount to sync into yet.
     expect([ran.status, ran.stderr]).toEqual([
       1,
       expect.stringContaining('run `plenum apply` to create the KV version 2 mount'),
@@ -70,8 +67,8 @@ describe('where there is no store', () => {
   })
 })
 
-describe('a store whose server does not run', () => {
-  it('is read, and its audit log is all that grows', async () => {
+describe('a store whose server is not running', () => {
+  it('can be read, and only its audit log changes', async () => {
     const place = goodPlace()
     const port = ['--port', '0']
     expect((await plenum(place, ['import', 'env-file', '.env', '--project', 'trading', '--yes', ...port])).status).toBe(
@@ -85,7 +82,7 @@ describe('a store whose server does not run', () => {
       stdout: expect.stringMatching(/^no changes/),
       stderr: '',
     })
-    // Prints the result, not what would be brought in.
+    // --check prints the result of the comparison, not the import plan.
     const arrived = '1 of 1 entry read back from Vault, identical to the source\n'
     expect(await look('--check')).toEqual({ status: 0, stdout: '', stderr: arrived })
     const after = filesOf(place)

@@ -1,7 +1,4 @@
-/**
- * The command line on a real terminal, which tmux provides: questions, hidden answers, Ctrl-C, colour. It runs the
- * built package.
- */
+/** Tests the built CLI in a real terminal provided by tmux: prompts, hidden input, Ctrl-C and colour. */
 import { spawnSync } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -34,23 +31,23 @@ const plenum = (...args: readonly string[]) => runPlenum(args, { cwd: hub, env }
 const PATIENCE_MS = 40_000
 let sessions = 0
 
-/** Runs a command on a terminal of its own. Its exit status is the last text on the screen. */
+/** Runs a command in its own terminal, and prints its exit status as the last line on the screen. */
 class Terminal {
   readonly #name: string
   constructor(command: string, columns = 100) {
     sessions += 1
     this.#name = `s${sessions}`
-    // Ctrl-C must end the command alone: the shell goes on, to print the status.
+    // Ctrl-C must stop only the command, so that the shell continues and prints the exit status.
     const script = `trap : INT; ${command.replaceAll('plenum', '"$NODE" "$MAIN"')}; echo "status $?"; exec sleep 300`
     const size = ['-x', String(columns), '-y', '50']
     const variables = ['-e', `NODE=${process.execPath}`, '-e', `MAIN=${PLENUM_MAIN}`]
     tmux('new-session', '-d', '-s', this.#name, ...size, '-c', hub, ...variables, 'sh', '-c', script)
   }
-  /** Everything that was shown, also what has scrolled off the screen. `-e` keeps colours. */
+  /** Returns all terminal output, including scrollback. Pass `-e` to keep colours. */
   text(...options: readonly string[]): string {
     return tmux('capture-pane', '-p', '-J', '-S', '-', ...options, '-t', this.#name)
   }
-  /** Waits until the text is there. Fails with what is there instead. */
+  /** Waits until the terminal output matches `wanted`. On timeout, fails with the actual output. */
   async shows(wanted: RegExp, look: (text: string) => void = () => undefined): Promise<void> {
     const deadline = Date.now() + PATIENCE_MS
     for (;;) {
@@ -64,13 +61,15 @@ class Terminal {
   press(...keys: readonly string[]): void {
     tmux('send-keys', '-t', this.#name, ...keys)
   }
-  /** Waits until the question is the last thing on the screen, and answers it. */
+  /** Waits until the prompt is the last thing on the screen, and answers it. */
   async answer(question: string, text = ''): Promise<void> {
     await this.shows(new RegExp(`${question}[^\\n]*\\n│ *\\s*$`))
     if (text !== '') this.press('-l', text)
     this.press('Enter')
   }
-  /** `-p` marks the paste, if the program asked for that. tmux sends each LF as CR, unless `-r` is given. */
+  /**
+   * Pastes text. `-p` uses bracketed paste if the program enabled it. tmux sends each LF as CR unless `-r` is passed.
+   */
   paste(text: string, ...options: readonly string[]): void {
     writeFileSync(join(work, 'paste'), text)
     tmux('load-buffer', join(work, 'paste'))
@@ -80,7 +79,7 @@ class Terminal {
 
 const PEM = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs8', format: 'pem' })
 const KEY_FILE = JSON.stringify({ type: 'service_account', client_id: 'planted-é', private_key: PEM }, null, '\t')
-/** Prints whether the terminal echoes again, and then the first line that is left in its input. */
+/** Shell commands that print whether terminal echo is on, and then the first unread line of input. */
 const AFTERWARDS = 'stty -a | grep -o -- "-\\?echo "; read -r rest; echo "rest=$rest."'
 
 function declare(variables: string): void {
@@ -106,7 +105,7 @@ describe('a terminal', () => {
     rmSync(work, { recursive: true, force: true })
   })
 
-  it('Ctrl-C ends `up` well: status 0, the data stays', async () => {
+  it('Ctrl-C stops `up` cleanly, with status 0 and no data loss', async () => {
     const terminal = new Terminal('plenum up --port 0')
     await terminal.shows(/Press Ctrl-C to stop the server\. Its data will not be deleted\./)
     expect((await plenum('plan')).stdout).toMatch(/^no changes/)
@@ -133,7 +132,7 @@ describe('a terminal', () => {
     expect((await plenum('trust', 'list')).stdout).toContain('Vault at http://127.0.0.1:9')
   })
 
-  it('Ctrl-C ends a question: nothing was changed', async () => {
+  it('Ctrl-C cancels a confirmation prompt and changes nothing', async () => {
     expect((await plenum('up', '--port', '0', '--detach', '-q')).status).toBe(0)
     declare('project_trading_day: tuesday')
     const terminal = new Terminal('plenum apply')
@@ -143,7 +142,7 @@ describe('a terminal', () => {
     expect((await plenum('plan', '--exit-code')).status).toBe(3)
   })
 
-  it('`apply` asks: n changes nothing, y does it', async () => {
+  it('`apply` asks for confirmation: n changes nothing, y applies', async () => {
     declare('project_trading_day: tuesday')
     const no = new Terminal('plenum apply')
     await no.shows(/Apply 1 change/)
@@ -170,7 +169,7 @@ describe('a terminal', () => {
     expect([before.status, before.stdout]).toEqual([0, expect.stringMatching(/^1 of 1 Airflow lookups succeeded /)])
   })
 
-  it('stores a paste whole, marked or not, and leaves nothing for the next prompt or the shell', async () => {
+  it('stores a whole paste, bracketed or not, and leaves no input for the next prompt or the shell', async () => {
     const pastes = [
       { id: 'marked', text: KEY_FILE, sent: `${KEY_FILE}\n`, options: ['-p'] },
       { id: 'unmarked', text: PEM, sent: PEM, options: [] },
@@ -194,7 +193,7 @@ describe('a terminal', () => {
     }
   })
 
-  it('Ctrl-C at a prompt asks no more, writes nothing and restores the terminal', async () => {
+  it('Ctrl-C at a prompt skips the remaining prompts, writes nothing and restores the terminal', async () => {
     declare('project_trading_one: { prompt: "One?" }\n      project_trading_two: { prompt: "Two?" }')
     const terminal = new Terminal(`plenum apply --yes --all; ${AFTERWARDS}`)
     await terminal.shows(/One\?/)
@@ -256,7 +255,7 @@ describe('a terminal', () => {
     expect((await plenum('show', 'project_trading_eve', '--reveal', 'value')).stdout).toContain('friday')
   })
 
-  it('Ctrl-C at a yes-or-no field ends the form', async () => {
+  it('Ctrl-C at a yes-or-no field cancels the form', async () => {
     const terminal = new Terminal('plenum add connection cluster --type kubernetes')
     await terminal.shows(/In cluster\?/)
     terminal.press('C-c')
@@ -264,7 +263,7 @@ describe('a terminal', () => {
     expect(terminal.text()).not.toContain('Namespace')
   })
 
-  it('`exec --restart` leaves the terminal to the program, and Ctrl-C ends all of its processes', async () => {
+  it('`exec --restart` gives the program the terminal, and Ctrl-C stops all of its processes', async () => {
     declare('project_trading_day: monday\n    secrets:\n      radio: { key: { generate: {} } }')
     expect((await plenum('apply', '--yes', '--all')).status).toBe(0)
     // A shell's background job ignores SIGINT.
@@ -282,7 +281,7 @@ describe('a terminal', () => {
     expect(isRunning(job)).toBe(false)
   })
 
-  it('unseal shares are asked for, each once and unseen, and Ctrl-C makes no token', async () => {
+  it('prompts once for each unseal share without echoing it, and Ctrl-C creates no token', async () => {
     const data = join(work, 'store')
     const server = await startServer({ storage: { kind: 'lmdb', folder: data }, port: 0 })
     const shares = (await server.core.initialize({ shares: 2, threshold: 2 })).keys.map((key) => key.toString('base64'))
@@ -310,7 +309,7 @@ describe('a terminal', () => {
     expect(called.text()).not.toContain('hvs.')
   })
 
-  it('has colours, and none with NO_COLOR, with --no-color or in a pipe', async () => {
+  it('shows colours, except with NO_COLOR, with --no-color or in a pipe', async () => {
     declare('project_trading_code: { prompt: "Exchange code?" }')
     const colour = '\u001b[3'
     const shown = async (command: string) => {
@@ -325,7 +324,7 @@ describe('a terminal', () => {
     expect(await shown('plenum plam')).toContain("unknown command 'plam'  \u001b[2m[call-wrong]")
   })
 
-  it('`login --invite` hides the link and the password, and Ctrl-C does not use the link up', async () => {
+  it('`login --invite` hides the link and the password, and Ctrl-C does not consume the link', async () => {
     await plenum('up', '--port', '0', '--detach', '-q')
     const link = (await plenum('people', 'add', 'pat', '--role', 'read', '--all-projects', '--yes')).stdout.trim()
     const terminal = new Terminal('plenum login --invite; stty -a | grep -o -- "-\\?echo "; plenum login --invite')
@@ -344,7 +343,7 @@ describe('a terminal', () => {
     expect((await plenum('logout')).status).toBe(0)
   })
 
-  it('shows a whole progress bar on one line when it is narrow', async () => {
+  it('fits the whole progress bar on one line when it is narrow', async () => {
     declare(Array.from({ length: 1500 }, (_, n) => `project_trading_v${n}: value`).join('\n      '))
     const terminal = new Terminal('plenum apply --yes --all', 60)
     const bars = new Set<string>()

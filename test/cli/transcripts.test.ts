@@ -40,7 +40,7 @@ interface Command {
   readonly text: string
   readonly out: string[]
   readonly errors: string[]
-  /** The indexes of the `|` and `2|` lines in the transcript. */
+  /** The indexes of the command's `|` and `2|` lines in the transcript. */
   readonly outputLines: number[]
   readonly missing: string[]
   readonly env: Readonly<Record<string, string>>
@@ -177,7 +177,7 @@ async function play(command: Command, name: string, place: string, lines: (strin
 describe('transcripts', () => {
   const names = readdirSync(folder).filter((name) => name.endsWith('.txt'))
 
-  it('are there', () => expect(names.length).toBeGreaterThan(3))
+  it('exist', () => expect(names.length).toBeGreaterThan(3))
 
   it.each(names)(
     '%s',

@@ -1,4 +1,7 @@
-/** What commands print about files that somebody else wrote: names are escaped, and limits come before reading. */
+/**
+ * Tests how commands handle untrusted files: names are escaped in the output, and size limits are checked before a file
+ * is read.
+ */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -92,7 +95,7 @@ it('doctor finds a committed password with a "/", and shows no part of it', asyn
 })
 
 it.each(['env-file .env', 'compose compose.yaml'])(
-  'import %s shows no line of a value without quotes',
+  'import %s shows no line of an unquoted multi-line value',
   async (source) => {
     const place = placeWith({
       'plenum.yaml': `${HUB}projects: { cranes: {} }\n`,
@@ -105,7 +108,7 @@ it.each(['env-file .env', 'compose compose.yaml'])(
   },
 )
 
-describe('a file past its limit', () => {
+describe('a file over its size limit', () => {
   const BACKUP = 'backups/quay-dev-20260101T000000.000Z.json'
   const hub = { 'plenum.yaml': `${HUB}projects: { cranes: {} }\n` }
 
@@ -113,13 +116,13 @@ describe('a file past its limit', () => {
     ['doctor', 'plenum-baseline.json', '64 MiB'],
     ['cluster up', 'cluster/dev/cluster.json', '1 MiB'],
     ['backup list --from backups', BACKUP, '1 MiB'],
-  ])('is refused by %s: %s', async (call, file, limit) => {
+  ])('is rejected by %s: %s', async (call, file, limit) => {
     const place = placeWith({ ...hub, 'dags/a.py': 'import airflow\n', [file]: '' })
     truncateSync(join(place.hub, file), 2 ** 36)
     expect(await output(place, call)).toContain(`is larger than ${limit}`)
   })
 
-  it('is refused when it is a link to a device', async () => {
+  it('is rejected when it is a symlink to a device', async () => {
     const place = placeWith({ ...hub, 'cluster/dev/ca.pem': '' })
     symlinkSync('/dev/zero', join(place.hub, 'cluster/dev/cluster.json'))
     expect(await output(place, 'cluster up')).toContain('cluster.json is not a regular file')

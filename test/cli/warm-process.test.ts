@@ -1,4 +1,4 @@
-/** Most tests run commands in a process that has run others. It must answer as a new process does. */
+/** Most tests run commands in a reused process. This checks that a reused process behaves like a new one. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { runPlenum, startPlenum } from '../support/plenum.helper.ts'
 const work = mkdtempSync(join(tmpdir(), 'plenum-warm-'))
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
-it('keeps neither the folder, the environment, the output nor the status of the command before', async () => {
+it("does not inherit the previous command's folder, environment, output or exit status", async () => {
   const hub = mkdtempSync(join(work, 'hub-'))
   writeFileSync(
     join(hub, 'plenum.yaml'),

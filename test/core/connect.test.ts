@@ -1,6 +1,6 @@
 /**
- * The contract of `connect`, for every operation that logs in with stored credentials: an unrelated server in VAULT_ADDR
- * gets none of them, and another address of the hub's own Vault works.
+ * Tests `connect` for every operation that logs in with stored credentials. An unrelated server in VAULT_ADDR must
+ * receive none of the credentials, and another address of the hub's own Vault must work.
  */
 import { once } from 'node:events'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -62,9 +62,9 @@ async function forward(to) {
 }
 
 let target, stranger, declared, second, unrelated, database
-/** The hub whose credentials `plenum up` has issued. Each test gets a copy in `folder`. */
+/** `original` is a hub with credentials issued by `plenum up`. Each test gets a copy of it in `folder`. */
 let original, folder, name
-/** The variables of the login that plenum.yaml declares. */
+/** The environment variables for the login that plenum.yaml declares. */
 let login
 
 const open = (variables = {}, environment = 'prod') =>
@@ -93,7 +93,7 @@ async function up(hub) {
   expect(plenum.isAllWell(report)).toBe(true)
 }
 
-/** Turns the credential folders into those of a release that recorded no cluster ID. */
+/** Removes the cluster ID from the credential folders, to simulate an older release. */
 function forgetClusterIds() {
   for (const file of readdirSync(credentials(), { recursive: true })) {
     if (!/(?:issued|service)\.json$/.test(file)) continue
@@ -102,7 +102,7 @@ function forgetClusterIds() {
   }
 }
 
-/** The IDs and secret IDs of every role. */
+/** Returns the role IDs and secret IDs of every role. */
 function storedSecrets() {
   const files = readdirSync(credentials(), { recursive: true }).filter((file) => /(?:role|secret)_id$/.test(file))
   expect(files.length).toBeGreaterThan(0)
@@ -194,7 +194,7 @@ function throwIf(problems) {
   if (problems.length > 0) throw new Error(JSON.stringify(problems))
 }
 
-/** Each operation, the role that it logs in as, and a call that rejects unless the operation succeeds. */
+/** Each row has an operation, the role that it logs in as, and a function that runs it and rejects on failure. */
 const OPERATIONS = [
   ['verify', 'airflow', async (hub) => expect(plenum.isVerified(await plenum.verifyOpenHub(hub, HOW))).toBe(true)],
   ['sync --once', 'sync', (hub) => plenum.syncOnce(hub, syncCall(hub))],
@@ -276,7 +276,7 @@ describe.each(OPERATIONS)('%s', (_, role, run) => {
   it.each([
     ['a recorded cluster ID', () => undefined],
     ['folders of an older release', forgetClusterIds],
-  ])('sends an unrelated server nothing, with %s', async (_kind, prepare) => {
+  ])('sends no credentials to an unrelated server, with %s', async (_kind, prepare) => {
     prepare()
     const failure = await run(open({ VAULT_ADDR: unrelated.address })).catch((error) => error)
     expectNothingSent(unrelated)
@@ -314,7 +314,7 @@ describe('with no recorded cluster ID and an unreachable declared address', () =
     expect(sent.map((secret) => second.received.includes(secret))).toEqual([true, true, true])
   })
 
-  it("refuses a timer's role even at the right server, and says how to confirm it", async () => {
+  it("does not log in as a timer's role even at the right server, and explains how to confirm it", async () => {
     const hub = open({ VAULT_ADDR: second.address })
     const renewer = connect(hub, { as: 'renew', endpoint: await endpointOf(hub) })
     const failure = await using(renewer, lookupSelf).catch((error) => error)
@@ -326,7 +326,7 @@ describe('with no recorded cluster ID and an unreachable declared address', () =
     expectNothingSent(unrelated)
   })
 
-  it('accepts a server that shows VAULT_TOKEN the same role ID, and no other', async () => {
+  it('accepts a server only if VAULT_TOKEN reads the same role ID from it', async () => {
     expect(await verify({ VAULT_ADDR: second.address, VAULT_TOKEN: target.token })).toBe(true)
     const elsewhere = { VAULT_ADDR: unrelated.address, VAULT_TOKEN: stranger.rootToken.reveal() }
     await expect(verify(elsewhere)).rejects.toThrow(UNKNOWN_VAULT)
@@ -347,7 +347,7 @@ describe('with no recorded cluster ID and an unreachable declared address', () =
   })
 })
 
-describe('the check of the server', () => {
+describe('the server identity check', () => {
   const asSync = async (variables) => {
     const hub = open(variables)
     const client = connect(hub, { as: 'sync', endpoint: await endpointOf(hub) })
@@ -360,7 +360,7 @@ describe('the check of the server', () => {
     expect(declared.received).not.toContain('sys/seal-status')
   })
 
-  it('asks outside the namespace, where the cluster ID is', async () => {
+  it('requests the cluster ID outside the namespace', async () => {
     declared.isDown = true
     const refusedAt = await lookupSelf(await asSync({ VAULT_ADDR: second.address, VAULT_NAMESPACE: 'none' })).then(
       () => undefined,
@@ -372,7 +372,7 @@ describe('the check of the server', () => {
     expect([check, signIn].map((text) => /x-vault-namespace: none/i.test(text))).toEqual([false, true])
   })
 
-  it('is repeated before a new login, so a port that now leads elsewhere gets no secret ID', async () => {
+  it('runs again before each login, so a port that now points elsewhere gets no secret ID', async () => {
     const port = await forward(target.address)
     onTestFinished(() => port.close())
     const client = await asSync({ VAULT_ADDR: port.address, VAULT_MAX_RETRIES: '2' })
@@ -383,7 +383,7 @@ describe('the check of the server', () => {
     expect(port.received.includes(secretIdOf('sync'))).toBe(false)
   })
 
-  it('reports a sealed server as sealed, and sends it nothing', async () => {
+  it('reports a sealed server as sealed, and sends it no credentials', async () => {
     const sealed = await startTestServer({ mount: null, audit: false })
     const port = await forward(sealed.address)
     onTestFinished(() => sealed.close())
@@ -393,14 +393,14 @@ describe('the check of the server', () => {
     expectNothingSent(port)
   })
 
-  it("keeps the hub's secret IDs from another Vault that `up` is told to set up", async () => {
+  it("does not send the hub's secret IDs to another Vault that `up` sets up", async () => {
     const other = await startTestServer({ mount: null, audit: false })
     const port = await forward(other.address)
     onTestFinished(() => other.close())
     onTestFinished(() => port.close())
     const before = storedSecrets()
     await up(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }))
-    // `up` has replaced the readers' credentials, but not those of the timers.
+    // `up` has replaced the clients' credentials, but not the timers' credentials.
     await expect(
       plenum.listCredentials(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }), HOW),
     ).rejects.toThrow(OTHER_VAULT)
@@ -422,7 +422,7 @@ describe('the check of the server', () => {
     },
   )
 
-  it("refuses to set prod up on dev's embedded server, with its token", async () => {
+  it("refuses to set up prod on dev's embedded server, with dev's token", async () => {
     const started = await plenum.bringUpHere(open({}, 'dev'), 0, HOW)
     onTestFinished(() => started.close())
     const port = await forward((await endpointOf(open({}, 'dev'))).address)
@@ -443,7 +443,7 @@ describe('the check of the server', () => {
     expect(readFileSync(join(original, '.plenum/credentials/prod/airflow/secret_id'), 'utf8') === secretId).toBe(false)
   })
 
-  it('refuses a server whose gateway hides the cluster ID', async () => {
+  it('rejects a server whose gateway hides the cluster ID', async () => {
     const gateway = createHttpServer((_, response) => response.writeHead(403).end('{"errors":["not forwarded"]}'))
     await once(gateway.listen(0, '127.0.0.1'), 'listening')
     const port = await forward(`http://127.0.0.1:${gateway.address().port}`)
@@ -452,7 +452,7 @@ describe('the check of the server', () => {
     expectNothingSent(port)
   })
 
-  it('covers a token that plenum.yaml declares', async () => {
+  it('protects a token that plenum.yaml declares', async () => {
     const file = join(folder, 'plenum.yaml')
     writeFileSync(file, readFileSync(file, 'utf8').replace(/auth: .*/, 'auth: { token: { env: HUB_TOKEN } }'))
     const plan = (address) => plenum.planHub(open({ VAULT_ADDR: address, HUB_TOKEN: target.token }), HOW)
@@ -462,7 +462,7 @@ describe('the check of the server', () => {
     expect(second.received.includes(target.token)).toBe(true)
   })
 
-  it("covers a platform's token", async () => {
+  it('protects a platform identity token', async () => {
     const hub = open({ VAULT_ADDR: unrelated.address })
     const tokenFile = join(folder, 'jwt')
     writeFileSync(tokenFile, 'planted-jwt')
@@ -471,13 +471,13 @@ describe('the check of the server', () => {
     expectNothingSent(unrelated, ['planted-jwt'])
   })
 
-  it('keeps a saved session from every address but its own', async () => {
+  it('sends a saved session only to its own address', async () => {
     saveSession(open(), await endpointOf(open()), { token: sensitive(target.token), expiresAt: Date.now() + 60_000 })
     await expect(plenum.planHub(open({ VAULT_ADDR: unrelated.address }), HOW)).rejects.toThrow(OTHER_VAULT)
     expectNothingSent(unrelated)
   })
 
-  it('knows the embedded server at another address, and sends no other its credentials', async () => {
+  it('recognises the embedded server at another address, and sends its credentials to no other server', async () => {
     const started = await plenum.bringUpHere(open({}, 'dev'), 0, HOW)
     onTestFinished(() => started.close())
     const port = await forward((await endpointOf(open({}, 'dev'))).address)
@@ -490,14 +490,14 @@ describe('the check of the server', () => {
     expectNothingSent(unrelated)
   })
 
-  it('sends no server the credentials of an embedded server that is stopped', async () => {
+  it('does not send the credentials of a stopped embedded server to any server', async () => {
     await (await plenum.bringUpHere(open({}, 'dev'), 0, HOW)).close()
     await expect(verify({ VAULT_ADDR: unrelated.address }, 'dev')).rejects.toThrow(UNKNOWN_VAULT)
     expect(unrelated.received).not.toContain('login')
   })
 })
 
-describe('the order of logins', () => {
+describe('the login order', () => {
   const ORDER = {
     operator: ['VAULT_TOKEN', 'session', 'declared'],
     sync: ['VAULT_TOKEN', 'own', 'session', 'declared'],
@@ -524,11 +524,11 @@ describe('the order of logins', () => {
     return Object.keys(secrets).filter((source) => declared.received.includes(secrets[source]))
   }
 
-  it.each(Object.entries(ORDER))('as %s is %j', async (as, order) => {
+  it.each(Object.entries(ORDER))('for %s is %j', async (as, order) => {
     for (const [index, first] of order.entries()) expect(await firstLogin(as, order.slice(index))).toEqual([first])
   })
 
-  it('has no substitute for a role whose access is being checked', async () => {
+  it('has no fallback for a role whose access is being checked', async () => {
     const { hub, target: vault } = open()
     const airflow = roleOf(accessOf(hub, vault), { kind: 'airflow' })
     expect(await firstLogin(airflow, ['VAULT_TOKEN', 'session', 'own'])).toEqual(['own'])
@@ -536,7 +536,7 @@ describe('the order of logins', () => {
   })
 })
 
-it('takes ~/.vault-token from the HOME that the hub was opened with, also after it is opened again', async () => {
+it('reads ~/.vault-token from the HOME that the hub was opened with, even after reopening it', async () => {
   const file = join(folder, 'plenum.yaml')
   const hub = open()
   writeFileSync(file, readFileSync(file, 'utf8').replace(/auth: .*/, ''))
@@ -551,7 +551,7 @@ it('shows no environment variable when a hub is printed or serialised', () => {
   expect(JSON.stringify(hub) + inspect(hub, { depth: null, showHidden: true })).not.toContain('planted-token')
 })
 
-it.each(['airflow', 'sync'])('says how to replace the refused credentials of %s', async (kind) => {
+it.each(['airflow', 'sync'])('explains how to replace the rejected credentials of %s', async (kind) => {
   const hub = open({ TMPDIR: folder })
   const as = kind === 'sync' ? kind : roleOf(accessOf(hub.hub, hub.target), { kind })
   writeFileSync(credentials(kind, 'secret_id'), target.unique('unknown'))

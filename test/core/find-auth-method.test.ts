@@ -1,10 +1,10 @@
-/** A confined token may not list auth methods, and still has to find AppRole. */
+/** A restricted token may not list auth methods, but Plenum must still find the AppRole mount with it. */
 import { expect, it, onTestFinished } from 'vitest'
 import { authAt } from '../../src/core/apply/find-auth-method.ts'
 import { enableAuth, sensitive, staticToken, VaultClient, writePolicy } from '../../src/vault/index.ts'
 import { field, openTarget } from '../support/target.helper.ts'
 
-it('finds an auth method with a token that only has rights below it', async () => {
+it('finds an auth method with a token that only has permissions under its path', async () => {
   const target = await openTarget()
   const name = target.unique('roles')
   await enableAuth(target.client, name, { type: 'approle' })

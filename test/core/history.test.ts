@@ -1,6 +1,6 @@
 /**
- * Every way of copying an entry's history passes the same cases. The target is the embedded server, or any Vault or
- * OpenBao. Sources in another Vault, and backups, come from the embedded server.
+ * Runs the same cases for every operation that copies an entry's history. The target is the embedded server, or any
+ * Vault or OpenBao. The embedded server always acts as the other Vault and as the source of backups.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -69,7 +69,7 @@ projects:
     if (applied?.notDone.length > 0) throw new Error(applied.notDone.map(({ text }) => text).join())
   }
 
-  /** Later operations use a token that has only this policy of the hub. */
+  /** Makes later operations use a token that has only the given hub policy. */
   async signIn(policy) {
     const body = { policies: [`plenum-${this.name}-${policy}`] }
     vi.stubEnv('MAIN_TOKEN', field(await target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
@@ -83,7 +83,10 @@ projects:
     return (await readSecretVersions(target.client, this.name, `airflow/variables/${id}`)).customMetadata
   }
 
-  /** The numbers in the readable values, oldest first, with the settings and the versions that will expire. */
+  /**
+   * Returns the numbers in the entry's readable values (oldest first), its settings, and the count of versions that
+   * will expire.
+   */
   async stored(id) {
     const path = `airflow/variables/${id}`
     const { versions = [], settings } = (await readSecretVersions(target.client, this.name, path)) ?? {}
@@ -96,8 +99,9 @@ projects:
 const ID = 'project_shop_v'
 
 /**
- * `reports` and `refuses` name a released policy that may run the operation and may not write settings. `resumes`: a
- * second run finishes an interrupted one.
+ * The operations that copy history. `reports` and `refuses` each specify a built-in policy that may run the operation
+ * but may not write settings: the operation then reports the loss or refuses to run. `resumes` means that a second run
+ * finishes an interrupted one.
  */
 const WAYS = [
   {
@@ -156,7 +160,7 @@ const WAYS = [
     refuses: 'ci',
     resumes: true,
     async copy(hub) {
-      // The backup as it is after its download and decryption.
+      // Simulate a backup that is already downloaded and decrypted.
       const backup = { name: 'backup', server: 'plenum', origin: 'other', seal: { type: 'shamir', threshold: 1 } }
       const fetched = { backup, snapshot: await saveSnapshot(other.client) }
       const shares = [plenum.sensitive(other.unsealKey.toString('hex'))]
@@ -174,7 +178,10 @@ const WHOLE = { values: numbers(1, 15), settings: KEPT, expiring: 15 }
 const UNTIMED = { ...WHOLE, expiring: 0 }
 const LOSS = /5 older versions.*max_versions, cas_required, delete_version_after/
 
-/** A hub whose entry has `count` versions in the environment `from`. `mounts` has each environment's KV configuration. */
+/**
+ * Creates a hub whose entry has `count` versions in the environment `from`. `mounts` has each environment's KV
+ * configuration.
+ */
 async function hubWith(from, count, settings, mounts = {}) {
   const hub = new Hub()
   const clients = { other: other.client, main: target.client }
@@ -215,7 +222,7 @@ describe.each(WAYS)('$way', ({ from, to, copy }) => {
   })
 
   it.each([1, 15])(
-    'keeps a delete_version_after that is newer than %i versions, and gives them no timer',
+    'keeps a delete_version_after that was set after %i versions, without making them expire',
     async (count) => {
       const hub = await untimedHub(from, count)
       await copy(hub)
@@ -225,7 +232,7 @@ describe.each(WAYS)('$way', ({ from, to, copy }) => {
     },
   )
 
-  it('leaves out deleted and destroyed versions, and keeps the rest whatever the mounts are set to', async () => {
+  it('skips deleted and destroyed versions, and keeps the rest regardless of the mount settings', async () => {
     const mounts = { main: { max_versions: 3, cas_required: true }, [from]: { max_versions: 14, cas_required: true } }
     const hub = await hubWith(from, 14, undefined, mounts)
     await hub.post(hub.source, 'delete', ID, { versions: [2] })
@@ -236,7 +243,7 @@ describe.each(WAYS)('$way', ({ from, to, copy }) => {
   })
 })
 
-it('import vault --with-versions reports the history that an entry of an earlier import lacks', async () => {
+it('import vault --with-versions reports the history missing from a previously imported entry', async () => {
   const { copy } = WAYS.find(({ way }) => way.startsWith('import'))
   const hub = await hubWith('other', 15, SETTINGS)
   await copy(hub, false)
@@ -248,7 +255,7 @@ it('import vault --with-versions reports the history that an entry of an earlier
 const waysThat = (key) => WAYS.filter((one) => one[key] !== undefined)
 
 it.each(waysThat('refuses'))(
-  '$way warns that a target with its own timer will delete a value that has none',
+  "$way warns that the target's delete_version_after will delete a value that has no expiry",
   async ({ from, to, copy }) => {
     const hub = await untimedHub(from, 1)
     const expiries = () => hub.warnings.filter(({ text }) => text.includes('will expire after 720h'))
@@ -278,7 +285,7 @@ it.each(waysThat('reports'))('$way reports the loss if $reports may not write th
 })
 
 describe.each(waysThat('resumes'))('$way, interrupted', ({ from, to, copy }) => {
-  /** Every request fails once `count` versions are written. */
+  /** Runs the copy, but makes every request fail once `count` versions have been written. */
   function copyOnly(hub, count) {
     const { request } = VaultClient.prototype
     let left = count
@@ -298,7 +305,7 @@ describe.each(waysThat('resumes'))('$way, interrupted', ({ from, to, copy }) => 
     expect(await hub.stored(to)).toEqual(WHOLE)
   })
 
-  it('still sets the delete_version_after that comes last, after two interruptions', async () => {
+  it('still sets delete_version_after as its last step, after two interruptions', async () => {
     const hub = await untimedHub(from)
     for (const count of [7, 8]) await expect(copyOnly(hub, count)).rejects.toThrow(/cut off|not imported/)
     expect(await hub.stored(to)).toEqual({ ...UNTIMED, settings: { maxVersions: 20, casRequired: true } })
@@ -309,10 +316,10 @@ describe.each(waysThat('resumes'))('$way, interrupted', ({ from, to, copy }) => 
 })
 
 describe('the move to teams: apart', () => {
-  it('succeeds in a pipeline, which reports what it could not keep', async () => {
+  it('succeeds in a pipeline, and reports what it could not copy', async () => {
     const hub = await hubWith('main', 15, SETTINGS)
     await hub.signIn('ci')
-    // The roles of the teams are left to the operator.
+    // The pipeline does not write the teams' roles. The operator applies those.
     const { applied } = await plenum.applyHub(hub.declare('moving').open(), hub.how)
     expect(applied.notDone.filter(({ address }) => address.startsWith('variable:'))).toEqual([])
     expect(applied.done).toContainEqual(expect.objectContaining({ loss: expect.stringMatching(LOSS) }))
@@ -328,7 +335,7 @@ describe('the move to teams: apart', () => {
 })
 
 describe('rename', () => {
-  it('does not revive the settings that a deleted entry left at the new path', async () => {
+  it('does not inherit the settings that a deleted entry left at the new path', async () => {
     const hub = await hubWith('main', 2, SETTINGS)
     await plenum.renameEntry(hub.open(), ID, 'project_shop_w', hub.how)
     await hub.post(target.client, 'metadata', 'project_shop_w', { cas_required: false, delete_version_after: '0s' })
@@ -340,10 +347,11 @@ describe('rename', () => {
 describe('import vault --with-versions', () => {
   const { copy } = WAYS.find(({ way }) => way.startsWith('import'))
 
-  it('reports the version that its newest one pushes out, if the token may not raise max_versions', async () => {
+  it('reports the oldest version as lost if the token may not raise max_versions', async () => {
     const hub = await hubWith('other', 11, undefined, { other: { max_versions: 11 } })
     await hub.signIn('ci')
-    // The values arrive. The credentials with which an import then verifies them are the operator's to issue.
+    // The values are written. The import then fails because only the operator may issue the credentials that verify
+    // them.
     await expect(copy(hub)).rejects.toMatchObject({ code: 'vault-denied', path: expect.stringContaining('approle') })
     expect((await hub.stored(ID)).values).toEqual(numbers(2, 11))
     expect(losses(hub)).toEqual([expect.stringMatching(/: 1 older version$/)])

@@ -1,4 +1,7 @@
-/** A replaced value stays replaced, whichever checkout, pipeline, import or promotion comes with the old one. */
+/**
+ * Checks that a replaced value is not restored by a checkout, pipeline, import or promotion that still has the old
+ * value.
+ */
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -35,7 +38,7 @@ const password = async (hub, id = 'broker', environment = 'prod') =>
 const replace = (hub, text) => hub.set('prod', 'broker', 'password', `${CANARY}-${text}`)
 const PLAIN = Object.fromEntries(['good', 'bad', 'warn', 'dim', 'bold'].map((name) => [name, (text) => text]))
 
-/** Another checkout, with the files as they are now. */
+/** Creates a second checkout with a copy of the hub's current files. Returns its folder. */
 function checkout(hub) {
   const folder = mkdtempSync(join(dirname(hub.folder), 'checkout-'))
   cpSync(hub.folder, folder, { recursive: true })
@@ -64,8 +67,8 @@ async function revokedAndGone(hub, path = 'connections/broker') {
   await hub.post('prod', 'destroy', path, { versions: [1] })
 }
 
-describe('a secret', () => {
-  it('is held back in every kind of entry, while the rest is applied, until somebody overwrites', async () => {
+describe('a replaced secret', () => {
+  it('is blocked in every kind of entry until --overwrite, while other changes are applied', async () => {
     const hub = await applied()
     await hub.put('.env', envOf({ PASSWORD: 2, KEY: 2, TOKEN: 2, CODE: 2 })).apply('prod')
     await hub.put('.env', envOf({ PASSWORD: 3, KEY: 2, TOKEN: 2, CODE: 2 })).apply('prod')
@@ -89,7 +92,7 @@ describe('a secret', () => {
     expect(await hub.pending('prod')).toEqual([])
   })
 
-  it('comes back with `restore`, and so does the entry that copies it', async () => {
+  it('is restored by `restore`, along with the entry that copies it', async () => {
     const hub = await applied()
     await replace(hub, 'new')
     await hub.apply('prod')
@@ -98,7 +101,7 @@ describe('a secret', () => {
     expect(await password(hub, 'follower')).toBe('leaked')
   })
 
-  it('is found inside a URI', async () => {
+  it('is detected inside a URI', async () => {
     const uri = (host, text) => `URI=http://me:${CANARY}-${text}@${host}`
     const hub = new TwoVaults(
       '\nenv_files: [.env]\nprojects: { shop: { connections: { broker: { uri: { env: URI } } } } }',
@@ -113,7 +116,7 @@ describe('a secret', () => {
     expect(text).toContain('password would revert to the value of version 1, from URI in .env')
   })
 
-  it('does not come back with an entry that was removed, which may be declared again as it was', async () => {
+  it('is not restored with a removed entry, which can be redeclared with its latest value', async () => {
     const hub = await applied(PROJECTS.replace(/ +follower.*\n/, ''))
     const stale = checkout(hub)
     await replace(hub, 'new')
@@ -125,7 +128,7 @@ describe('a secret', () => {
     expect(await password(hub)).toBe('new')
   })
 
-  it('does not come back when its id is changed in plenum.yaml, and the old entry stays until then', async () => {
+  it('is not restored when its ID changes in plenum.yaml, and the old entry stays meanwhile', async () => {
     const hub = await applied()
     await hub.set('prod', 'api_token', 'value', `${CANARY}-new`)
     const current = hub.text('.env')
@@ -136,13 +139,13 @@ describe('a secret', () => {
     expect([renamed.isApplied, renamed.changes.length]).toEqual([true, 2])
   })
 
-  it('is named beside the drift that an overwrite would undo', async () => {
+  it('is reported next to the drift that an overwrite would undo', async () => {
     const hub = await applied()
     await hub.write('prod', 'api_token', 'x')
     expect((await apply(hub.folder)).text).toContain('with --overwrite, value would revert to the value of version 1')
   })
 
-  it('is held back by an import, which names its file', async () => {
+  it('is blocked by an import, which reports its file', async () => {
     const hub = await new TwoVaults('\nprojects: { shop: {} }').apply('prod')
     const load = (text) => {
       hub.put('old.env', `AIRFLOW_CONN_BROKER=http://me:${CANARY}-${text}@one\n`)
@@ -156,7 +159,7 @@ describe('a secret', () => {
 })
 
 describe('a revoked secret', () => {
-  it('stays dead for the pipeline after its version is gone, also under a new id', async () => {
+  it('stays blocked for the pipeline after its version is gone, even under a new ID', async () => {
     const hub = await applied()
     const stale = checkout(hub)
     await revokedAndGone(hub)
@@ -177,7 +180,7 @@ describe('a revoked secret', () => {
     await expect(apply(hub.folder)).rejects.toMatchObject({ code: 'revoked-values-unreadable' })
   })
 
-  it('is named when the revocation is lifted too early, and when somebody sets it again', async () => {
+  it('is reported when the revocation is lifted too early, and when a user sets it again', async () => {
     const hub = await applied()
     expect((await run(hub, 'revoke', 'broker')).stdout).toContain(
       'password comes from PASSWORD in .env, any pipeline that applies prod and other checkouts',
@@ -190,14 +193,14 @@ describe('a revoked secret', () => {
     expect((await replace(hub, 'leaked')).notes).toContain('DANGER: the new value of password was previously revoked')
   })
 
-  it('is found in other entries, and keeps its id while it is revoked', async () => {
+  it('is detected in other entries, and cannot be renamed while it is revoked', async () => {
     const hub = await new TwoVaults(PROJECTS).put('.env', envOf({ CODE: 'leaked' })).apply('prod')
     expect((await run(hub, 'revoke', 'broker')).stderr).toMatch(/still in use as .*code of secret shop\/radio/)
     const { status, stderr } = await run(hub, 'rename', 'broker', 'dealer')
     expect([status, stderr]).toEqual([1, expect.stringContaining('[revocation-in-force]')])
   })
 
-  it('is denied at its declared path before it has a value, and an apply warns of a new role', async () => {
+  it('is denied at its declared path before it has a value, and apply warns about a new role', async () => {
     const hub = await applied(PROJECTS.replace('shift: night', 'later: { external: true }'))
     await run(hub, 'revoke', 'later')
     expect(await hub.mayRead('airflow', 'airflow/variables/later')).toBe(false)
@@ -205,7 +208,7 @@ describe('a revoked secret', () => {
     expect(warnings.map(({ hint }) => hint)).toContain('run `plenum revoke variable:later` again afterwards')
   })
 
-  it('need not look like a secret', async () => {
+  it('is detected even if it does not look like a secret', async () => {
     const hub = await applied()
     await run(hub, 'revoke', 'shift')
     await edit(hub, 'night', 'day').apply('prod')
@@ -213,7 +216,7 @@ describe('a revoked secret', () => {
     expect(text).toContain('value would revert to the revoked value of version 1')
   })
 
-  it("is known to a team's pipeline, which cannot read another team's digests", async () => {
+  it("is detected by a team's pipeline, which cannot read another team's digests", async () => {
     const hub = await applied(`\nteams: apart${PROJECTS.replace(/ +follower.*\n/, '')}\n  yard: {}`)
     const stale = checkout(hub)
     await revokedAndGone(hub, 'connections/shop/broker')
@@ -225,7 +228,7 @@ describe('a revoked secret', () => {
     expect([await may('sync', 'airflow/shop'), await may('sync', 'secrets/shop')]).toEqual([true, false])
   })
 
-  it("cannot be guessed at by a team that marks its entry as renamed from another team's", async () => {
+  it("cannot be probed by a team that marks its entry as renamed from another team's", async () => {
     const { hub } = (await applied(`\nteams: apart${PROJECTS.replace(/ +follower.*\n/, '')}\n  yard: {}`)).open('prod')
     const vault = { hub, client: clientOf('prod') }
     await recordLeftBehind(
@@ -244,7 +247,7 @@ describe('a revoked secret', () => {
   it.each([
     ['ci', undefined],
     ['ci-shop', 'shop'],
-  ])('only warns %s, whose policy is from an earlier release', async (role, project) => {
+  ])('only causes a warning for %s, whose policy is from an earlier release', async (role, project) => {
     const hub = await applied(`\nteams: apart${PROJECTS.replace(/ +follower.*\n/, '')}`)
     for (const [name, text] of plenum.accessOf(hub.open('prod').hub).policies)
       await clientOf('prod').request('PUT', `sys/policies/acl/${name}`, { body: { policy: withoutRevokedRules(text) } })
@@ -259,8 +262,8 @@ describe('a revoked secret', () => {
   })
 })
 
-describe('another field', () => {
-  it('toggles', async () => {
+describe('a field that is not secret', () => {
+  it('can be changed and changed back', async () => {
     const hub = await applied()
     const before = hub.text()
     hub.put('plenum.yaml', before.replace('host: one', 'host: two').replace('night', 'day'))
@@ -270,7 +273,7 @@ describe('another field', () => {
     expect(text).toMatch(/from plenum\.yaml:\d+:\d+: host/)
   })
 
-  it('is held back in other checkouts until a `set` has arrived there, and can be reverted then', async () => {
+  it('is blocked in other checkouts until they have the change from `set`, and can then be reverted', async () => {
     const hub = await applied()
     const [before, pipeline] = [hub.text(), checkout(hub)]
     await hub.set('prod', 'broker', 'host', 'two')
@@ -291,7 +294,7 @@ describe('another field', () => {
     })
   })
 
-  it('can be reverted in the checkout of the `set` once that has applied it, and get a new value anywhere', async () => {
+  it('can be reverted in the checkout that ran `set` after an apply, and get a new value anywhere', async () => {
     const hub = await applied()
     const [before, other] = [hub.text(), checkout(hub)]
     await hub.set('prod', 'shift', 'value', 'day')
@@ -306,7 +309,7 @@ describe('another field', () => {
 })
 
 describe('a sample file', () => {
-  it('warns when it changes a setting, and is not taken for a place where Airflow finds a value', async () => {
+  it('warns when it changes a setting, and is not treated as a file that Airflow reads', async () => {
     const hub = new TwoVaults(PROJECTS.replace('night', '{ env: AIRFLOW_VAR_SHIFT }'))
     await hub.put('.env', `${envOf()}AIRFLOW_VAR_SHIFT=night`).apply('prod')
     const { warnings, shadowing } = await apply(
@@ -349,7 +352,7 @@ describe('a promotion', () => {
     expect(await password(hub)).toBe('new')
   })
 
-  it('does not follow the source back without --overwrite, nor pass through a replaced value', async () => {
+  it('does not revert along with the source without --overwrite, or write a replaced value on the way', async () => {
     const hub = await new TwoVaults(EXTERNAL).apply('dev')
     await hub.write('dev', 'api_token', 'aba')
     await hub.promote()
@@ -362,7 +365,7 @@ describe('a promotion', () => {
     expect(await hub.texts('prod', 'api_token')).toBe('abaca')
   })
 
-  it('that is cut off leaves neither the plan nor verify green, and a second run finishes it', async () => {
+  it('that is interrupted is reported by plan and verify, and a second run finishes it', async () => {
     const hub = await new TwoVaults(EXTERNAL.replace('api_token', 'one: x, api_token')).apply('dev')
     await hub.promote({ ids: ['one'] })
     await hub.write('dev', 'api_token', 'abac')

@@ -1,6 +1,7 @@
 /**
- * The contract of core/store, for the client's and the web UI's `KvMount`, with the released policies of an operator and
- * of a person. It runs against the embedded server, or any Vault or OpenBao, behind a proxy that can lose responses.
+ * Contract tests for core/store, using both the client's and the web UI's `KvMount`, with the built-in policies for an
+ * operator and for a user. They run against the embedded server, or any Vault or OpenBao, behind a proxy that can drop
+ * responses.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { exactJsonText, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
@@ -16,7 +17,7 @@ import { field, openTarget } from '../support/target.helper.ts'
 const target = await openTarget()
 const HUB = target.unique('store')
 const root = kvMount(target.client, HUB)
-/** Called when Vault has executed a request. If it throws, the response is lost. */
+/** Called after Vault executes a request. If it throws, the proxy drops the response. */
 let onDone
 const proxy = await startBetween(target.address, (request) => onDone?.(request))
 const mounts = {}
@@ -33,7 +34,8 @@ projects: { shop: {} }`)
   await target.client.request('POST', `sys/mounts/${HUB}`, { body: { type: 'kv', options: { version: '2' } } })
   await target.client.request('POST', `${HUB}/config`, { body: { cas_required: true } })
 
-  // The web UI asks its own server for the hub, and sends every request there.
+  // The web UI fetches the hub's details from its own server and sends every request there, so stub `fetch` to act as
+  // that server.
   const { fetch } = globalThis
   const site = { hub: HUB, mount: HUB, environment: 'dev', environments: [] }
   vi.stubGlobal('fetch', async (url, init) =>
@@ -82,7 +84,7 @@ const data = (value) => sensitive({ value })
 const put = (value) => ({ kind: 'put', data: data(value) })
 const SETTINGS = { maxVersions: 20, casRequired: true, deleteVersionAfter: '720h0m0s' }
 
-/** Writes a version for each letter as the administrator, and returns the state. */
+/** Writes one version per letter as the administrator, and returns the secret's state. */
 async function seed(letters, { path = newPath(), marks, settings } = {}) {
   if (settings) await root.putSettings(path, settings)
   let { version } = await root.readState(path)
@@ -91,7 +93,7 @@ async function seed(letters, { path = newPath(), marks, settings } = {}) {
   return root.readState(path)
 }
 
-/** The letters of the readable versions. */
+/** Returns the letters stored in the readable versions, as one string. */
 async function lettersAt(path) {
   const { liveVersions } = await root.readState(path)
   const values = await Promise.all(liveVersions.map((version) => root.readValue(path, version)))
@@ -107,8 +109,8 @@ const failureOf = (kv, work) =>
   )
 
 /**
- * Runs a scenario once for each of its requests. Vault executes that request, and its response is lost. In an `outage`,
- * so are those of all later requests. Returns how many runs were hit.
+ * Runs a scenario once per request that it makes. In each run, Vault executes that request but the response is dropped.
+ * In an `outage`, all later responses are dropped too. Returns the number of interrupted runs.
  */
 async function interruptEach(kv, kind, scenario) {
   for (let at = 1; ; at += 1) {
@@ -132,7 +134,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     kv = mounts[who]
   })
 
-  it('writes, patches and marks versions, and keeps numbers and foreign marks as they are', async () => {
+  it("writes, patches and marks versions, and preserves numbers and other tools' metadata", async () => {
     const exact = '{"rate":1.0,"value":"a"}'
     const path = newPath()
     const change = { kind: 'put', data: sensitive(parseExactJson(exact)) }
@@ -140,7 +142,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
       a: '1',
       b: '1',
     }))
-    // OpenBao itself turns 1.0 into 1, so the reference is the same text sent in a plain request.
+    // OpenBao itself turns 1.0 into 1, so compare with the result of sending the same JSON in a direct request.
     const plain = `${HUB}/data/${newPath()}`
     await target.request('POST', plain, { body: `{"data":${exact},"options":{"cas":0}}` })
     const [, stored] = /"data":(\{"rate".*?\})/.exec((await target.request('GET', plain)).text)
@@ -152,7 +154,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     expect(await lettersAt(path)).toBe('ab')
   })
 
-  it('changes nothing that somebody else has written or deleted meanwhile', async () => {
+  it('changes nothing that another user has written or deleted in the meantime', async () => {
     const [written, deleted] = [await seed('a'), await seed('a')]
     await seed('b', written)
     await root.deleteVersions(deleted.path, [1])
@@ -180,7 +182,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     expect(await lettersAt(path)).toBe('c')
   })
 
-  it('copies the readable versions and the settings, or names what is lost', async () => {
+  it('copies the readable versions and the settings, or reports what is lost', async () => {
     const source = await seed('abcdefghijklmno', { settings: SETTINGS })
     await root.deleteVersions(source.path, [2])
     await target.client.request('POST', `${HUB}/destroy/${source.path}`, { body: { versions: [3] } })
@@ -193,7 +195,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     )
   })
 
-  it('gives copies the newest value alone, and leaves what others have written', async () => {
+  it('writes only the newest value to copies, and keeps what other users have written', async () => {
     const original = await seed('ab', { settings: SETTINGS })
     const [stale, equal, changed] = [
       await copyOf(original, 'a'),
@@ -229,7 +231,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     expect(await lettersAt(copy)).toBe('a')
   })
 
-  it("recognises its own write after a lost response, and not somebody else's", async () => {
+  it("recognises its own write after a lost response, but not another user's", async () => {
     const [own, raced] = [await seed('a'), await seed('a')]
     await seed('x', raced)
     onDone = ({ method }) => {
@@ -269,7 +271,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
   })
 
   describe.each(['response', 'outage'])('interrupted after each request by a lost %s', (kind) => {
-    it('never marks a version that does not exist, and reports success only for a whole write', async () => {
+    it('never marks a version that does not exist, and reports success only for a complete write', async () => {
       const runs = await interruptEach(kv, kind, async () => {
         const seen = await seed('a', { marks: { at: '1' } })
         return {
@@ -283,7 +285,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
       expect(runs).toBe(2)
     })
 
-    it('deletes only what was seen', async () => {
+    it('deletes only the version that it read', async () => {
       const runs = await interruptEach(kv, kind, async () => {
         const seen = await seed('ab')
         return {
@@ -291,7 +293,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
           check: async (isDone) => expect(await lettersAt(seen.path)).toBeOneOf(isDone ? ['a'] : ['a', 'ab']),
         }
       })
-      // The last two store the change record.
+      // The last two requests store the change record.
       expect(runs).toBe(4)
     })
 
@@ -327,7 +329,7 @@ describe.each(['client replace', 'web replace'])('%s, who may not read values,',
     expect(await marksAt(path)).toEqual(copyMarks(HUB, original.path, 2))
   })
 
-  it('leaves alone what is not its copy, and patches no copy that is missing or unfinished', async () => {
+  it('skips secrets that are not its copies, and does not patch a missing or unfinished copy', async () => {
     const original = await seed('a')
     const foreign = [
       await seed('x'),
@@ -348,7 +350,7 @@ describe.each(['client replace', 'web replace'])('%s, who may not read values,',
     ])
   })
 
-  it('continues with the mark when that has failed', async () => {
+  it('retries only the metadata write after that write fails', async () => {
     const original = await seed('a')
     const { path } = await copyOf(original, 'a')
     const kv = mounts[who]
@@ -362,7 +364,7 @@ describe.each(['client replace', 'web replace'])('%s, who may not read values,',
     ])
   })
 
-  it('cannot tell whether a write arrived whose response was lost, and says so', async () => {
+  it('reports that it cannot confirm a write whose response was lost', async () => {
     const seen = await seed('a')
     onDone = ({ method }) => {
       if (method === 'POST') throw new Error('lost')
@@ -373,11 +375,11 @@ describe.each(['client replace', 'web replace'])('%s, who may not read values,',
 })
 
 it.each(['response', 'outage'])(
-  'a move that a lost %s interrupts keeps an original, and can be finished',
+  'a move interrupted by a lost %s always leaves an original, and can be resumed',
   async (kind) => {
     const kv = mounts['client operator']
     const runs = await interruptEach(kv, kind, async () => {
-      // The first value comes again, so a part of the history looks like the whole.
+      // The first and last values are equal, so a partly copied history looks complete.
       const source = await seed('aba', { marks: { 'plenum-version': '3' }, settings: SETTINGS })
       const path = newPath()
       const how = { kind: 'move', hub: HUB, from: source.path, version: 3, path, withHistory: true }

@@ -1,4 +1,4 @@
-/** Who can reach what, and the review of it. Runs against the embedded server or any Vault or OpenBao on this machine. */
+/** Tests `plenum access` and the access review. Runs against the embedded server, or any local Vault or OpenBao. */
 import { mkdtempSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
@@ -16,7 +16,7 @@ useTeamsTarget()
 
 const HOUR = 3_600_000
 const CANARY = 'canary-of-the-review'
-/** Paths are below the hub's mount. */
+/** Test policies, with paths relative to the hub's mount. */
 const POLICIES: Record<string, Record<string, string[]>> = {
   wide: { 'data/x/*': ['read', 'create', 'update', 'delete'], 'data/x/deep/*': ['read'], 'metadata/x': ['list'] },
   plus: { 'data/+/one': ['read'], 'data/old': ['read'] },
@@ -51,7 +51,7 @@ const signIn = async (name: string) =>
     ),
   )
 
-/** Writes the policies and users, without the grants that `having` has named. */
+/** Writes the policies and users, omitting the grants in `without` (in the format that `having` returns). */
 async function grant(without: string[] = []) {
   const stays = (text: string) => !without.includes(text)
   for (const [name, rules] of Object.entries(POLICIES)) {
@@ -107,7 +107,7 @@ beforeAll(async () => {
   await grant()
 })
 
-it('tells the operator who reaches an entry or its copy, what a role reaches, and what it could not see', async () => {
+it('shows who can access an entry or its copy, what a role can access, and what it could not check', async () => {
   const own = `plenum-${hub.name}-`
   const token = await tokenOf(hub, `${own}operator`)
   const show = (name: string) => hub.withToken(token, () => showAccess(hub.open(), name, agreeing()))
@@ -122,7 +122,7 @@ it('tells the operator who reaches an entry or its copy, what a role reaches, an
   await expect(show('nobody')).rejects.toMatchObject({ code: 'access-name-unknown' })
 })
 
-it('finds exactly the unused grants, and no request of the log fails without them', async () => {
+it('finds exactly the unused grants, and no logged request fails without them', async () => {
   const done = await review({
     'audit.log':
       traffic() +
@@ -169,14 +169,14 @@ it.each<[string, () => Record<string, string>]>([
     "does not refer to any of this Vault's mounts",
     () => ({ 'audit.log': traffic().replaceAll('"path"', '"mount_accessor":"kv_0","path"') }),
   ],
-])('calls nothing unused with the gap "%s"', async (gap, files) => {
+])('reports no grant as unused with the gap "%s"', async (gap, files) => {
   const done = await review(files())
   expect(done.gaps).toEqual([expect.stringContaining(gap)])
   expect(done.grants.filter(({ verdict }) => verdict === 'unused')).toEqual([])
   expect(reportOf(done)).toContain('## Grants that can be removed\n\nNone.')
 })
 
-it('knows that a group which was written by its id may have a new grant', async () => {
+it('assumes that a group updated by its ID may have a new grant', async () => {
   const group = { kind: 'group', name: 'staff', path: 'identity/group/name/staff', policies: ['wide'] }
   const usage = new Usage({ holders: [group], policies: new Map() }, Date.now())
   const file = join(hub.folder, 'groups.log')
@@ -186,7 +186,7 @@ it('knows that a group which was written by its id may have a new grant', async 
   expect(usage.wasWritten('wide', group)).toBe(true)
 })
 
-it("needs each node's whole log where standbys serve reads", async () => {
+it("requires each node's complete log when standbys serve reads", async () => {
   const folder = mkdtempSync(join(hub.folder, 'logs-'))
   writeFileSync(join(folder, 'a-audit.log'), traffic())
   writeFileSync(
@@ -210,7 +210,7 @@ it("needs each node's whole log where standbys serve reads", async () => {
   ])
 })
 
-it('allows a declared silence, but never a late beginning', async () => {
+it('allows a silence up to the configured maximum, but never a log that starts late', async () => {
   const log = traffic((day) => day < 89 && Math.floor(day) !== 40)
   expect((await review({ 'audit.log': log }, { maxSilence: 72 * HOUR })).gaps).toEqual([
     expect.stringContaining('does not start until'),
@@ -230,19 +230,19 @@ it("misses no use in a node's log that is rotated while another's is read", asyn
   expect(having(await review({}, { auditLog: [folder], observer: { tell } }), 'used')).toContain('wide: idle')
 })
 
-it('lists no read of another namespace', async () => {
+it('ignores reads in another namespace', async () => {
   const read = line(1, 'busy', 'read', `${hub.name}/data/x/a`)
   const other = read.replace('"path"', '"namespace":{"path":"staging/"},$&')
   expect((await review({ 'audit.log': read + other })).reads).toMatchObject([{ reads: 1 }])
 })
 
-it('keeps names as text in the report', async () => {
+it('escapes names in the report', async () => {
   await post('auth/staff/users/odd', { password: CANARY, token_policies: ['wide', '=1+1'] })
   const report = reportOf(await review({ 'audit.log': line(1, '<b>|"', 'read', `${hub.name}/data/a`) }))
   for (const text of [`"'=1+1"`, '"person <b>|"""', 'person \\<b\\>\\|']) expect(report).toContain(text)
 })
 
-it('reminds of an overdue review until one covers its period', async () => {
+it('warns about an overdue review until a review covers the period', async () => {
   const data = JSON.parse(readFileSync(join(import.meta.dirname, '../../vectors/access/review-1.json'), 'utf8'))
   await post(`${hub.name}/data/plenum/${hub.name}/access-review`, { data })
   const warnings: unknown[] = []
@@ -256,7 +256,7 @@ it('reminds of an overdue review until one covers its period', async () => {
   expect((await requireRecentReview(hub.open(), agreeing())).dueAt).toBeGreaterThan(Date.now() + 89 * 24 * HOUR)
 })
 
-it.each(['false', 'true'])("reads the server's own log with log_raw=%s, and passes on no secret", async (raw) => {
+it.each(['false', 'true'])("reads the server's own log with log_raw=%s, and leaks no secret", async (raw) => {
   const file = join(hub.folder, `../audit-${raw}.log`)
   const path = `${hub.name}/data/x/${raw}`
   expect(

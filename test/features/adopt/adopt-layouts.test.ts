@@ -1,4 +1,4 @@
-/** `plenum adopt` on the layouts that projects have: Astro, monorepos, several compose files. */
+/** Tests `plenum adopt` on common project layouts: Astro, monorepos and multiple compose files. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -53,7 +53,7 @@ it.each([
   expect(filesOf(folder)).toEqual(files)
 })
 
-it('adopts a hub with a dev server that is built, and lists what the repository lacks', async () => {
+it('adopts a hub that builds its dev server, and lists what the repository is missing', async () => {
   const folder = project(HUB)
   const { status, text } = await plenumIn(folder, 'adopt', '--yes')
   expect([status, text.split('\n').length < 70], text).toEqual([0, true])
@@ -91,7 +91,7 @@ it.each([
   expect(projects).toEqual({ [name ?? hub]: { variables: { gate_token: { external: true } } } })
 })
 
-it('takes a folder whose name has -project in it', async () => {
+it('accepts a folder whose name contains -project', async () => {
   const files = Object.fromEntries(Object.entries(SMALL).map(([path, text]) => [`my-airflow-project/${path}`, text]))
   const folder = join(project(files), 'my-airflow-project')
   expect((await adopt(folder, QUICK)).adopted).toBe(true)
@@ -104,7 +104,7 @@ const IN_DOCKER = {
   'shop/compose.yaml': 'services:\n  shop: { image: "shop:1" }\n',
 }
 
-it('finds the Airflow of a monorepo from its root, and sends a user in the subfolder there', async () => {
+it('finds Airflow from the root of a monorepo, and points a user in the subfolder to the root', async () => {
   const folder = project(IN_DOCKER)
   commit(folder)
   const inside = await plenumIn(join(folder, 'docker'), 'adopt', '--yes')
@@ -122,7 +122,7 @@ it('finds the Airflow of a monorepo from its root, and sends a user in the subfo
   expect(filesOf(folder)).toEqual(IN_DOCKER)
 })
 
-it('asks which of two Airflows is meant, and takes a compose file of any name', async () => {
+it('asks which of two Airflow projects to adopt, and accepts a compose file with any name', async () => {
   const folder = project({ 'a/compose.yaml': SMALL['compose.yaml'], 'b/compose.yaml': SMALL['compose.yaml'] })
   expect(await plenumIn(folder, 'adopt', '--yes')).toEqual({
     status: 1,
@@ -143,7 +143,7 @@ it('wires services that come from an override, or extend another one', async () 
   expect([done.adopted, done.compared.services]).toEqual([true, ['scheduler', 'worker', 'triggerer']])
 })
 
-it('wires the override where its tag drops the lines of the base file, and refuses !reset', async () => {
+it("wires the override file if its tag replaces the base file's lines, and rejects !reset", async () => {
   const override = (line: string) => ({ ...SMALL, 'compose.override.yaml': `services:\n  scheduler:\n    ${line}\n` })
   const folder = project(override('volumes: !override\n      - ./dags:/opt/airflow/dags'))
   await adopt(folder, QUICK)
@@ -151,7 +151,7 @@ it('wires the override where its tag drops the lines of the base file, and refus
   expect((await adopt(project(override('extra_hosts: !reset []')), DRY)).left[0]?.text).toContain('!reset')
 })
 
-it('gives no credentials to a program that only shares settings, or to tests that switch the backend off', async () => {
+it('gives no credentials to a program that only shares settings, or to tests that disable the backend', async () => {
   const folder = project({
     'exporter/Dockerfile': 'FROM python:3.12\n',
     'compose.yaml': `x-common: &common
@@ -194,7 +194,7 @@ it("keeps a dev server that another service's code uses, and does not wire over 
   expect((await adopt(exported, DRY)).left[0]?.text).toContain('start.sh configures a secrets backend')
 })
 
-it('takes a compose file that another one includes for a part of that one', async () => {
+it('treats an included compose file as part of the file that includes it', async () => {
   const folder = project({
     'infra/compose.yaml': 'include: [airflow/compose.yaml]\n',
     'infra/airflow/compose.yaml': SMALL['compose.yaml'],
@@ -210,14 +210,14 @@ it('takes a compose file that another one includes for a part of that one', asyn
   expect((await adopt(folder, QUICK)).status).toBe('unchanged')
 })
 
-it('puts no key into a .env that another service gets', async () => {
+it('writes no key to a .env that another service loads', async () => {
   const other = '  postgres: { image: "postgres:16", env_file: .env }\n'
   const folder = project({ '.env': 'TZ=UTC\n', 'compose.yaml': EMPTY_KEY + other })
   expect((await adopt(folder, QUICK)).adopted).toBe(true)
   expect(filesOf(folder)['.env']).toBe('TZ=UTC\n')
 })
 
-it("keeps Astro's override away from a compose file beside it", async () => {
+it("keeps Astro's override file from applying to a compose file next to it", async () => {
   const files = { ...ASTRO, 'docker-compose.yml': 'services:\n  warehouse: { image: "postgres:16" }\n' }
   const folder = project(files)
   expect((await adopt(folder, QUICK)).adopted).toBe(true)
@@ -259,12 +259,12 @@ it.each([
   ['a build argument', { Dockerfile: 'ARG TAG=3.3.2\nFROM apache/airflow:${TAG}\n' }, ['Dockerfile']],
   ['a slim image', { Dockerfile: 'FROM apache/airflow:slim-3.3.2\n' }, ['Dockerfile']],
   ["Airflow's own image", { Dockerfile: 'FROM apache/airflow:3.3.2\n' }, []],
-])('gets the provider into a build with %s', async (_, files, edited) => {
+])('adds the provider to a build with %s', async (_, files, edited) => {
   const paths = pathsOf(await adopt(project({ ...files, 'compose.yaml': built }), DRY))
   expect(paths).toEqual(['.dockerignore', ...edited, 'compose.yaml', 'plenum.yaml'].toSorted())
 })
 
-it('does not wire an image that may lack the provider, until the user names its version', async () => {
+it('does not wire an image that may lack the provider until the user specifies its version', async () => {
   const compose = composeWith('AIRFLOW__CORE__EXECUTOR: LocalExecutor').replace(IMAGE, 'image: shop/etl:7')
   const folder = project({ ...SMALL, 'compose.yaml': compose })
   const refused = await adopt(folder, QUICK)
@@ -277,7 +277,7 @@ it('does not wire an image that may lack the provider, until the user names its 
   expect(await adopt(folder, QUICK)).toMatchObject({ adopted: true, status: 'unchanged' })
 })
 
-it('keeps .plenum out of a build that it cannot wire, also where the Dockerfile has an ignore file of its own', async () => {
+it('keeps .plenum out of a build that it cannot wire, even if the Dockerfile has its own ignore file', async () => {
   const files = {
     'dags/pit.py': dagWith('1'),
     Dockerfile: 'FROM apache/airflow:3.3.2\n',
@@ -287,7 +287,7 @@ it('keeps .plenum out of a build that it cannot wire, also where the Dockerfile 
   expect([done.adopted, pathsOf(done)]).toEqual([false, ['.dockerignore', 'Dockerfile.dockerignore', 'plenum.yaml']])
 })
 
-it("lets a container's user read the credentials, and no other user of the machine", async () => {
+it("lets a container's user read the credentials, but no other user on the host", async () => {
   const folder = project(SMALL)
   await adopt(folder, QUICK)
   const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
@@ -303,7 +303,7 @@ it("lets a container's user read the credentials, and no other user of the machi
   expect(Object.values(filesOf(folder)).join()).not.toContain(folder)
 })
 
-it('replaces the mounts of an earlier adoption, which depend on the machine', async () => {
+it('replaces the machine-specific mounts of an earlier adoption', async () => {
   const path = '${PLENUM_PROJECT_FOLDER:?}/.plenum/credentials/dev/airflow'
   const folder = project({
     '.env': 'PLENUM_PROJECT_FOLDER=/somewhere\nAIRFLOW_UID=1000\n',
@@ -320,7 +320,7 @@ it('replaces the mounts of an earlier adoption, which depend on the machine', as
   expect(yamlOf(folder, 'compose.yaml').services.scheduler.volumes).toMatchObject([{ target: '/run/plenum' }])
 })
 
-it('ends with a numbered list and status 1 where it cannot wire, and with status 3 in a dry run', async () => {
+it('prints a numbered list and exits with status 1 if it cannot wire Airflow, or 3 in a dry run', async () => {
   const folder = project({ '.env': SMALL['.env'], 'dags/pit.py': SMALL['dags/pit.py'] })
   expect([(await plenumIn(folder, 'adopt', '--dry-run')).status, existsSync(join(folder, '.plenum'))]).toEqual([
     3,

@@ -1,4 +1,4 @@
-/** `plenum adopt` and `import --finish` change no result of a lookup, in any of Airflow's services. */
+/** Checks that `plenum adopt` and `import --finish` do not change the result of any lookup in any Airflow service. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -36,7 +36,7 @@ it.each([
     { 'dags/pit.py': dagWith('Variable.get("TIDE_KEY"), Variable.get(os.getcwd().lower())') },
     ['TIDE_KEY', 'tide_key'],
   ],
-])('spells the id as %s asks for it', async (_, code, ids) => {
+])('spells the ID as %s looks it up', async (_, code, ids) => {
   const done = await adopt(project({ ...BASE, ...code }), DRY)
   expect(idsOf(done).toSorted()).toEqual(ids.map((id) => `variable:${id}`))
   expect(done.files.find(({ path }) => path === '.env')?.diff).toContain('is in Vault')
@@ -46,13 +46,13 @@ it.each([
   )
 })
 
-it('spells a connection as a setting of Airflow names it', async () => {
+it('spells a connection ID as an Airflow setting refers to it', async () => {
   const env = 'AIRFLOW_CONN_LOG_STORE=aws://key:kanary@\nAIRFLOW__LOGGING__REMOTE_LOG_CONN_ID=Log_Store\n'
   expect(idsOf(await adopt(project({ ...BASE, '.env': env }), DRY))).toEqual(['connection:Log_Store'])
 })
 
 it.each(['${TIDE_KEY:-}', '${AIRFLOW_VAR_TIDE_KEY}', '${TIDE_KEY:-fallback}'])(
-  'keeps the line with %s, which the shell may fill',
+  'keeps the line with %s, which the shell may set',
   async (value) => {
     const line = `AIRFLOW_VAR_TIDE_KEY: ${value}`
     const top = dagWith('print(KEY)', 'KEY = Variable.get("tide_key")\nassert KEY is not None')
@@ -64,7 +64,7 @@ it.each(['${TIDE_KEY:-}', '${AIRFLOW_VAR_TIDE_KEY}', '${TIDE_KEY:-fallback}'])(
   },
 )
 
-it('imports what the shell has now', async () => {
+it("imports the shell's current value", async () => {
   vi.stubEnv('TIDE_KEY', 'kanary')
   onTestFinished(() => void vi.stubEnv('TIDE_KEY', undefined))
   const files = { '.env': '', 'compose.yaml': composeWith('AIRFLOW_VAR_TIDE_KEY: ${TIDE_KEY:-}'), ...READS }
@@ -74,7 +74,7 @@ it('imports what the shell has now', async () => {
 it.each([
   ['Variable.get("tide_key")', 'unchanged'],
   ['Variable.get("tide_key", "none")', 'done'],
-])('lets doctor --fix unset an empty variable only if %s survives that', async (read, status) => {
+])('lets doctor --fix unset an empty variable only if %s still works', async (read, status) => {
   const compose = composeWith('AIRFLOW_VAR_TIDE_KEY: ${AIRFLOW_VAR_TIDE_KEY}')
   const folder = project({ '.env': '', 'compose.yaml': compose, 'dags/pit.py': dagWith(read) })
   expect((await fixFindings(folder, DIRTY)).status).toBe(status)
@@ -85,7 +85,7 @@ const worker = (environment: string): string => `  worker:\n    ${IMAGE}\n    en
 it.each([
   ['another value', 'AIRFLOW_VAR_TIDE_KEY: other', 'would read a different value'],
   ['none', 'TZ: UTC', 'worker currently cannot find the variable tide_key'],
-])('leaves a value where a worker has %s, until the user accepts that', async (_, environment, why) => {
+])('does not move a value if a worker has %s, and succeeds once the user excludes it', async (_, environment, why) => {
   const folder = project({ ...BASE, ...READS, 'compose.yaml': BASE['compose.yaml'] + worker(environment) })
   const done = await adopt(folder, QUICK)
   expect(done).toMatchObject({ adopted: false, left: [{ kind: 'value', text: expect.stringContaining(why) }] })
@@ -94,14 +94,14 @@ it.each([
   expect((await adopt(folder, { ...QUICK, except: ['tide_key'] })).adopted).toBe(true)
 })
 
-it('imports nothing from an env file that Airflow does not get', async () => {
+it('imports nothing from an env file that Airflow does not load', async () => {
   const files = { '.env': BASE['.env'], 'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n` }
   const done = await adopt(project({ ...files, 'dags/pit.py': dagWith('Variable.get("tide_key", "x")') }), DRY)
   expect([idsOf(done), done.adopted]).toEqual([[], true])
   expect(done.notes.map(({ text }) => text).join()).toContain('no Airflow service reads it')
 })
 
-it('imports the value that Airflow uses, where two sources differ', async () => {
+it('imports the value that Airflow uses when two sources differ', async () => {
   const folder = project({ ...BASE, ...READS, '.env.local': 'AIRFLOW_VAR_TIDE_KEY=other\n' })
   expect((await adopt(folder, QUICK)).adopted).toBe(true)
   expect(await whileUp(folder, 'show tide_key --reveal value')).toContain('kanary')
@@ -121,7 +121,7 @@ it('does not let a stale .env replace what Airflow reads from Vault', async () =
 it.each([
   'vault kv put secret/variables/tide_key value=kanary',
   'curl -d @tide.json $VAULT_ADDR/v1/secret/data/variables/tide_key',
-])('does not connect Airflow while `%s` fills the dev server that it reads', async (script) => {
+])('does not wire Airflow while `%s` populates the dev server that it reads', async (script) => {
   const kwargs = '{"url": "http://vault:8200", "token": "root", "mount_point": "secret"}'
   const files = {
     ...READS,
@@ -149,7 +149,7 @@ it('leaves a variable in the database if the code writes it', async () => {
   expect(done.notes.map(({ text }) => text).join()).toContain('dags/pit.py writes it to the database')
 })
 
-it('takes an old export for the database only if the user says so', async () => {
+it('uses an old export in place of the database only if the user says so', async () => {
   const folder = project({ ...BASE, '.env': '', ...READS, 'variables.json': '{"tide_key": "placeholder"}' })
   const done = await adopt(folder, DRY)
   expect([idsOf(done), done.left.map(({ kind }) => kind)]).toEqual([[], ['database']])
@@ -161,13 +161,13 @@ it('takes an old export for the database only if the user says so', async () => 
   expect(readFileSync(join(folder, '.plenum/variables-export.json'), 'utf8')).toBe('{}\n')
 })
 
-it('stores no ciphertext, and does not call the project adopted', async () => {
+it('stores no ciphertext, and does not report the project as adopted', async () => {
   const env = 'AIRFLOW_VAR_TIDE_KEY=ENC[AES256_GCM,data:a2FuYXJ5,iv:aXY=,tag:dGFn,type:str]\n'
   const done = await adopt(project({ ...BASE, ...READS, '.env': env }), DRY)
   expect([idsOf(done), done.left]).toEqual([[], [expect.objectContaining({ text: expect.stringContaining('sops') })]])
 })
 
-it('takes no comment, test or other deployment for a reader, and warns of tests that mock a variable', async () => {
+it('ignores mentions in comments, tests and other deployments, and warns about mocked variables', async () => {
   const mention = 'AIRFLOW_VAR_GATE_TOKEN PIT_TOKEN "PIT_TOKEN" $PIT_TOKEN ${AIRFLOW_VAR_GATE_TOKEN}'
   const folder = project({
     ...SMALL,
@@ -190,7 +190,7 @@ it('takes no comment, test or other deployment for a reader, and warns of tests 
 it.each([
   ['nothing else reads it', {}, false],
   ['a script reads it', { 'dags/load.sh': 'curl -u "me:$TIDE_PASSWORD" # the tides\n' }, true],
-])('removes the part of a connection from .env too if %s', async (_, more, stays) => {
+])("removes a connection's password from .env unless it is still read: %s", async (_, more, stays) => {
   const compose = composeWith('AIRFLOW_CONN_TIDE: ftp://me:${TIDE_PASSWORD}@tides')
   const folder = project({ '.env': 'TIDE_PASSWORD=kanary\n', 'compose.yaml': compose, ...more })
   await adopt(folder, QUICK)
@@ -215,13 +215,13 @@ it('imports no value that a script replaces when the service starts', async () =
   expect(idsOf(await adopt(project(files), DRY))).toEqual([])
 })
 
-it('takes a service with an unknown command for one that runs DAGs', async () => {
+it('assumes that a service with an unknown command runs DAGs', async () => {
   const compose = `${BASE['compose.yaml']}  gpu:\n    ${IMAGE}\n    command: /start.sh\n`
   const { left } = await adopt(project({ ...BASE, ...READS, 'compose.yaml': compose }), DRY)
   expect(left[0]?.text).toContain('gpu currently cannot find the variable tide_key')
 })
 
-it('repeats the choices of a run in the commands that it prints', async () => {
+it('repeats the options of the run in the commands that it prints', async () => {
   const compose = BASE['compose.yaml'] + worker('TZ: UTC')
   const env = 'AIRFLOW_VAR_A=1\nAIRFLOW_VAR_B=2\nAIRFLOW_VAR_C=<path:secret/data/c#c>\n'
   const { left } = await adopt(project({ '.env': env, 'compose.yaml': compose }), {
@@ -251,7 +251,7 @@ it('import --finish keeps the copy that a service without the backend reads', as
   expect(filesOf(folder)['.env']).not.toContain('kanary')
 })
 
-it('import --finish keeps a variable that mounted code may ask for in a spelling that Vault lacks', async () => {
+it('import --finish keeps a variable that mounted code may look up in a spelling missing from Vault', async () => {
   const compose = `${composeWith(BACKEND)}    volumes: [./pipeline:/opt/airflow/dags]\n`
   const folder = project({ ...BASE, 'compose.yaml': compose, 'pipeline/pit.py': dagWith('Variable.get(f"{a}_KEY")') })
   expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)

@@ -25,7 +25,7 @@ it.each([
   ['mwaa', RUNNER],
   ['composer', { ...COMPOSER, 'airflow.cfg': '[core]\nparallelism = 4\n' }],
   ['composer', COMPOSER],
-])('wires no file of a project for %s, and names the command', async (service, files) => {
+])('wires no file in a project for %s, and prints the command to run', async (service, files) => {
   const folder = project({ ...DAG, ...files })
   const { adopted, left, notes, files: edits } = await adopt(folder, DRY)
   expect([adopted, edits.map(({ path }) => path).filter((path) => !path.endsWith('.dockerignore'))]).toEqual([
@@ -39,7 +39,7 @@ it.each([
   expect(commands.join()).not.toMatch(/plenum run|connections export/)
 })
 
-it('refuses --wired while the Vault is one that the service cannot reach', async () => {
+it('rejects --wired if the service cannot reach the Vault', async () => {
   const folder = project({
     ...DAG,
     ...COMPOSER,
@@ -51,18 +51,18 @@ it('refuses --wired while the Vault is one that the service cannot reach', async
 it.each([
   ['composer', { ...SMALL, ...COMPOSER }, 'compose.yaml'],
   ['astro', { ...ASTRO, 'deploy.sh': 'astro deploy\n' }, 'docker-compose.override.yml'],
-])('wires the local Airflow beside %s, and is not finished with that', async (service, files, wired) => {
+])('wires the local Airflow next to %s, and lists the remaining steps', async (service, files, wired) => {
   const { left, files: edits } = await adopt(project(files), DRY)
   expect(edits.map(({ path }) => path)).toContain(wired)
   expect(left.map(({ commands }) => commands)).toEqual([[...steps(service), WIRED]])
 })
 
-it('tells an Astro project without a deployment that only astro dev is wired', async () => {
+it('reports that only astro dev is wired in an Astro project without a deployment', async () => {
   const { adopted, notes } = await adopt(project(ASTRO), DRY)
   expect([adopted, notes.at(-1)?.commands]).toEqual([true, steps('astro')])
 })
 
-it('does not take --wired for the service on the embedded server', async () => {
+it('does not apply --wired to the managed service when the hub uses the embedded server', async () => {
   const hub =
     'version: 1\nhub: quay\nairflow: { version: "3.3", provider: "4.8" }\nprojects: { pit: {} }\nenvironments: { dev: { vault: embedded }, prod: { vault: { address: "https://127.0.0.1:1" } } }\n'
   const { left } = await adopt(project({ ...SMALL, ...COMPOSER, 'plenum.yaml': hub }), { ...DRY, wired: true })
@@ -73,7 +73,7 @@ it.each([
   ['', false],
   ['ENV COPY=${AIRFLOW_CONN_WH}\n', true],
   ['RUN echo $AIRFLOW_CONN_WH\n', true],
-])('tells a Dockerfile that sets a connection from one that reads it: %j', async (more, reads) => {
+])('distinguishes a Dockerfile that sets a connection from one that reads it: %j', async (more, reads) => {
   const Dockerfile = `${ASTRO.Dockerfile}ENV A=1 \\\n  AIRFLOW_CONN_WH=ftp://u:kanary-2@h\n${more}`
   const report = JSON.stringify(await adopt(project({ ...ASTRO, Dockerfile }), DRY))
   expect(report.includes('Dockerfile reads the variable')).toBe(reads)

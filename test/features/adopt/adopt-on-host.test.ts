@@ -1,4 +1,4 @@
-/** `plenum adopt` where Airflow is installed with pip, and no file of the project starts it. */
+/** Tests `plenum adopt` when Airflow is installed with pip and no project file starts it. */
 import { appendFileSync, chmodSync, existsSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -11,7 +11,7 @@ useProjects()
 const PLAIN = { '.env': `${SMALL['.env']}BATCH=40\n`, 'dags/pit.py': SMALL['dags/pit.py'] }
 const OTHER_BACKEND = 'airflow.providers.amazon.aws.secrets.secrets_manager.SecretsManagerBackend'
 
-/** A Python that leaves the file `bin/ran`, with its PYTHONPATH, when it is run. */
+/** Returns the files of a fake virtualenv. When its Python is run, it writes its PYTHONPATH to `bin/ran`. */
 function virtualenv(provider: string | null = '4.7.1'): Record<string, string> {
   const answer = JSON.stringify({ airflow: '2.11.2', provider })
   return {
@@ -20,14 +20,14 @@ function virtualenv(provider: string | null = '4.7.1'): Record<string, string> {
   }
 }
 
-/** `home` is the user's home folder, and its `bin` comes first on PATH. */
+/** Returns adopt options with `home` as the user's home folder, and its `bin` first on PATH. */
 function optionsWith(home: string, env: NodeJS.ProcessEnv = {}): AdoptOptions {
   for (const name of ['airflow', 'python']) chmodSync(join(home, 'bin', name), 0o700)
   const PATH = [join(home, 'bin'), process.env['PATH']].join(delimiter)
   return { ...YES, processEnv: { HOME: home, PATH, ...env } }
 }
 
-it('moves the values, takes the installed versions, and ends with `plenum run`', async () => {
+it('moves the values, uses the installed versions, and suggests `plenum run` as the last step', async () => {
   const [folder, home] = [project(PLAIN), project(virtualenv())]
   const options = optionsWith(home, { PYTHONPATH: folder })
   const { adopted, next, notes, proof, isStoreInWorkTree } = await adopt(folder, options)
@@ -52,7 +52,7 @@ it('moves the values, takes the installed versions, and ends with `plenum run`',
   })
 })
 
-it('accepts a stopped server until `plenum up` has served it, and warns of old values', async () => {
+it('accepts a stopped server until `plenum up` has started it, and warns about old values', async () => {
   const [folder, home] = [project(PLAIN), project(virtualenv())]
   const shell = { AIRFLOW__CORE__DAGS_FOLDER: join(folder, 'dags'), AIRFLOW_HOME: join(home, 'air') }
   const { next } = await adopt(folder, optionsWith(home, { ...shell, XDG_CONFIG_HOME: join(work, '.config') }))
@@ -102,7 +102,7 @@ it.each<[string, Record<string, string>, Record<string, string>, NodeJS.ProcessE
   expect(files.map(({ path }) => path)).not.toContain('.env')
 })
 
-it('does not run a virtualenv inside the project to learn its versions', async () => {
+it('does not run a virtualenv inside the project to detect its versions', async () => {
   const packages = ['apache_airflow-2.10.5', 'apache_airflow_providers_hashicorp-4.0.0']
   const listed = packages.map((name) => [`lib/python3.12/site-packages/${name}.dist-info/METADATA`, ''] as const)
   const folder = project({ ...PLAIN, ...virtualenv(), ...Object.fromEntries(listed) })
@@ -111,7 +111,7 @@ it('does not run a virtualenv inside the project to learn its versions', async (
   expect(files.find(({ path }) => path === 'plenum.yaml')?.diff).toContain('2.10')
 })
 
-it('takes the version of an image, not the installed one', async () => {
+it("uses the image's version, not the installed one", async () => {
   const { files } = await adopt(project(SMALL), { ...optionsWith(project(virtualenv())), dryRun: true })
   expect(files.find(({ path }) => path === 'plenum.yaml')?.diff).toContain('"3.3"')
 })

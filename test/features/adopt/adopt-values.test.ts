@@ -68,7 +68,7 @@ it.each([
   expect(shown).toMatch(/^second-1\s*second-2\s*second-3\s*eu\s*$/)
 })
 
-it("reads the connections of Airflow's UI at the database's published port, after a yes", async () => {
+it("reads connections from Airflow's UI through the database's published port, after confirmation", async () => {
   const server = await startPostgres()
   onTestFinished(() => server.stop())
   const tables = await postgresTables(server, work)

@@ -1,4 +1,4 @@
-/** `plenum adopt` on the example, and on small projects of other shapes. */
+/** Tests `plenum adopt` on the example project, and on small projects with other layouts. */
 import {
   appendFileSync,
   chmodSync,
@@ -35,7 +35,7 @@ import {
 
 useProjects()
 
-it('adopts the example without showing a value, changes nothing the second time, and undoes all', async () => {
+it('adopts the example without showing a value, changes nothing the second time, and can be undone', async () => {
   const folder = project()
   const before = filesOf(folder)
   expect((await adopt(folder, { ...YES, approve: async () => false })).status).toBe('declined')
@@ -63,7 +63,7 @@ it('adopts the example without showing a value, changes nothing the second time,
   })
 }, 120_000)
 
-it('keeps marks and line ends, and changes no file when one is edited during the question', async () => {
+it('keeps BOMs and line endings, and changes no file if one is edited during the prompt', async () => {
   const files = Object.fromEntries(
     Object.entries({ ...SMALL, 'variables.json': '{"row": "kanary"}\n' }).map(([path, text]) => [
       path,
@@ -94,7 +94,7 @@ it.each([
   ['another secret store', '    environment: [AIRFLOW__SECRETS__BACKEND=own.Backend]\n'],
   ['shares a YAML anchor', '    volumes: &all [./data:/data]\n  web:\n    image: nginx:1\n    volumes: *all\n'],
   ["which would contain Vault's keys", `    volumes: ["${work}:/host"]\n`],
-])('leaves settings, values and code where it says "%s"', async (why, lines) => {
+])('leaves settings, values and code unchanged when it reports "%s"', async (why, lines) => {
   const folder = project({ ...SMALL, 'compose.yaml': SMALL['compose.yaml'] + lines })
   const { files, remarks } = await adopt(folder, { ...YES, dryRun: true })
   expect(remarks.map(({ text }) => text).join()).toContain(why)
@@ -105,14 +105,14 @@ it.each([
   ['secrets', ['compose.yaml', 'plenum.yaml']],
   ['wiring', ['plenum.yaml']],
   ['code', ['.env', 'compose.yaml', 'plenum.yaml']],
-] as const)('leaves the value that code reads without the step %s', async (step, changed) => {
+] as const)('does not remove a value that code reads when the %s step is skipped', async (step, changed) => {
   const folder = project(SMALL)
   const { files, proof } = await adopt(folder, { ...YES, skip: [step] })
   expect([files.map(({ path }) => path), proof?.isVerified]).toEqual([changed, true])
   expect(filesOf(folder)['.env']).toContain('PIT_TOKEN=kanary-2')
 })
 
-it('edits lists and braces, and keeps a dev server that another service uses', async () => {
+it('edits YAML lists and flow mappings, and keeps a dev server that another service uses', async () => {
   const folder = project({
     'compose.yaml': `services:
   vault: { image: "hashicorp/vault:1.15" }
@@ -155,7 +155,7 @@ it('wires the airflow.cfg of an Airflow that has no database yet', async () => {
   expect(readFileSync(join(folder, '.plenum/started-by'), 'utf8')).toBe('up\n')
 })
 
-it('edits the code of a repository that has DAGs alone, for the Airflow that its files show', async () => {
+it('edits the code of a DAG-only repository, for the Airflow version that its files indicate', async () => {
   const code = 'from airflow import DAG\nfrom airflow.decorators import task\nfrom airflow.models import Variable\n'
   const folder = project({
     'dags/a.py': `${code}URL = Variable.get("url")\n@task\ndef tell():\n    post(URL)\n`,
@@ -173,7 +173,7 @@ it('edits the code of a repository that has DAGs alone, for the Airflow that its
   await expect(adopt(project({ 'notes.txt': '' }), YES)).rejects.toMatchObject({ code: 'doctor-no-airflow' })
 })
 
-it("wires a chart to one's own Vault, but not while that has another value", async () => {
+it('wires a chart to an external Vault, but not while that Vault has a different value', async () => {
   const server = await startTestServer()
   onTestFinished(() => server.close())
   vi.stubEnv('VAULT_TOKEN', server.rootToken.reveal())
@@ -236,7 +236,7 @@ it('refuses to edit a submodule that has uncommitted changes', async () => {
   await expect(adopt(folder, declining)).rejects.toMatchObject({ code: 'adopt-tree-dirty' })
 })
 
-it('refuses a wrong address, changes that are not committed, and a Vault that only VAULT_ADDR names', async () => {
+it('rejects an invalid address, uncommitted changes, and a Vault specified only by VAULT_ADDR', async () => {
   const folder = project(SMALL)
   await expect(adopt(folder, { ...YES, listen: 'no address' })).rejects.toThrow('listen')
   commit(folder)
@@ -251,7 +251,7 @@ it('refuses a wrong address, changes that are not committed, and a Vault that on
   await expect(adopt(folder, { ...YES, allowDirty: true })).rejects.toThrow('VAULT_ADDR is set')
 })
 
-it('shows no number, key of a dict or string inside an f-string', async () => {
+it('hides numbers, dict keys and strings inside f-strings in the diff', async () => {
   const code = SMALL['dags/pit.py'].replace('"kanary-3"', '90417, 0x90417, 1.90417, {"kanary": f"{sign("kanary")}"}')
   const { files } = await adopt(project({ ...SMALL, 'dags/pit.py': code }), { ...YES, dryRun: true })
   expect(files.find(({ path }) => path === 'dags/pit.py')?.diff).toContain(
@@ -260,7 +260,7 @@ it('shows no number, key of a dict or string inside an f-string', async () => {
   expect(JSON.stringify(files)).not.toMatch(/kanary|90417/)
 })
 
-it('edits a file with two names once, and keeps the Fernet key that it made when it is undone', async () => {
+it('edits a symlinked file once, and keeps the generated Fernet key on undo', async () => {
   const folder = project({ '.env.dev': SMALL['.env'], 'compose.yaml': EMPTY_KEY, 'dags/pit.py': SMALL['dags/pit.py'] })
   symlinkSync('.env.dev', join(folder, '.env'))
   const before = filesOf(folder)
@@ -278,7 +278,7 @@ it('edits a file with two names once, and keeps the Fernet key that it made when
   expect([readFileSync(kept, 'utf8'), statSync(kept).mode & 0o777]).toEqual([`${key}\n`, 0o600])
 })
 
-it.each(['linked', 'mounted'])('leaves the values where code is %s from outside', async (how) => {
+it.each(['linked', 'mounted'])('does not remove values when code is %s from outside the project', async (how) => {
   const outside = join(project({ 'plugins/a.py': 'import os\nos.environ["PIT_TOKEN"]\n' }), 'plugins')
   const folder = project(SMALL)
   if (how === 'linked') symlinkSync(outside, join(folder, 'plugins'))
@@ -287,15 +287,18 @@ it.each(['linked', 'mounted'])('leaves the values where code is %s from outside'
   expect(filesOf(folder)['.env']).toContain(SMALL['.env'])
 })
 
-it.each(['there', 'missing'])('neither follows nor replaces a link to a file outside that is %s', async (name) => {
-  const [folder, outside] = [project({ 'compose.yaml': EMPTY_KEY }), project({ there: 'TZ=UTC\n' })]
-  symlinkSync(join(outside, name), join(folder, '.env'))
-  expect((await fixFindings(folder, DIRTY)).status).toBe('unchanged')
-  expect((await adopt(folder, YES)).left[0]).toMatchObject({ kind: 'wiring', text: expect.stringContaining('.env') })
-  expect([readlinkSync(join(folder, '.env')), filesOf(outside)]).toEqual([join(outside, name), { there: 'TZ=UTC\n' }])
-})
+it.each(['there', 'missing'])(
+  'neither follows nor replaces a symlink to a file outside the project that is %s',
+  async (name) => {
+    const [folder, outside] = [project({ 'compose.yaml': EMPTY_KEY }), project({ there: 'TZ=UTC\n' })]
+    symlinkSync(join(outside, name), join(folder, '.env'))
+    expect((await fixFindings(folder, DIRTY)).status).toBe('unchanged')
+    expect((await adopt(folder, YES)).left[0]).toMatchObject({ kind: 'wiring', text: expect.stringContaining('.env') })
+    expect([readlinkSync(join(folder, '.env')), filesOf(outside)]).toEqual([join(outside, name), { there: 'TZ=UTC\n' }])
+  },
+)
 
-it('says that it takes an airflow.cfg for old, and wires it when the version is given', async () => {
+it('reports that an airflow.cfg looks old, and wires it when the version is specified', async () => {
   const files = { 'airflow.cfg': '[core]\nkilled_task_cleanup_time = 60\n', 'dags/a.py': '' }
   const { left } = await adopt(project(files), { ...YES, skip: ['proof'] })
   expect(left).toMatchObject([
@@ -304,7 +307,7 @@ it('says that it takes an airflow.cfg for old, and wires it when the version is 
   expect((await adopt(project(files), { ...YES, skip: ['proof'], airflowVersion: '2.6.3' })).adopted).toBe(true)
 })
 
-it('takes --wired only once there is a hub, and leaves the settings then', async () => {
+it('accepts --wired only once a hub exists, and then leaves the settings unchanged', async () => {
   const folder = project(SMALL)
   await expect(adopt(folder, { ...YES, wired: true })).rejects.toMatchObject({ code: 'call-wrong' })
   await adopt(folder, { ...YES, skip: ['wiring', 'proof'] })
@@ -314,7 +317,7 @@ it('takes --wired only once there is a hub, and leaves the settings then', async
   expect(filesOf(folder)['.env']).not.toContain('kanary')
 })
 
-it('leaves the reads, values and dev servers that comments accept, and moves the rest', async () => {
+it('keeps the reads, values and dev servers whose findings a comment suppresses, and moves the rest', async () => {
   const accept = (code: string): string => `# plenum: ignore ${code} -- meant\n`
   const kept = {
     '.env': 'PIT_TOKEN=kanary-2\nSEA_USER=me\nSEA_PASSWORD=kanary-3\nAIRFLOW_VAR_ZONE=eu\n',
@@ -336,7 +339,7 @@ it('leaves the reads, values and dev servers that comments accept, and moves the
   expect(after['.env']).not.toContain('kanary-4')
 })
 
-it('runs nothing of the project without a yes', async () => {
+it('runs no code from the project without confirmation', async () => {
   const script = '#!/bin/sh\ntouch "${0%/*}/ran"\n'
   const folder = project({ ...SMALL, 'bin/python': script, 'bin/airflow': '' })
   const [program, ran] = [join(folder, 'bin/python'), join(folder, 'bin/ran')]

@@ -63,7 +63,7 @@ it.each([
         "[secrets]\nbackend = airflow.contrib.secrets.hashicorp_vault.VaultBackend\nbackend_kwargs = {\n  'url': 'https://vault.example.com', 'token_path': '/kanary', 'config_path': None,\n}\n",
     },
   ],
-])('doctor --fix mends %i kinds of findings', async (kinds, files) => {
+])('doctor --fix fixes %i kinds of findings', async (kinds, files) => {
   const folder = project(files)
   const codes = async (): Promise<Set<string>> => new Set((await examine({ folder })).findings.map(({ code }) => code))
   expect((await codes()).size).toBeGreaterThanOrEqual(kinds)
@@ -84,7 +84,7 @@ it('lists the fixes, the baseline and the SARIF log in a dry run', async () => {
   )
 })
 
-it('keeps a key in a .env for its owner alone, and in none that git tracks', async () => {
+it('stores a key in a .env that only its owner can read, and never in one that git tracks', async () => {
   const [fresh, tracked] = [project(FAULTY), project({ ...FAULTY, '.env': 'TZ=UTC\n' })]
   for (const folder of [fresh, tracked]) {
     commit(folder)
@@ -95,7 +95,7 @@ it('keeps a key in a .env for its owner alone, and in none that git tracks', asy
   expect(filesOf(tracked)['.env']).toBe('TZ=UTC\n')
 })
 
-it('doctor --fix moves no read that a comment silences', async () => {
+it('doctor --fix does not move a read whose finding a comment suppresses', async () => {
   const silenced = 'ROW = Variable.get("row")  # plenum: ignore dag-reads-variable-at-parse-time -- meant\n'
   const code = FAULTY['dags/a.py'].replace('@task', `${silenced}@task`).replace('(URL)', '(URL, ROW)')
   const folder = project({ 'dags/a.py': code })
@@ -108,7 +108,7 @@ it('doctor --fix edits no file that is excluded', async () => {
   expect((await fixFindings(folder, { ...DIRTY, exclude: ['a.py'] })).files).toMatchObject([{ path: 'dags/b.py' }])
 })
 
-it('doctor --fix rewrites no file that git could not bring back', async () => {
+it('doctor --fix rewrites no file that git could not restore', async () => {
   const folder = project({ ...FAULTY, '.gitignore': 'dags\n' })
   commit(folder)
   await expect(fixFindings(folder, YES)).rejects.toThrow('cannot safely edit files that git does not track: dags/a.py')
@@ -129,7 +129,7 @@ it.each<[string, string, Record<string, string>]>([
     'owner: pit\n    connections:\n      glaze:\n        external: true',
     { 'plenum.yaml': HUB, 'dags/pit/a.py': NEEDS_GLAZE },
   ],
-])('doctor --fix gives %s the text %j', async (path, text, files) => {
+])('doctor --fix edits %s to contain %j', async (path, text, files) => {
   const folder = project({ 'compose.yaml': SMALL['compose.yaml'], ...files })
   expect(JSON.stringify(await fixFindings(folder, DIRTY))).not.toContain('kanary')
   expect(filesOf(folder)[path]).toContain(text)
@@ -172,7 +172,7 @@ it.each<[string, Record<string, string>]>([
       'requirements.txt': 'apache-airflow==2.11.2\ncryptography\n',
     },
   ],
-])('doctor --fix leaves a working Airflow alone, and says "%s"', async (why, files) => {
+])('doctor --fix leaves a working Airflow alone, and reports "%s"', async (why, files) => {
   const show = vi.fn<typeof YES.show>()
   const { status } = await fixFindings(project({ 'compose.yaml': SMALL['compose.yaml'], ...files }), { ...DIRTY, show })
   expect([status, JSON.stringify(show.mock.calls)]).toEqual(['unchanged', expect.stringContaining(why)])

@@ -1,4 +1,4 @@
-/** Made-up projects with the shapes that `plenum adopt` meets. */
+/** Sample projects with the layouts that `plenum adopt` encounters. */
 import { dagWith } from '../../support/adopt.helper.ts'
 
 export const ASTRO: Readonly<Record<string, string>> = {
@@ -33,8 +33,8 @@ const backend = `
       postgres: { condition: service_healthy }`
 
 /**
- * A hub of several teams. All its services are built, the dev server too, from a Dockerfile that is missing. Its env file
- * is outside of it, its keys come from the shell, and a script creates its connections.
+ * A hub with several teams. All its services, including the dev server, are built from a missing Dockerfile. Its env
+ * file is outside the project, its keys come from the shell, and a script creates its connections.
  */
 export const HUB: Readonly<Record<string, string>> = {
   '.gitignore': '.env\n',

@@ -1,4 +1,7 @@
-/** `plenum agent` as a process that has only a credential folder. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * Tests `plenum agent` as a process that has only a credential folder. Runs against the embedded server, or any Vault
+ * or OpenBao.
+ */
 import { once } from 'node:events'
 import {
   appendFileSync,
@@ -35,7 +38,10 @@ const SYMBOLS = 'variables/trading/symbols'
 
 const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000, interval: 100 })
 
-/** The tests mostly wait for the agent's timers. So each has a hub and a worker of its own, and they run at once. */
+/**
+ * Creates a separate hub and worker for one test. The tests mostly wait for the agent's timers, so they run
+ * concurrently.
+ */
 async function newWorker({ onTestFinished }: TestContext) {
   const hub = new TeamsHub().declare()
   const port = await freePort()
@@ -60,7 +66,8 @@ async function newWorker({ onTestFinished }: TestContext) {
 
   async function start({ args = [] as string[], home = 'home', shell = '' } = {}) {
     const command = [process.execPath, PLENUM_MAIN, 'agent', '--credentials', worker, ...args]
-    // Whether the last agent recorded a refused login depends on when it was killed, so none inherits that record.
+    // Give each agent a new state folder. Whether the previous agent recorded a rejected login depends on when it was
+    // killed.
     const state = mkdtempSync(join(hub.folder, 'state-'))
     const env = { HOME: join(hub.folder, home), STATE_DIRECTORY: state, VAULT_ADDR: `http://127.0.0.1:${port}` }
     const child = startChild('sh', ['-c', `${shell} exec "$@"`, 'sh', ...command], { cwd: '/', env })
@@ -77,7 +84,7 @@ async function newWorker({ onTestFinished }: TestContext) {
     return { ...child, says, kill }
   }
 
-  /** `path` lies below `airflow/` unless it begins with a slash. */
+  /** Sends a request to the agent. `path` is relative to `airflow/` unless it starts with a slash. */
   async function ask(path: string, options: RequestOptions = {}) {
     const whole = path.startsWith('/') ? path : `/v1/${hub.name}/data/airflow/${path}`
     const sent = request({
@@ -96,10 +103,10 @@ async function newWorker({ onTestFinished }: TestContext) {
   return { hub, worker, port, link, stores, logins, start, ask, statuses }
 }
 
-// The first hub enables AppRole for all.
+// Apply one hub first, which enables AppRole for all the concurrent tests.
 beforeAll(async () => void (await new TeamsHub().declare().apply()))
 
-it.concurrent('refuses in an outage what was taken away before it, although no client asked, and also after a kill', async (context) => {
+it.concurrent('does not serve entries removed before an outage, even if unrequested since, or after a kill', async (context) => {
   const { hub, worker, link, stores, start, ask, statuses } = await newWorker(context)
   const agent = await start()
   expect(await statuses(KEY, BROKER, SYMBOLS)).toEqual([200, 200, 200])
@@ -128,7 +135,7 @@ it.concurrent('refuses in an outage what was taken away before it, although no c
   expect(await statuses(KEY)).toEqual([503])
 })
 
-it.concurrent('follows a renewed secret-id, drops everything of a revoked role, and comes back without a lockout', async (context) => {
+it.concurrent('picks up a renewed secret ID, clears the cache of a revoked role, and recovers without a lockout', async (context) => {
   const { hub, worker, link, logins, start, ask, statuses } = await newWorker(context)
   const agent = await start()
   const renewed = await generateSecretId(hub.target.client, 'approle', `plenum-${hub.name}-${ROLE}`, {})
@@ -136,7 +143,8 @@ it.concurrent('follows a renewed secret-id, drops everything of a revoked role, 
   expect([await statuses(KEY), logins()]).toEqual([[200], 2])
   await revoke(hub.open(), 'trading', agreeing())
   expect(await statuses(BROKER)).toEqual([403])
-  // The agent may have logged in between the deny and the end of its secret-id. Another id makes it try at once.
+  // The agent may have logged in after access was denied but before its secret ID was destroyed. Changing the secret ID
+  // makes it log in again immediately.
   appendFileSync(join(worker, 'secret_id'), '0')
   await ask(SYMBOLS)
   await agent.says('has cleared its cache')
@@ -157,7 +165,7 @@ it.concurrent('follows a renewed secret-id, drops everything of a revoked role, 
   await soon(async () => expect(await statuses(KEY)).toEqual([200]))
 })
 
-it.concurrent('passes on reads alone, answers no browser, and does not start twice', async (context) => {
+it.concurrent('forwards only reads, rejects browser requests, and does not start twice', async (context) => {
   const { hub, port, link, start, ask } = await newWorker(context)
   await (await start()).says('every user')
   await (await start()).says('already in use, possibly by another agent')

@@ -1,4 +1,4 @@
-/** What a restore does about everything that was revoked, removed, retired or rotated after its backup. */
+/** Tests how a restore handles everything that was revoked, removed, retired or rotated after the backup was taken. */
 import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -27,7 +27,7 @@ afterEach(() => void vi.useRealTimers().unstubAllEnvs())
 const OWNER = { hub: 'demo', environment: 'dev' }
 const KEY = 'variable:project_trading_key'
 
-/** A hub whose server runs until `stop`. */
+/** Sets up a hub whose server runs until `stop` is called. */
 async function running(moreVariables = '', moreEnv = '', place = goodPlace()) {
   appendFileSync(join(place.hub, 'plenum.yaml'), moreVariables)
   appendFileSync(join(place.hub, '.env'), moreEnv)
@@ -46,7 +46,7 @@ async function running(moreVariables = '', moreEnv = '', place = goodPlace()) {
   return { place, how, warnings, open, run, inVault, restore, log }
 }
 
-it('shuts out again what came after the backup, and only that, when the store and the machine are lost', async () => {
+it('reapplies exactly the revocations made after the backup, when the store and the machine are lost', async () => {
   const { place, how, open, run, inVault, restore } = await running()
   await takeBackup(open(), how)
   for (const name of ['leaver', 'victim', 'cleared'])
@@ -57,7 +57,8 @@ it('shuts out again what came after the backup, and only that, when the store an
     role: `plenum-demo-${role}`,
     credentials: readCredentials(open().run.credentials('dev', role)),
   }))
-  // The clock decides nothing: by it, all that follows is before this backup.
+  // Take this backup with the clock ahead, so that the later events appear to precede it. The restore must not rely on
+  // timestamps.
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 200_000, shouldAdvanceTime: true })
   await takeBackup(open(), how)
   vi.useRealTimers()
@@ -105,7 +106,7 @@ it('shuts out again what came after the backup, and only that, when the store an
   expect(readUnfinishedRestore(open())).toBeUndefined()
 })
 
-it('stays red after a no or an interrupt, until a second run has shut out what only the replaced store knew', async () => {
+it('stays unfinished if declined or interrupted, until a rerun applies the revocations of the old store', async () => {
   const { place, how, warnings, open, run, inVault, restore, log } = await running()
   const { name } = (await takeBackup(open(), how)).backup
   await run('revoke role:project-trading --yes')
@@ -124,11 +125,11 @@ it('stays red after a no or an interrupt, until a second run has shut out what o
     shutOut: [{ what: 'role:project-trading was revoked', state: 'open', reason: 'declined' }],
     unfinished: expect.any(String),
   })
-  // Another machine sees it too.
+  // Hide the local marker, to check that another machine also sees the unfinished restore.
   const marker = join(place.run, 'unfinished-restore.dev.json')
   renameSync(marker, `${marker}.away`)
   expect(await isRed()).toBe(true)
-  // A timer's backup warns on either machine, and leaves the backup that the second run needs.
+  // A scheduled backup warns on either machine, and does not prune the backup that the second run needs.
   const nightly = async () => {
     warnings.length = 0
     expect((await takeBackup(open(), { ...how, keep: 1, prove: true })).removed).toEqual([])
@@ -153,7 +154,7 @@ it('stays red after a no or an interrupt, until a second run has shut out what o
   expect(await run('revoke')).toContain('role:project-trading')
 })
 
-it('says when the log is missing or damaged, and lets it do nothing but take access of this hub away', async () => {
+it("reports a missing or damaged log, and lets the log do nothing but revoke this hub's access", async () => {
   const { place, how, warnings, open, run, inVault, log } = await running()
   await run('down')
   const foreign = await inVault(async (client) => {
@@ -189,7 +190,7 @@ it('says when the log is missing or damaged, and lets it do nothing but take acc
   expect((await restore()).revocationLog).toEqual({ file: 'missing', knownUntil: null, gaps: gaps('missing') })
 })
 
-it('revokes although no destination responds, and logs it with the next backup', async () => {
+it('revokes even if no destination responds, and logs the revocation with the next backup', async () => {
   const { how, warnings, open, run, inVault } = await running()
   await takeBackup(open(), how)
   renameSync(how.place, `${how.place}.unmounted`)
@@ -217,7 +218,7 @@ it('revokes although no destination responds, and logs it with the next backup',
   ]).toEqual([2, 1])
 })
 
-it('names stale and untested entries after a restore of one entry or of all, and revokes a restored value again', async () => {
+it('lists stale and untested entries after a single or full restore, and revokes a restored value again', async () => {
   const { place, how, open, run, restore } = await running(
     `      tide: { generate: {}, rotate: { every: 90d, by: command, command: [sh, provider.sh] } }
       manual: { generate: {}, rotate: { every: 90d, by: hand } }\n`,
@@ -244,7 +245,7 @@ it('names stale and untested entries after a restore of one entry or of all, and
   expect(await run('monitor --once', 1)).toContain('PlenumLoginStale')
 })
 
-it('deletes the copies of a removed entry, and keeps refusing a value that was written and revoked after the backup', async () => {
+it('deletes the copies of a removed entry, and still rejects a value written and revoked after the backup', async () => {
   const { place, how, open, run, inVault, restore } = await running(
     `      broker_password: { env: BROKER }
       region: { value: north, share_with: [risk] }
@@ -268,7 +269,7 @@ teams: apart\n`,
   expect(await run('up --port 0 --detach', 1)).toMatch(/broker_password.*revoked/)
 })
 
-it('reads what version 1 has stored', async () => {
+it('reads data stored in format version 1', async () => {
   const path = join(import.meta.dirname, '../../vectors/backup')
   const hub = (await backupsOf(goodPlace())).open()
   const stored = { ...hub, run: { ...hub.run, path, data: path } }

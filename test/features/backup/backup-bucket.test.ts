@@ -1,4 +1,7 @@
-/** `plenum backup` and a bucket with rules that Amazon documents: Object Lock, a policy for encryption, a region. */
+/**
+ * Tests `plenum backup` against a mock bucket with rules that Amazon documents: Object Lock, an encryption policy and a
+ * region.
+ */
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -32,7 +35,10 @@ const DENIED = refusal(403, 'AccessDenied')
 useGoodPlace()
 afterEach(() => void vi.unstubAllEnvs())
 
-/** Every upload needs its checksum, as under Object Lock. `rule` may answer a request in the bucket's place. */
+/**
+ * Starts a mock bucket that requires a checksum on every upload, as Object Lock does. `rule` can override the response
+ * to a request.
+ */
 async function setUp(rule: (request: IncomingMessage) => Response | undefined) {
   const objects = new Map<string, Buffer>()
   const respond = ({ method, url = '', headers }: IncomingMessage, body: Buffer): Response => {
@@ -81,7 +87,7 @@ async function setUp(rule: (request: IncomingMessage) => Response | undefined) {
   }
 }
 
-it('asks for encryption on every upload: now, from a timer, and for a later revocation', async () => {
+it('requests encryption on every upload: manual, scheduled, and for a later revocation', async () => {
   const { hub, how, folder, objects, backup } = await setUp(({ method, headers }) => {
     const asked = [headers['x-amz-server-side-encryption'], headers['x-amz-server-side-encryption-aws-kms-key-id']]
     return method === 'PUT' && asked.join() !== `aws:kms,${KMS_KEY}` ? DENIED : undefined
@@ -103,7 +109,7 @@ it('asks for encryption on every upload: now, from a timer, and for a later revo
 it.each([
   ['in the body', refusal(400, 'AuthorizationHeaderMalformed', '<Region>eu-west-1</Region>')],
   ['in a header', [301, '', { 'x-amz-bucket-region': 'eu-west-1' }] as const],
-])("follows the bucket's region %s, or names it", async (_, moved) => {
+])("follows the bucket's region %s, or reports it", async (_, moved) => {
   const inRegion: Response[] = []
   const { hub, how } = await setUp(({ headers }) =>
     headers.authorization?.includes('/eu-west-1/s3/') ? inRegion[0] : moved,
@@ -113,7 +119,7 @@ it.each([
   await expect(listBackups(hub, how)).rejects.toThrow('the bucket is in region eu-west-1')
 })
 
-it('backs up although files cannot be fetched, reports them, and neither counts nor removes them', async () => {
+it('backs up even if files cannot be fetched, reports them, and neither counts nor removes them', async () => {
   const denied: string[] = []
   const { hub, how, run, warnings } = await setUp(({ url = '' }) =>
     denied.some((end) => url.endsWith(end)) ? DENIED : undefined,
@@ -131,7 +137,7 @@ it('backs up although files cannot be fetched, reports them, and neither counts 
   expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([backup.name, names[3], names[2], names[0]])
 })
 
-it('says what pruning did: only a delete marker, or nothing', async () => {
+it('reports when pruning only added a delete marker, or did nothing', async () => {
   let mayDelete = false
   const { hub, how, backup } = await setUp(({ method }) => (method === 'DELETE' && !mayDelete ? DENIED : undefined))
   const { name } = (await takeBackup(hub, how)).backup
@@ -143,7 +149,7 @@ it('says what pruning did: only a delete marker, or nothing', async () => {
   expect(stderr).not.toContain('removed')
 })
 
-it('warns when the recorded backup is gone, and not after retention has removed it', async () => {
+it('warns when the recorded backup is missing, but not when retention removed it', async () => {
   const { hub, how, objects, run, backup } = await setUp(() => undefined)
   await takeBackup(hub, how)
   await takeBackup(hub, { ...how, keep: 1 })
@@ -160,7 +166,7 @@ it('warns when the recorded backup is gone, and not after retention has removed 
   expect(await backup('--keep 1')).toMatchObject(gone)
 })
 
-it('writes a unit that requires the file with the keys', async () => {
+it('writes a systemd unit that requires the file with the AWS keys', async () => {
   const { folder, backup } = await setUp(() => undefined)
   expect((await backup('--schedule systemd')).stderr).toContain('will fail without AWS_ACCESS_KEY_ID')
   expect(readFileSync(join(folder, 'schedule/plenum-backup-demo-dev.service'), 'utf8')).toContain(

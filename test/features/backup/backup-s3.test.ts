@@ -1,4 +1,6 @@
-/** A bucket as the place of backups: against rclone's S3 server, which checks signatures, and against made-up answers. */
+/**
+ * Tests S3 as a backup destination, against rclone's S3 server, which checks signatures, and against mock responses.
+ */
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -14,7 +16,7 @@ function bucket(port: number, env: NodeJS.ProcessEnv = KEYS, address = 's3://saf
   return s3Destination(address, { endpoint: `http://127.0.0.1:${port}`, env, signal: new AbortController().signal })
 }
 
-it('writes, lists, reads and removes with signatures that a real server takes', async ({ skip }) => {
+it('writes, lists, reads and removes with signatures that a real server accepts', async ({ skip }) => {
   skip(
     !String(spawnSync('rclone', ['serve', 's3', '--help']).stdout).includes('--auth-key'),
     'needs an rclone with `serve s3` on PATH',
@@ -49,7 +51,7 @@ it('writes, lists, reads and removes with signatures that a real server takes', 
   await expect(bucket(port, KEYS, 's3://absent').list('')).rejects.toThrow('NoSuchBucket')
 })
 
-it('asks again after a 503, reads every page, follows no redirect, and repeats no text of a refusal', async () => {
+it('retries after a 503, reads every page, follows no redirect, and does not echo error bodies', async () => {
   const more = '<IsTruncated>true</IsTruncated><NextContinuationToken>a+b=</NextContinuationToken>'
   const answers: [number, string][] = [
     [503, ''],

@@ -1,4 +1,7 @@
-/** Backups of the embedded server, and all that is the same for a cluster: retention, bad files, the comparison, one entry. */
+/**
+ * Tests backups of the embedded server, and the behaviour shared with clusters: retention, damaged files, comparison
+ * with the running store, and restoring one entry.
+ */
 import {
   existsSync,
   readdirSync,
@@ -52,7 +55,7 @@ async function laptop() {
   return { ...backups, place, hub, inVault, alerts }
 }
 
-it('brings back one entry of a week ago with its history, and changes nothing else', async () => {
+it('restores one entry from a week ago with its history, and changes nothing else', async () => {
   const { hub, how, inVault } = await laptop()
   await inVault((client) => deleteSecretVersion(client, 'secret', REPORT, 2))
   await takeBackup(hub, how)
@@ -71,7 +74,7 @@ it('brings back one entry of a week ago with its history, and changes nothing el
   await expect(restoreBackup(hub, { ...asked, entry: 'absent' })).rejects.toMatchObject({ code: 'backup-lacks-entry' })
 })
 
-it('brings back a removed entry with its marks, and loses a race with another writer', async () => {
+it('restores a removed entry with its metadata, and does not overwrite a concurrent write', async () => {
   const { hub, how, inVault } = await laptop()
   await takeBackup(hub, how)
   await inVault((client) => removeSecret(client, 'secret', 'airflow/variables/project_trading_key'))
@@ -86,7 +89,7 @@ it('brings back a removed entry with its marks, and loses a race with another wr
   expect(hasUnfinishedRestore(hub)).toBe(false)
 })
 
-it('removes the oldest, but not the proven one, one of another store, or what it cannot read', async () => {
+it("prunes the oldest backups, but keeps the restore-tested one, another store's and unreadable ones", async () => {
   const { hub, how, warnings } = await laptop()
   const take = async () => (await takeBackup(hub, { ...how, keep: 1 })).backup
   const proven = await take()
@@ -107,7 +110,7 @@ it('removes the oldest, but not the proven one, one of another store, or what it
   expect(readdirSync(how.place)).toHaveLength(9)
 })
 
-it('chooses among the backups of the running store, and asks for a name if it has none', async () => {
+it('chooses among the backups of the running store, and asks for a name if there are none', async () => {
   const { place, hub, how, warnings } = await laptop()
   const take = async () => (await takeBackup(hub, { ...how, proveEvery: 0 })).backup.name
   const real = await take()
@@ -139,7 +142,7 @@ it('chooses among the backups of the running store, and asks for a name if it ha
   expect(stdout).toMatch(new RegExp(`^${mistake} .*; MISSING .*; from ANOTHER store \\S+\n${real} .*; from store `))
 })
 
-it("does not count old versions of Plenum's own record as gone", async () => {
+it("does not count old versions of Plenum's own record as missing", async () => {
   const { hub, how, inVault } = await laptop()
   await inVault(async (client) => {
     for (let count = 0; count < 10; count += 1) await changeBackupState(client, hub.hub, (state) => state)
@@ -147,7 +150,7 @@ it("does not count old versions of Plenum's own record as gone", async () => {
   expect((await takeBackup(hub, how)).backup.proof).toMatchObject({ changedSince: 0 })
 })
 
-it('counts no backup whose file is missing, cut off or altered', async () => {
+it('does not count a backup whose file is missing, truncated or altered', async () => {
   const { place, hub, how, alerts } = await laptop()
   const files: string[] = []
   for (let left = 4; left > 0; left -= 1)
@@ -196,7 +199,7 @@ it.each([400, -400])('is not misled by a backup that was taken with a clock %i d
   expect(await alerts()).toEqual([])
 })
 
-it('refuses a backup that is stale, of another store, for another key or cut off', async () => {
+it('rejects a backup that is stale, from another store, for another key or truncated', async () => {
   const { hub, how, inVault } = await laptop()
   const { backup } = await takeBackup(hub, how)
   const file = join(how.place, backup.name)
@@ -216,7 +219,7 @@ it('refuses a backup that is stale, of another store, for another key or cut off
   await expect(takeBackup(hub, { ...how, place: `${file}.json` })).rejects.toMatchObject({ code: 'backup-place' })
 })
 
-it('tells a missing, unreadable or altered version from what was written since', async () => {
+it('distinguishes a missing, unreadable or altered version from later writes', async () => {
   const { hub, how } = await laptop()
   const [left, right] = [await serveInMemoryCopy(hub, silent), await serveInMemoryCopy(hub, silent)]
   const compare = async (restored: VaultClient, running: VaultClient) => {
@@ -236,7 +239,7 @@ it('tells a missing, unreadable or altered version from what was written since',
     vi.spyOn(restored, 'request').mockImplementation(async (...call) => {
       const answer = JSON.stringify(await request(...call))
       if (answer.includes(`${CANARY} 2`)) return { status: 404, body: { errors: [] } }
-      // A deletion that is only scheduled excuses nothing.
+      // A deletion that is only scheduled must not excuse an altered value.
       const scheduled = answer.replaceAll('"deletion_time":""', '"deletion_time":"2999-01-01T00:00:00Z"')
       return JSON.parse(scheduled.replace(`${CANARY} 3`, 'altered'))
     })
@@ -251,7 +254,7 @@ it('tells a missing, unreadable or altered version from what was written since',
   ])
 })
 
-it('backs up a running hub from the command line, and restores it where nothing is left', async () => {
+it('backs up a running hub from the command line, and restores it after a total loss', async () => {
   const { place, hub, how, recipient, identity } = await laptop()
   await plenum(place, [...UP, '--detach'])
   const taken = await plenum(place, ['backup', '--to', how.place, '--recipient', recipient, '--json'])
@@ -289,7 +292,7 @@ it('backs up a running hub from the command line, and restores it where nothing 
   ])
 })
 
-it('names the changes of a backup, a restore test and a restore in a dry run', async () => {
+it('lists the changes of a backup, a restore test and a restore in a dry run', async () => {
   const { place, hub, how, recipient, identity, inVault } = await laptop()
   const run = (line: string) => plenum(place, `backup ${line} --dry-run`.split(' '))
   const preview = (line: string) => previewIn(dirname(place.hub), () => run(line))
@@ -322,7 +325,7 @@ it('names the changes of a backup, a restore test and a restore in a dry run', a
   expect((await inVault((client) => readBackupState(client, hub.hub))).failed).toBeUndefined()
 })
 
-it('reads what version 1 has stored', async () => {
+it('reads data stored in format version 1', async () => {
   const { hub, how, inVault } = await laptop()
   const path = join(import.meta.dirname, '../../vectors/backup')
   expect(await listBackups(hub, { ...how, place: path })).toMatchObject([{ server: 'plenum', proof: { entries: 3 } }])
