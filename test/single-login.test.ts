@@ -1,6 +1,7 @@
 /**
- * Only `connect` logs in with stored credentials, and only `processEnvOf` reads the variables of the process. Each rule
- * lists its exceptions with their reasons, and an exception that is no longer needed fails too.
+ * Only `connect` may log in with stored credentials, and only `processEnvOf` may read the process's environment
+ * variables. Each rule lists its exceptions with their reasons. An exception that is no longer needed also fails the
+ * test.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -15,7 +16,7 @@ const CODE = readdirSync(src, { recursive: true })
 const filesUsing = (pattern, where) =>
   CODE.flatMap(([file, code]) => (where.test(file) && pattern.test(code) ? file : [])).sort((a, b) => (a < b ? -1 : 1))
 
-/** A login function, a login path, or a client that gets a secret ID as an option. */
+/** Matches a login function, a login path, or a client that is passed a secret ID as an option. */
 const LOGS_IN =
   /\b(?:appRoleToken|platformToken|issuedPlatformToken|loginAppRole|loginPlatform|serviceClient)\b|\.login\(\s*[`']auth\/|new VaultClient\(\{[^)]*\bsecretId\b/
 
@@ -33,7 +34,7 @@ const LOGINS = {
   'vault/token-providers.ts': 'defines the token providers',
 }
 
-/** A lookup sends the secret ID too. */
+/** The files allowed to look up a secret ID, and why. Like a login, a lookup sends the secret ID to the server. */
 const LOOKUPS = {
   'core/credentials/credentials.ts': 'only at a declared address, or where the role ID matches',
   'core/reconcile/login-facts.ts': 'only after `connect` has tried to log in there',
@@ -51,7 +52,7 @@ it('only the listed files look up a stored secret ID', () => {
 
 const READS_PROCESS = /\bprocess\s*(?:\.env\b|\[)|\benv\b[^=\n]*\} = process\b(?!\.)|'(?:node:)?process'|\bhomedir\b/
 
-it('only process-env.ts reads the environment of the process in core and features', () => {
+it('only process-env.ts reads the process environment in core and features', () => {
   expect(filesUsing(READS_PROCESS, /^(?:core|features)\/(?!.*\bcli\/)/)).toEqual(['core/runtime/process-env.ts'])
 })
 
@@ -62,6 +63,6 @@ it.each([
   [READS_PROCESS, "process.env['HOME']"],
   [READS_PROCESS, 'const { env } = process'],
   [READS_PROCESS, "import { env } from 'node:process'"],
-])('%s finds %j', (pattern, code) => {
+])('%s matches %j', (pattern, code) => {
   expect(code).toMatch(pattern)
 })

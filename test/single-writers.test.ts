@@ -1,22 +1,23 @@
 /**
- * Only core/store writes entries. Any other file of src or web that uses a function which writes to the KV engine, or
- * builds such a request, needs an exception with its reason. An exception that is no longer needed fails too.
+ * Only core/store may write entries. Any other file in src or web that calls a function that writes to the KV engine,
+ * or builds such a request, must be listed as an exception with a reason. An exception that is no longer needed also
+ * fails the test.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
-/** The client's functions, and the methods of `KvMount`. */
+/** The client functions and `KvMount` methods that write to the KV engine. */
 const WRITERS = [
   'writeSecret patchSecret deleteSecret deleteSecretVersion undeleteSecretVersion removeSecret',
   'writeCustomMetadata createMetadata patchCustomMetadata writeSecretSettings writeChecked',
   'putData patchData putMarks patchMarks putSettings deleteVersions undeleteVersion',
 ].flatMap((line) => line.split(' '))
 
-/** The server and the store itself. */
+/** The server and the store itself are not checked. */
 const OUT_OF_SCOPE = /^src\/(?:server|core\/store)\//
 
-/** Files that define the writers, for the store to call. */
+/** Files that define the write functions that the store calls. */
 const DEFINITIONS = [
   'src/vault/index.ts',
   'src/vault/kv-mount.ts',
@@ -27,7 +28,7 @@ const DEFINITIONS = [
   'web/vault/kv.ts',
 ]
 
-/** What each file may use, and why. */
+/** The write functions that each file may use, and why. */
 const EXCEPTIONS = {
   'src/core/apply/publish.ts': ['deleteSecret writeSecret', 'catalogs are generated records, not entries'],
   'src/core/backups/vault-record.ts': ['writeSecret', 'the record of backups and the revocation log are not entries'],
@@ -51,14 +52,14 @@ const EXCEPTIONS = {
 }
 
 const KV_API = '(?:data|metadata|delete|undelete|destroy)'
-/** A method that writes, near a path of the KV engine or a function that builds one. */
+/** Matches an HTTP write method. `REQUEST` looks for one near a KV path, or near a function that builds such a path. */
 const METHOD = `['"](?:POST|PUT|PATCH|DELETE)['"]`
 const PATH = String.raw`(?:\b(?:inMount|kv)\(|/${KV_API}/)`
 const REQUEST = new RegExp(
   [
     `${METHOD}[^]{0,120}?${PATH}`,
     `${PATH}[^]{0,120}?method: ${METHOD}`,
-    // The bodies of such requests, however their path is built.
+    // Also match the bodies of KV write requests, however their path is built.
     String.raw`\bcustom_metadata: (?!'any')|\boptions: \{\s*cas\b|\bbody: \{\s*versions\b`,
   ].join('|'),
 )
@@ -85,14 +86,14 @@ describe('writes to the KV engine', () => {
       .filter(([, writes]) => writes !== ''),
   )
 
-  it('are made by core/store and by the exceptions, all of which are needed', () => {
+  it('come only from core/store and the listed exceptions, all of which are needed', () => {
     expect(found).toEqual({
       ...Object.fromEntries(DEFINITIONS.map((file) => [file, expect.any(String)])),
       ...Object.fromEntries(Object.entries(EXCEPTIONS).map(([file, [writes]]) => [file, writes])),
     })
   })
 
-  it("have no function in the client's KV files that this test does not know", () => {
+  it("are all listed in this test if the client's KV files export them", () => {
     const writers = [...TEXTS]
       .filter(([file]) => file.startsWith('src/vault/kv'))
       .flatMap(([, text]) => text.split(/^export (?:async )?function /m).slice(1))

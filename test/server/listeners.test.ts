@@ -1,6 +1,6 @@
 /**
- * How the server listens, on real sockets: TLS with a certificate that no public authority signed, a Unix socket,
- * several listeners at once, clients behind a proxy, requests that take too long, and how it stops.
+ * Tests the server's listeners on real sockets: TLS with a certificate that no public CA signed, a Unix socket, several
+ * listeners at once, clients behind a proxy, request timeouts and shutdown.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -86,7 +86,7 @@ function ask(address: string, path: string, { method = 'GET', headers = {}, body
 }
 
 describe('TLS', () => {
-  it('serves the API, and tells clients to come back over TLS alone', async () => {
+  it('serves the API and sends the Strict-Transport-Security header', async () => {
     const { address, token } = await start([tls()])
     expect(address).toMatch(/^https:\/\/127\.0\.0\.1:\d+$/)
     const headers = { 'X-Vault-Token': token }
@@ -96,13 +96,13 @@ describe('TLS', () => {
     expect(found.headers['content-type']).toBe('application/json')
   })
 
-  it('knows the LIST verb', async () => {
+  it('supports the LIST verb', async () => {
     const { address, token } = await start([tls()])
     const found = await ask(address, 'sys/policies/acl', { method: 'LIST', headers: { 'X-Vault-Token': token } })
     expect([found.status, found.text.includes('"root"')]).toEqual([200, true])
   })
 
-  it('knows the LIST verb twice on one connection', async () => {
+  it('supports the LIST verb twice on one connection', async () => {
     const { address, token } = await start([tls()])
     const socket = secureConnect({ host: '127.0.0.1', port: Number(new URL(address).port), ca: own.certificate })
     const line = `LIST /v1/sys/policies/acl HTTP/1.1\r\nHost: x\r\nX-Vault-Token: ${token}\r\n\r\n`
@@ -111,7 +111,7 @@ describe('TLS', () => {
     socket.destroy()
   })
 
-  it('asks for a client certificate and takes any, or none', async () => {
+  it('requests a client certificate, but accepts any certificate or none', async () => {
     const { address } = await start([tls()])
     const port = Number(new URL(address).port)
     const probe = spawn('openssl', ['s_client', '-connect', `127.0.0.1:${port}`, '-tls1_2'])
@@ -122,7 +122,7 @@ describe('TLS', () => {
     expect((await ask(address, 'sys/init')).status).toBe(200)
   })
 
-  it('requires a client certificate from its authority, where that is configured', async () => {
+  it('requires a client certificate from the client CA when configured to', async () => {
     const { address } = await start([tls({ clientCertificate: 'require', clientCa: other.certificate })])
     expect((await ask(address, 'sys/init', { tls: { cert: other.certificate, key: other.key } })).status).toBe(200)
     await expect(ask(address, 'sys/init')).rejects.toBeInstanceOf(Error)
@@ -131,7 +131,7 @@ describe('TLS', () => {
     )
   })
 
-  it('refuses versions of TLS that are older than configured', async () => {
+  it('rejects TLS versions below the configured minimum', async () => {
     const [lenient, strict] = (await start([tls(), tls({ minVersion: 'TLSv1.3' })])).addresses
     const old = { tls: { maxVersion: 'TLSv1.2' } }
     expect((await ask(lenient ?? '', 'sys/init', old)).status).toBe(200)
@@ -141,13 +141,13 @@ describe('TLS', () => {
     await expect(ask(lenient ?? '', 'sys/init', { tls: older })).rejects.toBeInstanceOf(Error)
   })
 
-  it('closes a connection that speaks plain HTTP, and goes on', async () => {
+  it('closes a plain HTTP connection and keeps serving', async () => {
     const { address } = await start([tls()])
     await expect(ask(address.replace('https:', 'http:'), 'sys/init')).rejects.toBeInstanceOf(Error)
     expect((await ask(address, 'sys/init')).status).toBe(200)
   })
 
-  it('does not start with a key of another certificate, or with none', async () => {
+  it('does not start with a mismatched or invalid private key', async () => {
     const wrong = { certificate: own.certificate, key: other.key }
     await expect(start([tcp(), tcp({ tls: wrong })])).rejects.toMatchObject({ code: 'listen-tls' })
     const none = { certificate: own.certificate, key: Buffer.from('no key') }
@@ -156,7 +156,7 @@ describe('TLS', () => {
 })
 
 describe('several listeners', () => {
-  it('serve one store', async () => {
+  it('serve the same store', async () => {
     const { addresses, token } = await start([tcp(), tls(), { kind: 'unix', path: at('several.sock') }])
     const headers = { 'X-Vault-Token': token }
     expect(addresses.map((address) => address.replace(/:\d+$/, ''))).toEqual([
@@ -173,7 +173,7 @@ describe('several listeners', () => {
     }
   })
 
-  it('are closed again when one of them cannot be opened', async () => {
+  it('are all closed if one of them cannot be opened', async () => {
     const taken = createServer()
     const port = await new Promise<number>((resolve) => {
       taken.listen(0, '127.0.0.1', () => resolve((taken.address() as { port: number }).port))
@@ -186,7 +186,7 @@ describe('several listeners', () => {
 })
 
 describe('a Unix socket', () => {
-  it('is private, and gone when the server is', async () => {
+  it('has mode 0600 and is removed when the server stops', async () => {
     const path = at('private.sock')
     const { address, token } = await start([{ kind: 'unix', path }])
     expect(statSync(path).mode & 0o777).toBe(0o600)
@@ -197,13 +197,13 @@ describe('a Unix socket', () => {
     expect(existsSync(path)).toBe(false)
   })
 
-  it('has the mode that it is given', async () => {
+  it('has the configured mode', async () => {
     const path = at('open.sock')
     await start([{ kind: 'unix', path, mode: 0o660 }])
     expect(statSync(path).mode & 0o777).toBe(0o660)
   })
 
-  it('takes the place of one that a dead server left, and of nothing else', async () => {
+  it('replaces a stale socket left by a dead server, and nothing else', async () => {
     const path = at('left.sock')
     const leave = `require('node:net').createServer().listen(${JSON.stringify(path)}, () => process.kill(process.pid, 'SIGKILL'))`
     expect(spawnSync(process.execPath, ['-e', leave]).signal).toBe('SIGKILL')
@@ -225,7 +225,7 @@ describe('behind a proxy', () => {
   const forwardedFor = (trusted: string, untrusted: 'reject' | 'ignore'): Listener =>
     tcp({ forwardedFor: { trusted: [trusted], skipHops: 0, untrusted, absent: 'ignore' } })
 
-  it('S30: only a trusted proxy says whose request it is, and the audit log shows whose', async () => {
+  it('S30: only a trusted proxy can set the client address, which the audit log records', async () => {
     const { addresses, token } = await start([
       forwardedFor('127.0.0.1', 'reject'),
       forwardedFor('10.0.0.0/8', 'reject'),
@@ -252,7 +252,7 @@ describe('behind a proxy', () => {
     expect(seen.map(({ request }) => request.remote_address)).toEqual(['192.0.2.7', '127.0.0.1', '127.0.0.1'])
   })
 
-  it('S30: a login that is bound to a network is judged by that address', async () => {
+  it('S30: a login bound to a network is checked against the forwarded address', async () => {
     const { addresses, token } = await start([forwardedFor('127.0.0.1', 'reject'), tcp()])
     const [trusted = '', plain = ''] = addresses
     const write = async (path: string, data: object): Promise<void> => {
@@ -274,8 +274,8 @@ describe('behind a proxy', () => {
   })
 })
 
-describe('limits of a listener', () => {
-  it('a body larger than it takes is 413', async () => {
+describe('listener limits', () => {
+  it('a body over the size limit gets a 413', async () => {
     const { address, token } = await start([tcp({ maxBodyBytes: 200 })])
     const put = (policy: string): Promise<Answer> =>
       ask(address, 'sys/policies/acl/p', {
@@ -287,21 +287,21 @@ describe('limits of a listener', () => {
     expect((await put(`path "${'a'.repeat(300)}" {}`)).status).toBe(413)
   })
 
-  it('a request that does not arrive in time is 408, and its connection ends', async () => {
+  it('a request that does not arrive in time gets a 408, and its connection is closed', async () => {
     const { address } = await start([tcp({ requestTimeoutMs: 200 })])
     const socket = connect(Number(new URL(address).port), '127.0.0.1')
     const text = await exchange(socket, 'POST /v1/sys/init HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\n{')
     expect(statuses(text)).toEqual(['408'])
   })
 
-  it('limits also hold after a LIST, counted from each request on', async () => {
+  it('timeouts still apply after a LIST, and restart with each request', async () => {
     const { addresses, token } = await start([tcp({ requestTimeoutMs: 1000 }), tcp({ idleTimeoutMs: 200 })])
     const [address = '', impatient = ''] = addresses
     const socket = connect(Number(new URL(address).port), '127.0.0.1')
     const line = (verb: string, more = ''): string =>
       `${verb} /v1/sys/policies/acl HTTP/1.1\r\nHost: x\r\nX-Vault-Token: ${token}\r\n${more}\r\n`
     expect(statuses(await exchange(socket, line('LIST')))).toEqual(['200'])
-    // Longer than a request may take: the parser that met the LIST must not end the connection any more.
+    // Wait longer than the request timeout. The parser that encountered the LIST must no longer close the connection.
     await new Promise((later) => setTimeout(later, 1500))
     expect(statuses(await exchange(socket, line('GET')))).toEqual(['200'])
     expect(statuses(await exchange(socket, line('LIST', 'Content-Length: 9\r\n')))).toEqual(['200'])
@@ -311,7 +311,7 @@ describe('limits of a listener', () => {
     await new Promise((ended) => idle.once('close', ended))
   })
 
-  it('a request that is not answered in time is 504', async () => {
+  it('a request that is not handled in time gets a 504', async () => {
     const server = await start([tcp({ requestTimeoutMs: 150 })])
     server.core.handle = () => new Promise(() => undefined)
     expect(await ask(server.address, 'sys/host-info')).toMatchObject({ status: 504 })
@@ -319,7 +319,7 @@ describe('limits of a listener', () => {
 })
 
 describe('metrics', () => {
-  it('need no token where the listener says so, and nothing else is opened by that', async () => {
+  it('need no token on a listener with openMetrics, while other paths still do', async () => {
     const { addresses, token } = await start([tcp({ openMetrics: true }), tcp()])
     const [open = '', closed = ''] = addresses
     for (const path of ['sys/metrics', 'sys/metrics?format=prometheus']) {
@@ -333,8 +333,8 @@ describe('metrics', () => {
   })
 })
 
-describe('stopping', () => {
-  it('answers what is under way, closes what is idle, accepts nothing more', async () => {
+describe('shutdown', () => {
+  it('finishes in-flight requests, closes idle connections and accepts no new ones', async () => {
     const server = await start([tcp()])
     const { handle } = server.core
     let finish: () => void = () => undefined
@@ -358,7 +358,7 @@ describe('stopping', () => {
     await closing
   })
 
-  it('does not wait for ever for a connection that never ends its request', async () => {
+  it('does not wait forever for a client that never finishes its request', async () => {
     const server = await startServer({
       storage: { kind: 'memory' },
       listeners: [tcp()],
@@ -378,7 +378,7 @@ describe('stopping', () => {
 
 const statuses = (text: string): string[] => [...text.matchAll(/HTTP\/1\.1 (\d{3})/g)].map(([, status]) => status ?? '')
 
-/** Sends bytes as they are. Returns what comes back until an answer is whole, or the peer closes. */
+/** Sends raw bytes. Returns the data received once a response is complete or the peer closes the connection. */
 function exchange(socket: Socket, bytes: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = ''

@@ -1,6 +1,6 @@
 /**
- * Requests that are refused before they count as requests of the API reach no audit device. So the server reports them
- * itself: what was wrong, and nothing of their content.
+ * Malformed requests are rejected before they reach the API, so no audit device sees them. The server reports them
+ * itself, saying what was wrong without including any of their content.
  */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -53,13 +53,13 @@ const told = (flaw: Malformed['flaw'], status: number, code = ''): Malformed => 
   address: '127.0.0.1',
   untold: 0,
 })
-/** A text in every request, wherever there is room for it. No report may contain it. */
+/** A marker placed in every request, wherever it fits. No report may contain it. */
 const SENT = 'planted-7c1f'
 
-/** How long a busy machine may take. */
+/** A timeout that is long enough for a busy machine. */
 const SOON = { timeout: 20_000 }
 
-describe('S10: what no request is', () => {
+describe('S10: malformed requests', () => {
   const CASES: Readonly<Record<string, readonly [request: string, event: Malformed]>> = {
     'a line that is no HTTP': [`${SENT} / x\r\n\r\n`, told('framing', 400, 'HPE_INVALID_METHOD')],
     'two lengths': [
@@ -92,7 +92,7 @@ describe('S10: what no request is', () => {
     ],
   }
 
-  it.each(Object.entries(CASES))('%s is reported, and nothing of its content', async (_, [request, event]) => {
+  it.each(Object.entries(CASES))('%s is reported without its content', async (_, [request, event]) => {
     const { address, told: events } = await start()
     const [answer] = await exchange(address, [request])
     expect(answer?.status).toBe(event.status)
@@ -100,7 +100,7 @@ describe('S10: what no request is', () => {
     expect(JSON.stringify(events.map(logEventOf))).not.toContain(SENT.slice(0, 7))
   })
 
-  it('a forwarding header that is missing or not allowed is reported with the address of the socket', async () => {
+  it('a missing or untrusted forwarding header is reported with the socket address', async () => {
     const forwardedFor = { trusted: ['10.9.8.7/32'], skipHops: 0, untrusted: 'reject', absent: 'reject' } as const
     const { address, told: events } = await start({ forwardedFor })
     await exchange(address, ['GET /v1/sys/health HTTP/1.1\r\nHost: x\r\nX-Forwarded-For: 203.0.113.9\r\n\r\n'])
@@ -116,7 +116,7 @@ describe('S10: what no request is', () => {
     expect(events.map(logEventOf)).toMatchObject([{ level: 'debug' }])
   })
 
-  it('a request for what is not there, or that is denied, is not reported', async () => {
+  it('a request that is denied or for an unknown path is not reported', async () => {
     const { address, told: events } = await start()
     for (const path of ['/', '/ui/', '/v1/none', '/v1/sys/mounts', '/v1/sys/health']) {
       await exchange(address, [`GET ${path} HTTP/1.1\r\nHost: x\r\n\r\n`])
@@ -126,7 +126,7 @@ describe('S10: what no request is', () => {
 })
 
 describe('over TLS', () => {
-  it('a handshake that fails is reported once, with the code of OpenSSL, and a port scan is not', async () => {
+  it('a failed handshake is reported once with the OpenSSL code, and a port scan is not reported', async () => {
     const { port, told: events } = await start({ tls: own })
     await closed(
       connect(port, '127.0.0.1', function hello(this: Socket) {
@@ -140,7 +140,7 @@ describe('over TLS', () => {
     )
     await vi.waitFor(() => expect(events).toHaveLength(1), SOON)
     expect(events[0]).toMatchObject({ flaw: 'tls', status: 0, code: 'ERR_SSL_HTTP_REQUEST' })
-    // A client that does not trust the certificate: the problem that people ask about first.
+    // A client that does not trust the certificate. This is the first problem that users ask about.
     await expect(
       execute('openssl', ['s_client', '-verify_return_error', '-connect', `127.0.0.1:${port}`]),
     ).rejects.toThrow(/verify error|Command failed/)
@@ -149,7 +149,7 @@ describe('over TLS', () => {
     expect(events[1]?.code).toMatch(/^ERR_SSL_.*ALERT_UNKNOWN_CA$/)
   })
 
-  it('the same flaws are reported over HTTP/2, and so are invalid frames', async () => {
+  it('the same errors are reported over HTTP/2, as are invalid frames', async () => {
     const { address, port, told: events } = await start({ tls: own })
     const client = connectHttp2(address, { ca: own.certificate })
     const stream = client.request({ ':path': `/v1/secret/../${SENT}` })

@@ -1,7 +1,6 @@
 /**
- * Fuzz test of S8: whatever its name, a secret is found under the name that it was written under and under no other, is
- * listed in its folder, and is gone after its deletion. Runs against the embedded server or any other (see
- * target.helper.ts).
+ * Fuzz test of S8: a secret with any name can be read only under the name it was written with, is listed in its folder,
+ * and is gone once deleted. Runs against the embedded server or any other (see target.helper.ts).
  */
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -38,7 +37,7 @@ const name = fc.array(segment, { minLength: 1, maxLength: 3 })
 
 const written = (segments: readonly string[]): string => segments.map(encodeURIComponent).join('/')
 
-it(`S8: any printable name is one secret, in version 1 and 2 (seed ${seed})`, async () => {
+it(`S8: any printable name identifies exactly one secret, in KV v1 and v2 (seed ${seed})`, async () => {
   const kinds = [
     { data: v1, list: v1, body: (value: string): object => ({ value }), forget: v1 },
     {

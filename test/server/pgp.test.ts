@@ -1,7 +1,7 @@
 /**
- * PGP keys at the seal over HTTP. A store is initialised with shares that are encrypted for their holders, rekeyed for
- * others with a backup and with verification, and makes a root token for one of them. The tests are one story, on the
- * embedded server; openpgp itself holds the private keys, and gpg where it is on PATH.
+ * Tests PGP keys on the seal endpoints over HTTP. The tests initialise a store with shares encrypted for their holders,
+ * rekey it for other holders with a backup and with verification, and generate a root token for one holder. They run in
+ * order on the embedded server and share state. The private keys are held by openpgp, and by gpg if it is on PATH.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -71,7 +71,7 @@ afterAll(async () => {
 })
 
 describe('sys/init with PGP keys', () => {
-  it('refuses what is no key for encryption, and initialises nothing', async () => {
+  it('rejects anything but valid encryption keys, and stays uninitialised', async () => {
     const init = (body: object) => ask('PUT', 'sys/init', { secret_shares: 2, secret_threshold: 2, ...body })
     const start = 'invalid seal configuration: '
     expect(await init({ pgp_keys: [ada.base64] })).toEqual(
@@ -90,7 +90,7 @@ describe('sys/init with PGP keys', () => {
     expect((await ask('GET', 'sys/init')).json).toEqual({ initialized: false })
   })
 
-  it('encrypts each share and the root token for its holder alone', async () => {
+  it('encrypts each share and the root token so that only its holder can decrypt it', async () => {
     const { status, json } = await ask('PUT', 'sys/init', {
       secret_shares: 2,
       secret_threshold: 2,
@@ -111,7 +111,7 @@ describe('sys/init with PGP keys', () => {
   })
 })
 
-/** Gives the current shares, and returns the answer to the last one. */
+/** Submits the current shares and returns the response to the last one. */
 async function give(path: string, nonce: unknown): Promise<Answer> {
   let last: Answer = { status: 0, json: {} }
   for (const key of shares) last = await ask('PUT', path, { key, nonce })
@@ -121,7 +121,7 @@ async function give(path: string, nonce: unknown): Promise<Answer> {
 describe('sys/rekey with PGP keys', () => {
   const init = (body: object) => ask('PUT', 'sys/rekey/init', { secret_shares: 2, secret_threshold: 2, ...body })
 
-  it('refuses wrong keys, and a backup without any', async () => {
+  it('rejects invalid keys, and a backup without keys', async () => {
     expect(await init({ pgp_keys: [ada.base64] })).toEqual(refused('incorrect number of PGP keys for rekey'))
     expect(await init({ backup: true })).toEqual(
       refused('cannot request a backup of the new keys without providing PGP keys for encryption'),
@@ -132,7 +132,7 @@ describe('sys/rekey with PGP keys', () => {
     expect(await ask('GET', 'sys/rekey/backup')).toEqual(refused('no backed-up keys found'))
   })
 
-  it('encrypts the new shares for their holders, shows fingerprints, and keeps a backup when asked to', async () => {
+  it('encrypts the new shares for their holders, shows fingerprints, and stores a backup on request', async () => {
     const started = await init({ pgp_keys: [bob.base64, ada.armored], backup: true })
     const fingerprints = [bob.fingerprint, ada.fingerprint]
     expect(started.json).toMatchObject({ started: true, pgp_fingerprints: fingerprints, backup: true })
@@ -159,14 +159,14 @@ describe('sys/rekey with PGP keys', () => {
     expect(await ask('GET', 'sys/rekey/backup')).toEqual(refused('no backed-up keys found'))
   })
 
-  it('S15: neither starts nor tells its backup without a token', async () => {
+  it('S15: requires a token to start a rekey or to read or delete the backup', async () => {
     const body = { secret_shares: 1, secret_threshold: 1, pgp_keys: [ada.base64] }
     expect((await ask('PUT', 'sys/rekey/init', body, '')).status).toBe(403)
     expect((await ask('GET', 'sys/rekey/backup', undefined, '')).status).toBe(403)
     expect((await ask('DELETE', 'sys/rekey/backup', undefined, '')).status).toBe(403)
   })
 
-  it('waits for the decrypted new shares where verification is required', async () => {
+  it('waits for the decrypted new shares if verification is required', async () => {
     const { json } = await init({ pgp_keys: [ada.base64, ada.base64], require_verification: true })
     const made = await give('sys/rekey/update', json['nonce'])
     expect(made.json).toMatchObject({ complete: true, verification_required: true, backup: false })
@@ -186,7 +186,7 @@ describe('sys/rekey with PGP keys', () => {
 describe('sys/generate-root with a PGP key', () => {
   const attempt = 'sys/generate-root/attempt'
 
-  it('refuses what is no key', async () => {
+  it('rejects an invalid key', async () => {
     const { status, json } = await ask('PUT', attempt, { pgp_key: 'keybase:ada' })
     expect([status, json]).toEqual([
       400,
@@ -207,7 +207,7 @@ describe('sys/generate-root with a PGP key', () => {
     })
   })
 
-  it('leaves no share, no token and no encrypted form of them in the audit log', () => {
+  it('leaves no share or token in the audit log, in plaintext or encrypted', () => {
     const log = readFileSync(auditLog, 'utf8')
     expect(log).toContain('sys/generate-root/update')
     for (const secret of [...shares, rootToken]) expect(log).not.toContain(secret)
@@ -230,24 +230,27 @@ describe('with gpg', () => {
     })
   afterAll(() => void spawnSync('gpgconf', ['--kill', 'gpg-agent'], { env }))
 
-  it.each(['ed25519/cv25519', 'rsa2048/rsa2048'])('a key of %s takes a root token that gpg decrypts', async (kind) => {
-    mkdirSync(home, { recursive: true, mode: 0o700 })
-    const name = `${kind.split('/')[0]} <test@example.com>`
-    const [main = '', sub = ''] = kind.split('/')
-    writeFileSync(join(home, 'gpg.conf'), 'no-tty\n')
-    run(['--quick-generate-key', name, main, 'sign', 'never'])
-    const listed = run(['--list-keys', '--with-colons', name]).toString()
-    const fingerprint = /^fpr:+([0-9A-F]{40}):/m.exec(listed)?.[1] ?? ''
-    const signer = run(['--export', fingerprint]).toString('base64')
-    const none = await ask('PUT', 'sys/generate-root/attempt', { pgp_key: signer })
-    expect(none.json).toEqual({ errors: [expect.stringContaining('signing-only')] })
-    run(['--quick-add-key', fingerprint, sub, 'encr', 'never'])
-    const started = await ask('PUT', 'sys/generate-root/attempt', {
-      pgp_key: run(['--export', fingerprint]).toString('base64'),
-    })
-    expect(started.json['pgp_fingerprint']).toBe(fingerprint.toLowerCase())
-    const { json } = await give('sys/generate-root/update', started.json['nonce'])
-    const token = run(['--decrypt'], Buffer.from(String(json['encoded_token']), 'base64')).toString()
-    expect((await ask('GET', 'auth/token/lookup-self', undefined, token)).status).toBe(200)
-  })
+  it.each(['ed25519/cv25519', 'rsa2048/rsa2048'])(
+    'a root token encrypted for a key of type %s can be decrypted by gpg',
+    async (kind) => {
+      mkdirSync(home, { recursive: true, mode: 0o700 })
+      const name = `${kind.split('/')[0]} <test@example.com>`
+      const [main = '', sub = ''] = kind.split('/')
+      writeFileSync(join(home, 'gpg.conf'), 'no-tty\n')
+      run(['--quick-generate-key', name, main, 'sign', 'never'])
+      const listed = run(['--list-keys', '--with-colons', name]).toString()
+      const fingerprint = /^fpr:+([0-9A-F]{40}):/m.exec(listed)?.[1] ?? ''
+      const signer = run(['--export', fingerprint]).toString('base64')
+      const none = await ask('PUT', 'sys/generate-root/attempt', { pgp_key: signer })
+      expect(none.json).toEqual({ errors: [expect.stringContaining('signing-only')] })
+      run(['--quick-add-key', fingerprint, sub, 'encr', 'never'])
+      const started = await ask('PUT', 'sys/generate-root/attempt', {
+        pgp_key: run(['--export', fingerprint]).toString('base64'),
+      })
+      expect(started.json['pgp_fingerprint']).toBe(fingerprint.toLowerCase())
+      const { json } = await give('sys/generate-root/update', started.json['nonce'])
+      const token = run(['--decrypt'], Buffer.from(String(json['encoded_token']), 'base64')).toString()
+      expect((await ask('GET', 'auth/token/lookup-self', undefined, token)).status).toBe(200)
+    },
+  )
 })

@@ -1,4 +1,4 @@
-/** `sys/plenum/status`, which Plenum alone has: what it reports, and who may read it. */
+/** Tests the Plenum-only endpoint `sys/plenum/status`: what it reports and who may read it. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -41,13 +41,13 @@ describe('sys/plenum/status', () => {
     })
     const [before] = status.audit
     const [after] = (await serverStatus(client)).audit
-    // Its own requests are audited too: the first answer and the second request are stored in between.
+    // Status requests are audited too. The first response and the second request are logged between the two readings.
     expect((after?.stored ?? 0) - (before?.stored ?? 0)).toBe(2)
     await request('DELETE', 'sys/audit/file')
     expect((await serverStatus(client)).audit).toEqual([])
   })
 
-  it('can be read by those whose policy allows it, and written by nobody', async ({ skip }) => {
+  it('is read-only, and requires a policy that allows reading it', async ({ skip }) => {
     if (!target.embedded) skip('Plenum alone has it')
     const { request, unique } = target
     const statusOf = async (token: string) => (await request('GET', 'sys/plenum/status', { token })).status
@@ -66,7 +66,7 @@ describe('sys/plenum/status', () => {
     expect((await request('GET', 'sys/plenum')).status).toBe(404)
   })
 
-  it('a server that does not have it is recognised', async ({ skip }) => {
+  it('is reported as not found on a server that lacks it', async ({ skip }) => {
     if (target.embedded) skip('the embedded server has it')
     await expect(serverStatus(target.client)).rejects.toMatchObject({ code: 'vault-not-found' })
   })

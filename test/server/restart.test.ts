@@ -1,4 +1,4 @@
-/** After a restart, everything that was acknowledged must be there, also what was done at the same moment. */
+/** Every acknowledged write must survive a restart, including concurrent writes. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -44,7 +44,7 @@ async function end({ server, client }: Life): Promise<void> {
 const names = (body: unknown): string[] => Object.keys((body as { data: object }).data)
 
 describe('a restart', () => {
-  it('keeps mounts, auth methods, audit devices and policies that were made at the same moment', async () => {
+  it('preserves mounts, auth methods, audit devices and policies that were created concurrently', async () => {
     const first = await live()
     const { client } = first
     await Promise.all([
@@ -81,7 +81,7 @@ describe('a restart', () => {
     await end(second)
   })
 
-  it('S45: a sealed server answers nothing but its state, and unseals with its key alone', async () => {
+  it('S45: a sealed server reports only its status, and unseals only with its own key', async () => {
     const life = await live()
     await life.client.request('POST', 'sys/seal')
     const sealed = await fetch(`${life.server.address}/v1/sys/mounts`, { headers: { 'X-Vault-Token': token } })

@@ -1,9 +1,8 @@
 /**
- * The life of a seal over HTTP: initialise, unseal, rekey with and without verification, make a root token, seal.
- *
- * It begins with a server that nobody has initialised: the embedded one, or the one at PLENUM_TEST_SEALED_ADDR, whose
- * listener must allow `sys/rekey` and `sys/generate-root` (OpenBao: `disable_unauthed_rekey_endpoints = false`). What
- * follows depends on what came before, so this file is one story, and a test that fails may take others along.
+ * Tests the seal's lifecycle over HTTP: initialise, unseal, rekey with and without verification, generate a root token,
+ * seal. The tests start with an uninitialised server: the embedded one, or the one at PLENUM_TEST_SEALED_ADDR, whose
+ * listener must allow `sys/rekey` and `sys/generate-root` (OpenBao: `disable_unauthed_rekey_endpoints = false`). Each
+ * test depends on the earlier ones, so one failure may cause others.
  */
 import { createHash } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -22,7 +21,7 @@ let address: string
 /** The current shares of the unseal key. */
 let keys: string[] = []
 let rootToken = ''
-/** Shares, tokens and passwords that were sent or answered: the audit log must have none of them. */
+/** Shares, tokens and passwords that were sent or received. The audit log must not contain any of them. */
 const secrets = new Set<string>()
 const folder = mkdtempSync(join(tmpdir(), 'plenum-seal-'))
 const elsewhere = process.env['PLENUM_TEST_SEALED_ADDR']
@@ -81,11 +80,11 @@ describe('sys/init', () => {
       { secret_shares: 3, secret_threshold: 2, pgp_keys: ['x'] },
       'count mismatch between number of provided PGP keys and number of shares',
     ],
-  ])('refuses %j', async (body, reason) => {
+  ])('rejects %j', async (body, reason) => {
     expect(await init(body)).toEqual(refused(`invalid seal configuration: ${reason}`))
   })
 
-  it('refuses recovery keys, which this seal does not have', async () => {
+  it('rejects recovery keys, which a Shamir seal does not have', async () => {
     const parts = { secret_shares: 3, secret_threshold: 2 }
     expect(await init({ ...parts, recovery_shares: 3, recovery_threshold: 2 })).toEqual(
       refused('parameters recovery_shares,recovery_threshold not applicable to seal type shamir'),
@@ -93,7 +92,7 @@ describe('sys/init', () => {
     expect((await ask('GET', 'sys/init')).json).toEqual({ initialized: false })
   })
 
-  it('makes shares and a root token, takes what the command line sends, and stays sealed', async () => {
+  it('generates shares and a root token, accepts the fields that the CLI sends, and stays sealed', async () => {
     const made = await init({
       secret_shares: 3,
       secret_threshold: 2,
@@ -126,7 +125,7 @@ async function unsealWith(shares: readonly string[]): Promise<Answer> {
 }
 
 describe('sys/unseal', () => {
-  it('counts shares under one nonce, each once, until it is reset', async () => {
+  it('counts each share once under a single nonce, until it is reset', async () => {
     const first = await unseal({ key: keys[0] })
     expect(first.json).toMatchObject({ sealed: true, t: 2, n: 3, progress: 1, nonce: expect.stringMatching(/^.{36}$/) })
     expect((await unseal({ key: keys[0] })).json).toMatchObject({ progress: 1, nonce: first.json['nonce'] })
@@ -139,7 +138,7 @@ describe('sys/unseal', () => {
     })
   })
 
-  it('S45: answers nothing else while sealed', async () => {
+  it('S45: other endpoints return 503 while the server is sealed', async () => {
     for (const path of [
       'sys/rekey/init',
       'sys/generate-root/attempt',
@@ -151,7 +150,7 @@ describe('sys/unseal', () => {
     expect((await ask('GET', 'sys/leader')).status).toBe(200)
   })
 
-  it('unseals with the last share that is needed', async () => {
+  it('unseals once the threshold is reached', async () => {
     const opened = await unsealWith(keys.slice(1))
     expect(opened.json).toMatchObject({ sealed: false, progress: 0, nonce: '' })
     await expect.poll(async () => (await ask('GET', 'sys/health')).status).toBe(200)
@@ -162,8 +161,8 @@ describe('sys/unseal', () => {
   })
 })
 
-describe('sys/health and its neighbours', () => {
-  it('answers with the status codes that the query names', async () => {
+describe('sys/health and related endpoints', () => {
+  it('responds with the status codes specified in the query', async () => {
     expect((await ask('GET', 'sys/health?activecode=299&sealedcode=298')).status).toBe(299)
     expect((await ask('GET', 'sys/health?standbyok=true&perfstandbyok=true')).status).toBe(200)
     for (const name of ['activecode', 'standbycode', 'sealedcode', 'uninitcode'])
@@ -172,8 +171,8 @@ describe('sys/health and its neighbours', () => {
     expect([head.status, await head.text()]).toEqual([204, ''])
   })
 
-  // OpenBao accepts any number, and does not know the codes for replication.
-  it('refuses numbers that are no status codes', async ({ skip }) => {
+  // OpenBao accepts any number and does not support the replication codes.
+  it('rejects numbers that are not valid status codes', async ({ skip }) => {
     skip(elsewhere !== undefined, 'only the embedded server does this')
     for (const code of ['0', '99', '100', '1000', '-1', ''])
       expect([code, (await ask('GET', `sys/health?activecode=${code}`)).status]).toEqual([code, 400])
@@ -215,7 +214,7 @@ describe('sys/rekey', () => {
     verification_required: false,
   }
 
-  it('refuses what it cannot do', async () => {
+  it('rejects invalid and unsupported requests', async () => {
     expect(await ask('GET', 'sys/rekey/init')).toEqual({ status: 200, json: idle })
     expect(await update(keys[0], '')).toEqual(refused('no barrier rekey in progress'))
     expect(await start({ secret_shares: 2, secret_threshold: 2, backup: true })).toEqual(
@@ -226,7 +225,7 @@ describe('sys/rekey', () => {
     )
     const wrong = await start({ secret_shares: 3, secret_threshold: 1 })
     expect([wrong.status, wrong.json]).toEqual([
-      // OpenBao: 500
+      // OpenBao returns 500.
       elsewhere === undefined ? 400 : 500,
       { errors: ['invalid rekey seal configuration: threshold must be greater than one for multiple shares'] },
     ])
@@ -237,7 +236,7 @@ describe('sys/rekey', () => {
       expect(await ask(method, 'sys/rekey-recovery-key/init')).toEqual(refused('recovery rekeying not supported'))
   })
 
-  it('is cancelled without a trace', async () => {
+  it('resets all state when cancelled', async () => {
     const { nonce } = (await start({ secret_shares: 5, secret_threshold: 3 })).json
     expect((await update(keys[0], nonce)).json).toMatchObject({ progress: 1 })
     expect(await start({ secret_shares: 5, secret_threshold: 3 })).toEqual(refused('rekey already in progress'))
@@ -246,7 +245,7 @@ describe('sys/rekey', () => {
     expect((await ask('DELETE', 'sys/rekey/init')).status).toBe(204)
   })
 
-  it('makes new shares for a quorum of the old ones', async () => {
+  it('generates new shares after a quorum of the old ones is submitted', async () => {
     const started = (await start({ secret_shares: 1, secret_threshold: 1 })).json
     expect(started).toEqual({ ...idle, nonce: started['nonce'], started: true, t: 1, n: 1 })
     expect(await update(keys[0], 'x')).toEqual(
@@ -301,7 +300,7 @@ describe('sys/rekey', () => {
     expect((await ask('GET', 'sys/rekey/init')).json).toEqual(idle)
   })
 
-  it('S15: nobody starts, feeds or cancels one without a token that has sudo', async ({ skip }) => {
+  it('S15: starting, updating or cancelling a rekey requires a token with sudo', async ({ skip }) => {
     skip(elsewhere !== undefined, 'only the embedded server does this')
     const { nonce } = (await start({ secret_shares: 1, secret_threshold: 1 })).json
     await ask('PUT', 'sys/policies/acl/no-sudo', {
@@ -346,7 +345,7 @@ describe('sys/generate-root', () => {
     otp_length: elsewhere === undefined ? 28 : 26,
   }
 
-  it('answers a one-time password once, and for a quorum the token that is encoded with it', async () => {
+  it('returns a one-time password once, then the token encoded with it after a quorum', async () => {
     expect(await ask('GET', 'sys/generate-root/attempt')).toEqual({ status: 200, json: idle })
     expect(await update(keys[0], '')).toEqual(refused('no root generation in progress'))
     const { nonce, otp, ...more } = (await start({})).json
@@ -377,7 +376,7 @@ describe('sys/generate-root', () => {
     expect((await ask('POST', 'auth/token/revoke-self', undefined, token)).status).toBe(204)
   })
 
-  it('S16: wants the nonce, and is cancelled without a trace', async () => {
+  it('S16: requires the nonce, and resets all state when cancelled', async () => {
     const { nonce } = (await start({})).json
     for (const wrong of [undefined, '', 'x'])
       expect(await update(keys[0], wrong)).toEqual(
@@ -388,7 +387,7 @@ describe('sys/generate-root', () => {
     expect((await ask('GET', 'sys/generate-root/attempt')).json).toEqual(idle)
   })
 
-  it('S16: nobody starts, feeds or cancels one without a token that has sudo', async ({ skip }) => {
+  it('S16: starting, updating or cancelling an attempt requires a token with sudo', async ({ skip }) => {
     skip(elsewhere !== undefined, 'only the embedded server does this')
     const { nonce } = (await start({})).json
     const made = await ask('POST', 'auth/token/create', { policies: ['no-sudo'], ttl: '5m' })
@@ -408,7 +407,7 @@ describe('sys/generate-root', () => {
 })
 
 describe('sys/seal', () => {
-  it('drops what was begun, and the shares of the last rekey unseal the server again', async () => {
+  it('discards operations in progress, and the shares from the last rekey unseal the server', async () => {
     await ask('PUT', 'sys/rekey/init', { secret_shares: 1, secret_threshold: 1 })
     await ask('PUT', 'sys/generate-root/attempt', {})
     expect((await ask('PUT', 'sys/seal')).status).toBe(204)
@@ -416,11 +415,11 @@ describe('sys/seal', () => {
     expect((await unseal({ key: keys[2] })).json).toMatchObject({ sealed: false })
     await expect.poll(async () => (await ask('GET', 'sys/health')).status).toBe(200)
     expect((await ask('GET', 'sys/rekey/init')).json['started']).toBe(false)
-    // OpenBao goes on with it.
+    // OpenBao keeps the root token generation in progress.
     expect((await ask('GET', 'sys/generate-root/attempt')).json['started']).toBe(elsewhere !== undefined)
   })
 
-  it('S11: nothing of all that stands in the audit log', ({ skip }) => {
+  it('S11: no share, token or password from these tests appears in the audit log', ({ skip }) => {
     skip(elsewhere !== undefined, 'only the embedded server does this')
     const log = readFileSync(join(folder, 'audit.log'), 'utf8')
     for (const path of [

@@ -1,10 +1,8 @@
 /**
  * Secrets must not appear in errors, in the audit log or in what the server reports about itself
- * (docs/security-statements.md). These tests plant a known text, the canary, in requests to every route: as values of
- * the wrong type, and as secrets that are stored and read. Then they search for it.
- *
- * The server itself lists its routes, and the names of fields are read from its sources. So a new route or field is
- * tested without a change to this file.
+ * (docs/security-statements.md). These tests plant a known string, the canary, in requests to every route, both in
+ * values of the wrong type and in secrets that are stored and read. Then they search for it. The routes come from the
+ * server and the field names from its source code, so a new route or field is tested without a change to this file.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -61,7 +59,7 @@ beforeEach(async () => {
 afterEach(() => server.close())
 afterAll(() => rmSync(folder, { recursive: true }))
 
-/** Creates an object for every path that has a name in it, so that requests do not just end with "not found". */
+/** Creates a resource for every path that contains a name, so that requests get further than "not found". */
 async function furnish(): Promise<void> {
   await send('POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
   await send('POST', 'sys/mounts/plain', { type: 'kv', options: { version: '1' } })
@@ -75,11 +73,11 @@ async function furnish(): Promise<void> {
 }
 
 interface Fields {
-  /** Every name in quotes in the server's sources: the names of all fields are among them. */
+  /** Every quoted name in the server's source code. This includes all field names. */
   readonly all: readonly string[]
   /**
-   * Fields that get the canary as plain text. Either plain text is of the wrong type for them (numbers, durations,
-   * objects), or their text is a secret.
+   * Fields that receive the canary as a plain string, either because a string is the wrong type for them (numbers,
+   * durations, objects) or because their value is a secret.
    */
   readonly noText: readonly string[]
 }
@@ -97,8 +95,8 @@ function fieldsInSources(): Fields {
 }
 
 /**
- * Values of the wrong type that contain the canary. Plain texts and numbers are not among them, because some fields
- * accept those. The canary is never a key of an object, because the audit log has keys in clear, as in Vault.
+ * Values of the wrong type that contain the canary. Plain strings and numbers are omitted because some fields accept
+ * them. The canary is never an object key, because the audit log records keys in plaintext, as Vault does.
  */
 const WRONG: readonly unknown[] = [
   [{ a: CANARY }],
@@ -120,7 +118,7 @@ async function routes(): Promise<Verb[]> {
   const { paths } = JSON.parse((await send('GET', 'sys/internal/specs/openapi')).text) as {
     readonly paths: Readonly<Record<string, Readonly<Record<string, unknown>>>>
   }
-  // Not called: sealing would end the test, and moving a mount would leave fewer routes to test.
+  // These routes are skipped: sealing would end the test, and moving a mount would leave fewer routes to test.
   const out = /^sys\/(?:seal|step-down|remount)$/
   return Object.entries(paths).flatMap(([template, item]) => {
     const path = template.slice(1).replaceAll(/\{\w+\}/g, 'r')
@@ -133,7 +131,7 @@ async function routes(): Promise<Verb[]> {
 }
 
 describe('values of the wrong type', () => {
-  it(`S10, S34: stand in no refusal, log or report, on no route, and nothing breaks (seed ${SEED})`, async () => {
+  it(`S10, S34: appear in no error, log or report on any route, and break nothing (seed ${SEED})`, async () => {
     const { all: fields, noText } = fieldsInSources()
     const verbs = await routes().then((found) => [...found, { method: 'PUT', path: 'sys/unseal' } as const])
     expect([fields.length > 150, noText.length > 40, verbs.length > 120]).toEqual([true, true, true])
@@ -160,7 +158,7 @@ describe('values of the wrong type', () => {
         const answer = await send(method, path, body, headers)
         const { status } = answer
         refused += status === 400 ? 1 : 0
-        // A request that succeeds may return the canary: as the secret that it reads, or as a wrapped text.
+        // A successful request may return the canary, either as the secret that it reads or as a wrapped value.
         if (status >= 400) found.push(...search(`${method} ${path} ${status}`, answer.text))
         expect([method, path, status < 500 || /does not exist|no migration seal/.test(answer.text)]).toEqual([
           method,
@@ -175,7 +173,7 @@ describe('values of the wrong type', () => {
     expect((await send('GET', 'sys/health')).status).toBe(200)
   })
 
-  it('S10: headers are refused without their text', async () => {
+  it('S10: an invalid header is rejected without echoing its value', async () => {
     for (const value of [CANARY, `60${CANARY}`, `-5${CANARY}`]) {
       const { status, text } = await send('GET', 'auth/token/lookup-self', undefined, { 'x-vault-wrap-ttl': value })
       expect([status, text.includes(CANARY)]).toEqual([400, false])
@@ -184,8 +182,8 @@ describe('values of the wrong type', () => {
 })
 
 describe('secrets', () => {
-  // The metadata of tokens is in clear in the audit log, as in Vault, because the log must say who did what.
-  it('S11, S12: values, tokens and accessors stand in clear nowhere in the audit log, however deep they lie', async () => {
+  // As in Vault, token metadata is in plaintext in the audit log, because the log must show who did what.
+  it('S11, S12: values, tokens and accessors are never in plaintext in the audit log, at any depth', async () => {
     await furnish()
     const planted: string[] = []
     const plant = (name: string): string => {
@@ -241,7 +239,7 @@ describe('secrets', () => {
       ['auth/token/revoke-accessor', { accessor: made.accessor }],
     ] as const)
       await send('POST', path, body)
-    // Bodies that are no JSON: one with a control character, one that is cut off, and a form.
+    // Bodies that are not valid JSON: one with a control character, a truncated one, and a form.
     for (const body of [`\u0000=${plant('raw')}`, `{"a":"${plant('broken')}"`, `a=${plant('form')}`]) {
       await fetch(`${server.address}/v1/secret/data/raw`, {
         method: 'POST',
@@ -256,7 +254,8 @@ describe('secrets', () => {
     })
     expect(planted.length).toBeGreaterThan(20)
     const text = readFileSync(log, 'utf8')
-    // The search itself works: it finds the path of a role, which is in clear. The hash of a value is in the log too.
+    // Check that the search works: it finds a role's path, which is logged in plaintext. The log also contains a
+    // value's hash.
     expect(searchFor(['auth/approle/role/r/role-id'])('the audit log', text)).not.toEqual([])
     const { hash } = (
       JSON.parse((await send('POST', 'sys/audit-hash/file', { input: made.accessor })).text) as {

@@ -1,6 +1,6 @@
 /**
- * S45 and S9, checked from outside: which keys are in the memory of a server's process, and how much memory it uses.
- * The process is a child of this one, so that Linux allows reading its memory; elsewhere these tests are skipped.
+ * Checks S45 and S9 from outside the server: which keys are in its process memory, and how much memory it uses. The
+ * server runs as a child process, so that Linux allows reading its memory. These tests are skipped on other platforms.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -23,7 +23,7 @@ interface Server {
   send(method: string, path: string, body?: unknown): Promise<{ readonly status: number; readonly text: string }>
 }
 
-/** Starts the server on the store of this name, or on a new one. */
+/** Starts the server on the store with this name, creating the store if needed. */
 async function start(name: string): Promise<Server> {
   const keyFile = join(work, `${name}.json`)
   const child = spawn(process.execPath, [join(import.meta.dirname, 'server-process.mjs'), join(work, name), keyFile], {
@@ -49,7 +49,7 @@ async function start(name: string): Promise<Server> {
   }
 }
 
-/** Makes a store, and returns the keys that were generated for it. */
+/** Creates a store and returns the keys that were generated for it. */
 async function makeStore(name: string): Promise<readonly (readonly [name: string, key: Buffer])[]> {
   const drawn: Buffer[] = []
   const server = await startServer({
@@ -65,18 +65,21 @@ async function makeStore(name: string): Promise<readonly (readonly [name: string
   const [unsealKey = Buffer.alloc(0)] = keys
   writeFileSync(join(work, `${name}.json`), JSON.stringify({ key: unsealKey.toString('hex'), token: rootToken }))
   const [rootKey, sealKey, nameMacKey, nameKey, termKey] = drawn
-  // The keys are told apart by the order in which the seal generates them. The unseal key is known, and confirms it.
+  // The keys are identified by the order in which the seal generates them. The known unseal key confirms that order.
   expect(sealKey?.equals(unsealKey)).toBe(true)
   const held = { 'the root key': rootKey, 'the key of names': nameKey, 'their MAC key': nameMacKey, 'the key': termKey }
   return Object.entries(held).map(([of, key]) => [of, key ?? Buffer.alloc(0)])
 }
 
 const PIECE = 1024 * 1024
-/** Longer than every text that is searched for: pieces overlap by this much, so that no match is cut in two. */
+/**
+ * How far consecutive memory chunks overlap. It is longer than any search string, so no match is split across two
+ * chunks.
+ */
 const OVERLAP = 100
 const UNTOUCHED = Buffer.alloc(PIECE + OVERLAP)
 
-/** How often each key is in the memory that a process can write to: as bytes, in hex, in base64. */
+/** Counts how often each key occurs in the writable memory of a process, as bytes, hex or base64. */
 function findKeys(pid: number, keys: readonly (readonly [string, Buffer])[]): Record<string, number> {
   const forms = keys.flatMap(([name, key]) => [
     [name, key] as const,
@@ -94,7 +97,8 @@ function findKeys(pid: number, keys: readonly (readonly [string, Buffer])[]): Re
 }
 
 /**
- * Yields the memory that a process can write to, except for pages that it never used. Each piece overwrites the last.
+ * Yields the writable memory of a process in chunks, skipping pages that were never used. Each chunk overwrites the
+ * previous one.
  */
 function* piecesOf(pid: number): Generator<Buffer> {
   const bytes = Buffer.alloc(PIECE + OVERLAP)
@@ -115,7 +119,7 @@ function* piecesOf(pid: number): Generator<Buffer> {
   }
 }
 
-/** Reads nothing where memory has gone away or cannot be read, such as a guard page. */
+/** Reads process memory. Returns 0 if the memory is no longer mapped or is unreadable, such as a guard page. */
 function readMemory(memory: number, into: Buffer, at: number, length: number): number {
   try {
     return readSync(memory, into, 0, length, at)
@@ -125,10 +129,10 @@ function readMemory(memory: number, into: Buffer, at: number, length: number): n
   }
 }
 
-describe('the memory of a server', () => {
+describe('server memory', () => {
   beforeEach(({ skip }) => skip(process.platform !== 'linux', 'memory is read through /proc'))
 
-  it('S45: holds the keys while it is unsealed, never as text, and none of them once it is sealed', async () => {
+  it('S45: contains the keys while unsealed, never as strings, and none of them once sealed', async () => {
     const keys = await makeStore('sealed')
     const { pid, send } = await start('sealed')
     expect((await send('POST', 'sys/mounts/kv', { type: 'kv', options: { version: '2' } })).status).toBe(204)
@@ -141,7 +145,7 @@ describe('the memory of a server', () => {
     expect((await send('PUT', 'sys/seal')).status).toBe(204)
     expect((await send('GET', 'kv/data/k1')).status).toBe(503)
     expect(findKeys(pid, keys)).toEqual({})
-    // The same has to hold when it is sealed again.
+    // The keys must also be gone after the server is sealed a second time.
     const { key } = JSON.parse(readFileSync(join(work, 'sealed.json'), 'utf8')) as { key: string }
     expect((await send('PUT', 'sys/unseal', { key })).status).toBe(200)
     expect((await send('GET', 'kv/data/k1')).text).toContain('of 1')
@@ -150,7 +154,7 @@ describe('the memory of a server', () => {
     expect(findKeys(pid, keys)).toEqual({})
   })
 
-  it('S9: stays bounded, whatever bodies nobody in particular sends', async () => {
+  it('S9: stays bounded, whatever request bodies a client sends', async () => {
     await makeStore('flooded')
     const { pid, send } = await start('flooded')
     const most = (): number =>
@@ -166,7 +170,8 @@ describe('the memory of a server', () => {
     ]
     for (let round = 0; round < 2; round += 1)
       for (const body of bodies) expect([400, 413]).toContain((await send('POST', 'sys/tools/hash', body)).status)
-    // A body may have 32 MiB, which are in memory as bytes and as text. Parsed, it would take many times that.
+    // A body can be up to 32 MiB and is in memory both as bytes and as a string. Parsing it would use many times as
+    // much.
     expect(most() - before).toBeLessThan(400)
     expect((await send('GET', 'sys/health')).status).toBe(200)
   })

@@ -1,4 +1,4 @@
-/** S51, which binds tokens to networks, on listeners whose clients have an IPv4 address in IPv6 form, or no address. */
+/** Tests S51 (tokens bound to networks) on listeners whose clients have an IPv4-mapped IPv6 address or no address. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { get, type RequestOptions } from 'node:http'
 import { tmpdir } from 'node:os'
@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ListenError, startServer } from '../../src/server/index.ts'
 
-it('S51: an IPv4 address is itself on a listener for both, and a Unix socket is in no network', async ({ skip }) => {
+it('S51: an IPv4-mapped address counts as IPv4, and a Unix socket matches no network', async ({ skip }) => {
   const folder = mkdtempSync(join(tmpdir(), 'plenum-networks-'))
   const socketPath = join(folder, 'socket')
   let token = ''

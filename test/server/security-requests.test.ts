@@ -1,7 +1,7 @@
 /**
- * Security statements about requests (docs/security-statements.md): what a path, a verb, a header or a body may not do.
- * Runs against the embedded server, OpenBao or Vault (see target.helper.ts). Where another server answers otherwise, the
- * test says so.
+ * Tests the security statements about requests (docs/security-statements.md): what a path, verb, header or body must
+ * not be able to do. Runs against the embedded server, OpenBao or Vault (see target.helper.ts). Each test notes where
+ * another server responds differently.
  */
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -15,7 +15,7 @@ const RUNS = Number(process.env['PLENUM_FUZZ_RUNS'] ?? 150)
 let vault: Target
 let mount: string
 let policy: string
-/** May read everything in the mount except `closed`. */
+/** A token that can read everything in the mount except `closed`. */
 let token: string
 
 beforeAll(async () => {
@@ -49,7 +49,7 @@ const get = (target: string, headers: readonly string[] = [], as = token): Promi
 const read = (path: string): Promise<WireAnswer> => get(`/v1/${mount}/${path}`)
 
 describe('paths', () => {
-  it('S7: dot segments reach neither another mount nor another secret, however they are written', async () => {
+  it('S7: dot segments cannot reach another mount or secret, however they are encoded', async () => {
     for (const path of [
       'open/../closed/key',
       'open/%2e%2e/closed/key',
@@ -68,7 +68,7 @@ describe('paths', () => {
     }
   })
 
-  it('S8: no way to write a path changes the verdict about what it means', async () => {
+  it('S8: the encoding of a path does not change the access decision', async () => {
     const written = (path: string): fc.Arbitrary<string> =>
       fc
         .tuple(...[...path].map((letter) => fc.tuple(fc.constant(letter), fc.integer({ min: 0, max: 9 }))))
@@ -85,7 +85,7 @@ describe('paths', () => {
     await fc.assert(
       fc.asyncProperty(written('open/key'), async (path) => {
         const { status, body } = await read(path)
-        // Another case makes another path. OpenBao answers `//` with a redirect.
+        // Paths are case-sensitive. OpenBao responds to `//` with a redirect.
         const same = decodeURIComponent(path).replaceAll(/\/+/g, '/') === 'open/key'
         if (same && (vault.embedded || !/(?:\/|%2f){2}/i.test(path)))
           expect([status, body]).toMatchObject([200, /open/])
@@ -95,7 +95,7 @@ describe('paths', () => {
     )
   })
 
-  it('S8: what is stored under a strange name is read under that name alone', async () => {
+  it('S8: a secret with an unusual name can be read only under that name', async () => {
     const names = [
       'a;b',
       'a b',
@@ -122,7 +122,7 @@ describe('paths', () => {
   })
 })
 
-/** Writes one letter of a path in a way that means the same, or looks as if it did. */
+/** Returns a spelling of one path character that is equivalent, or only looks equivalent. */
 function variant(letter: string, how: number): string {
   const code = letter.charCodeAt(0).toString(16).padStart(2, '0')
   if (how === 1) return `%${code}`
@@ -134,7 +134,7 @@ function variant(letter: string, how: number): string {
 }
 
 describe('verbs and headers', () => {
-  it('S20: no request becomes an operation that belongs to the server', async () => {
+  it('S20: no request can trigger an internal server operation', async () => {
     const methods = [
       'REVOKE',
       'RENEW',
@@ -153,33 +153,33 @@ describe('verbs and headers', () => {
       expect([method, answer === undefined || answer.status >= 400]).toEqual([method, true])
       expect(answer?.body ?? '').not.toContain('"value"')
     }
-    // Neither does a header or a parameter that other servers take for a verb.
+    // Headers and parameters that override the verb on other servers have no effect either.
     const asked = ['X-HTTP-Method-Override: DELETE', 'X-HTTP-Method: DELETE', 'X-Vault-Operation: delete']
     const target = `/v1/${mount}/open/key?operation=delete&_method=DELETE&method=delete`
     expect((await get(target, asked, vault.token)).status).toBe(200)
     expect((await read('open/key')).status).toBe(200)
   })
 
-  it('S18: there is no namespace but the root, by whatever name', async ({ skip }) => {
+  it('S18: only the root namespace exists, however the header is written', async ({ skip }) => {
     skip(vault.server === 'vault', "HashiCorp Vault's community edition ignores X-Vault-Namespace")
     const named = (namespace: string): Promise<WireAnswer> =>
       get(`/v1/${mount}/open/key`, [`X-Vault-Namespace: ${namespace}`])
     for (const namespace of ['', ' ', '/', 'root', 'root/']) expect((await named(namespace)).status).toBe(200)
-    // To OpenBao the dot is the root.
+    // OpenBao treats a dot as the root namespace.
     const dots = vault.embedded ? ['.', '..', '../', './', '%2e'] : []
     for (const namespace of [...dots, 'sys', 'auth', 'cubbyhole', 'identity', 'team', 'root/team']) {
       const { status, body } = await named(namespace)
       expect([namespace, status >= 400 && status < 500]).toEqual([namespace, true])
       expect(body).not.toContain('"value"')
     }
-    // Of two headers, the first one does not simply win.
+    // With two namespace headers, the server must not just use the first.
     const two = ['X-Vault-Namespace: root', 'X-Vault-Namespace: team']
     if (vault.embedded) expect((await get(`/v1/${mount}/open/key`, two)).status).toBe(404)
     for (const path of ['sys/namespaces/root', 'sys/namespaces/team'])
       if (vault.embedded) expect((await vault.request('POST', path, { body: {} })).status).toBe(404)
   })
 
-  it('S18, S41: a name of the system is no mount of anybody else’s, however it is written', async () => {
+  it('S18, S41: a reserved name cannot be used for a mount, however it is written', async () => {
     for (const path of [
       'sys',
       'sys/x',
@@ -190,7 +190,7 @@ describe('verbs and headers', () => {
       'sys%2Fx',
       '..',
       '.',
-      // Vault 1.19.0 takes it.
+      // Vault 1.19.0 accepts this path.
       ...(vault.isOlderVault ? [] : ['%2e%2e']),
       '/',
     ]) {
@@ -200,7 +200,8 @@ describe('verbs and headers', () => {
       // OpenBao redirects dot segments.
       expect([path, vault.embedded ? status >= 400 && status < 500 : status >= 301]).toEqual([path, true])
     }
-    // Another case or a blank makes another name: harmless, for the system's own goes on under its own.
+    // A different case or an added space gives a different name. That is harmless, because the system mount keeps
+    // working under `sys`.
     for (const path of ['Sys', ' sys', 'sys ']) {
       const { status } = await vault.request('POST', `sys/mounts/${encodeURIComponent(path)}`, { body: { type: 'kv' } })
       expect((await vault.request('GET', 'sys/mounts')).status).toBe(200)
@@ -209,7 +210,7 @@ describe('verbs and headers', () => {
     }
   })
 
-  it('S56: a token that is none is refused without a word of it', async () => {
+  it('S56: a malformed token is rejected without being echoed', async () => {
     for (const wrong of [
       'x'.repeat(40_000),
       `${vault.token}\u0001`,
@@ -219,11 +220,11 @@ describe('verbs and headers', () => {
       const [answer] = await exchange(vault.address, [
         message({ method: 'GET', target: `/v1/${mount}/open/key`, token: wrong }),
       ])
-      // OpenBao has no limit of its own for the length.
+      // OpenBao does not set its own limit on the token length.
       expect(vault.embedded ? [400] : [400, 403, 431]).toContain(answer?.status)
       expect(answer?.body ?? '').not.toContain(vault.token)
     }
-    // A header in two lines, one of them with the right token, is not the right token.
+    // A header folded over two lines is rejected, even if one line contains a valid token.
     const folded = message({
       method: 'GET',
       target: '/v1/sys/mounts',
@@ -246,15 +247,15 @@ describe('bodies', () => {
   ]
 
   embeddedOnly(() => {
-    it.each(hostile)('S9: %s is refused before anybody is asked who they are', async (_, text) => {
-      // No token: a refusal for that would be 403.
+    it.each(hostile)('S9: %s is rejected before authentication', async (_, text) => {
+      // No token is sent, so the status would be 403 if authentication ran first.
       const answer = await vault.request('POST', `${mount}/open/hostile`, { token: '', body: text() })
       expect([400, 413]).toContain(answer.status)
       expect(answer.text.length).toBeLessThan(300)
     })
   })
 
-  it('S55: names that JavaScript knows are ordinary data, in secrets, metadata, mounts and policies', async () => {
+  it('S55: built-in JavaScript names are ordinary data in secrets, metadata, mounts and policies', async () => {
     const text = '{"__proto__":{"polluted":"yes"},"constructor":"c","toString":"t","hasOwnProperty":"h"}'
     for (const name of ['__proto__', 'constructor', 'toString', 'hasOwnProperty', 'valueOf']) {
       await made('POST', `${mount}/open/${name}`, text)
@@ -270,7 +271,7 @@ describe('bodies', () => {
       await made('POST', `${name}/metadata/x`, metadata)
       expect((await vault.request('GET', `${name}/metadata/x`)).text).toContain('"__proto__":"p"')
       await made('DELETE', `sys/mounts/${name}`, undefined)
-      // Properties that every JavaScript object has are not taken for policies.
+      // Properties that every JavaScript object has are not mistaken for policies.
       expect((await vault.request('GET', `sys/policies/acl/${name}`)).status).toBe(404)
     }
     expect(({} as Record<string, unknown>)['polluted']).toBeUndefined()

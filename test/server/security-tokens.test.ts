@@ -1,7 +1,7 @@
 /**
- * Security statements about logins, tokens and policies (docs/security-statements.md). Runs against the embedded
- * server, OpenBao or Vault (see target.helper.ts). Statements that the suite of a single endpoint tests are not repeated
- * here.
+ * Tests the security statements about logins, tokens and policies (docs/security-statements.md). Runs against the
+ * embedded server, OpenBao or Vault (see target.helper.ts). Statements covered by a single endpoint's suite are not
+ * repeated here.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
@@ -50,7 +50,7 @@ const accessors = async (): Promise<string[]> => {
 }
 
 describe('logins', () => {
-  it('S1: nothing of an answer tells a wrong password from an unknown name', async () => {
+  it('S1: the response is identical for a wrong password and an unknown username', async () => {
     await ok('POST', `auth/${users}/users/sam`, { password: 'right' })
     const shown = (answer: RawAnswer): unknown => {
       const headers = [...answer.headers].filter(([name]) => name !== 'date')
@@ -69,20 +69,20 @@ describe('logins', () => {
       const unknown = await post(`auth/${users}/login/nobody`, body, '')
       expect([body, shown(known)]).toEqual([body, shown(unknown)])
     }
-    // The lock after too many failures does not tell them apart either. (OpenBao counts failures only for names that it
-    // has.)
+    // The lockout after too many failures does not reveal whether a user exists either. (OpenBao counts failures only
+    // for existing users.)
     for (let guess = 0; vault.embedded && guess < 6; guess += 1) {
       const names = ['sam', 'nobody'].map((name) => post(`auth/${users}/login/${name}`, { password: 'no' }, ''))
       const [known, unknown] = (await Promise.all(names)).map(shown)
       expect([guess, known]).toEqual([guess, unknown])
       if (guess === 5) expect(known).toEqual([403, expect.anything(), expect.anything()])
     }
-    // Neither do the paths beside the login.
+    // The mount's other paths do not reveal whether a user exists either.
     for (const path of ['users/sam', 'users/nobody', 'users/sam/password'])
       expect((await vault.request('GET', `auth/${users}/${path}`, { token: '' })).status).toBe(403)
   })
 
-  it('S19: who is refused has no token, no lease and no entity, whatever was right about them', async () => {
+  it('S19: a denied login creates no token, lease or entity, even with correct credentials', async () => {
     await ok('POST', `auth/${users}/users/far`, { password: 'right', token_bound_cidrs: '192.0.2.0/24' })
     await ok('POST', `auth/${users}/users/rude`, { password: 'right', token_policies: 'root' })
     await ok('POST', `auth/${roles}/role/far`, { secret_id_bound_cidrs: '192.0.2.0/24' })
@@ -105,7 +105,7 @@ describe('logins', () => {
       const answer = await post(`auth/${path}`, body, '')
       expect([path, answer.status >= 400, field(answer, 'auth') ?? null]).toEqual([path, true, null])
       expect(answer.text).not.toMatch(/client_token|hvs\.|entity_id/)
-      // Neither does a wrapped answer contain any of it.
+      // Requesting a wrapped response does not return a token either.
       const wrapped = await vault.request('POST', `auth/${path}`, {
         token: '',
         body,
@@ -116,11 +116,11 @@ describe('logins', () => {
     expect(await accessors()).toEqual(before)
   })
 
-  it('S3: no spelling of root is a policy of anybody’s login', async () => {
+  it('S3: a login cannot get the root policy, however its name is spelled', async () => {
     for (const [index, name] of ['root', 'Root', ' root', 'ROOT ', '\troot'].entries()) {
       const user = await post(`auth/${users}/users/r${index}`, { password: 'right', token_policies: [name] })
       const login = await post(`auth/${users}/login/r${index}`, { password: 'right' }, '')
-      // Refused when it is written, or when it is used.
+      // The policy is rejected either when the user is created or at login.
       expect([name, user.status >= 400 || login.status >= 400]).toEqual([name, true])
       const role = await post(`auth/token/roles/${vault.unique(`r${index}`)}`, { allowed_policies: [name] })
       const weak = await tokenOf({
@@ -136,7 +136,7 @@ describe('logins', () => {
 })
 
 describe('templates', () => {
-  it('S6: a name that looks like a pattern, or like a path, opens nothing but itself', async ({ skip }) => {
+  it('S6: a name that looks like a pattern or a path grants access only to itself', async ({ skip }) => {
     skip(
       !vault.embedded,
       'Vault takes a slash in a name for a separator, and OpenBao 2.5.5 a name for a pattern (GHSA-59w7-v8rr-pr4p)',
@@ -180,7 +180,7 @@ describe('templates', () => {
           403,
         ])
     }
-    // The policy does work for the name that it is meant for.
+    // The policy still works for an ordinary name.
     await ok('POST', `auth/${roles}/role/named`, { token_policies: policy })
     await ok('POST', `auth/${roles}/role/named/role-id`, { role_id: 'victim' })
     const secret_id = String(field(await ok('POST', `auth/${roles}/role/named/secret-id`, {}), 'data', 'secret_id'))
@@ -192,7 +192,7 @@ describe('templates', () => {
 })
 
 describe('tokens', () => {
-  it('S17: nobody looks up, renews or ends another’s token, by its text, its accessor or its lease', async () => {
+  it('S17: a token cannot look up, renew or revoke another token by value, accessor or lease', async () => {
     const mine = await tokenOf({ policies: ['default'], ttl: '1h' })
     const other = await tokenOf({ policies: ['default'], ttl: '1h' })
     const leases = [`auth/token/create/${other.accessor}`, `auth/token/create/h${'0'.repeat(64)}`]
@@ -216,7 +216,7 @@ describe('tokens', () => {
       expect([path, answer.status]).toEqual([path, 403])
       expect(answer.text).not.toContain(other.accessor)
     }
-    // The policy `default` opens these paths to everybody, for leases whose id one knows.
+    // The `default` policy allows these paths for any caller who knows the lease ID.
     for (const lease_id of leases)
       for (const path of ['sys/leases/lookup', 'sys/leases/renew', 'sys/renew']) {
         const answer = await vault.request('PUT', path, { token: mine.token, body: { lease_id } })
@@ -225,7 +225,7 @@ describe('tokens', () => {
     expect((await vault.request('GET', 'auth/token/lookup-self', { token: other.token })).status).toBe(200)
   })
 
-  it('S27: neither a token’s beginning, nor one with more behind it, nor in another case, is anybody', async () => {
+  it('S27: a token is rejected if it is truncated, extended or in a different case', async () => {
     const { token, accessor } = await tokenOf({ policies: ['root'] })
     const [first = '', ...rest] = [...token].toReversed()
     const last = first === 'x' ? 'y' : 'x'
@@ -244,15 +244,15 @@ describe('tokens', () => {
       's.',
     ]
     const answers = await Promise.all(almost.map((text) => vault.request('GET', `${mount}/a`, { token: text })))
-    // HashiCorp Vault looks for a namespace in a token of another form, and answers 500.
+    // HashiCorp Vault looks for a namespace in a token with an unexpected format, and responds with 500.
     const denied = answers.filter(({ status }) => !(vault.server === 'vault' && status === 500))
     expect(denied.map(({ status }) => status)).toEqual(denied.map(() => 403))
-    // All of them get the same text.
+    // All denied requests get the same response body.
     expect(new Set(denied.map(({ text }) => text)).size).toBe(1)
     expect((await vault.request('GET', `${mount}/a`, { token })).status).toBe(200)
   })
 
-  it('S53: a policy that is deleted, or made again, counts from the next request on', async () => {
+  it('S53: deleting or recreating a policy takes effect on the next request', async () => {
     const policy = await policyOf('short', `path "${mount}/*" { capabilities = ["read"] }`)
     const { token } = await tokenOf({ policies: [policy] })
     const reads = async (): Promise<number> => (await vault.request('GET', `${mount}/a`, { token })).status
@@ -266,7 +266,7 @@ describe('tokens', () => {
     expect(await reads()).toBe(403)
   })
 
-  it('S37: of 50 requests at once with five uses at most five are served, refusals and writes among them', async () => {
+  it('S37: a five-use token gets at most 5 of 50 concurrent requests, counting denials and writes', async () => {
     const policy = await policyOf('few', `path "${mount}/*" { capabilities = ["read", "create", "update"] }`)
     const { token } = await tokenOf({ policies: [policy], num_uses: 5 })
     const answers = await Promise.all(
@@ -283,7 +283,7 @@ describe('tokens', () => {
     expect(keys.filter((key) => key.startsWith('few-')).length).toBeLessThanOrEqual(5)
   })
 
-  it('S40: nothing of a token is left to use once its revocation is answered', async () => {
+  it('S40: a token, its children and their cubbyholes are unusable once the revocation returns', async () => {
     const parent = await tokenOf({ policies: ['root'] })
     const child = String(
       field(await post('auth/token/create', { policies: ['root'] }, parent.token), 'auth', 'client_token'),
@@ -298,7 +298,7 @@ describe('tokens', () => {
     await post('cubbyhole/mine', { value: 'kept' }, child)
     const wrapped = await vault.request('GET', `${mount}/a`, { token: child, headers: { 'X-Vault-Wrap-TTL': '60' } })
     expect(wrapped.status).toBe(200)
-    // Requests that are under way are answered or refused; after the revocation none is served.
+    // In-flight requests may succeed or be denied. No request succeeds after the revocation.
     const during = Array.from({ length: 20 }, () => vault.request('GET', `${mount}/a`, { token: child }))
     await ok('POST', 'auth/token/revoke', { token: parent.token })
     for (const token of [parent.token, child, batch])

@@ -1,8 +1,8 @@
 /**
- * Kills a server with SIGKILL at random moments while everything that it stores is being written: every acknowledged
- * write must be there afterwards, whole, and the store must open. It is `npm run soak -- kill` with few kills;
- * PLENUM_KILLS sets how many (default 8; 1,000 before a release), PLENUM_SEED which moves. It runs the built package:
- * `npm run build` comes first.
+ * Kills a server with SIGKILL at random moments while every kind of data that it stores is being written. Afterwards
+ * the store must open and contain every acknowledged write in full. This is `npm run soak -- kill` with fewer kills.
+ * PLENUM_KILLS sets the number of kills (default 8; 1,000 before a release), and PLENUM_SEED seeds the random
+ * operations. The test uses the built package, so run `npm run build` first.
  */
 import { expect, it } from 'vitest'
 import { soak } from '../support/soak.helper.ts'
@@ -11,7 +11,7 @@ const KILLS = Number(process.env['PLENUM_KILLS'] ?? '8')
 const SEED = process.env['PLENUM_SEED']
 
 it(
-  `S40: loses no acknowledged write in ${KILLS} kills, and always opens again`,
+  `S40: loses no acknowledged write in ${KILLS} kills, and the store always reopens`,
   async () => {
     const { report, progress } = await soak(
       'kill',

@@ -1,10 +1,9 @@
 /**
- * An embedded server in a process of its own, to be killed: `node server-process.mjs FOLDER KEYFILE [OPTIONS]`. Prints its
- * address on a line, and serves until it dies.
- *
- * Initialises an empty store and unseals it; the key is in KEYFILE before the store is initialised, so that a kill at any
- * moment leaves no store without its key. OPTIONS is JSON: `{"sealed": true}` leaves it as it is; `{"clock": FILE}` adds the
- * milliseconds in FILE to the clock, read at the start and at SIGUSR2.
+ * Runs an embedded server in its own process, so that tests can kill it: `node server-process.mjs FOLDER KEYFILE
+ * [OPTIONS]`. Prints the address on one line and serves until it is killed. An empty store is initialised and unsealed.
+ * The key is written to KEYFILE before the store is initialised, so a kill never leaves a store without its key.
+ * OPTIONS is JSON: `{"sealed": true}` leaves the store as it is, and `{"clock": FILE}` advances the clock by the
+ * milliseconds in FILE, which is read at startup and on SIGUSR2.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -15,7 +14,7 @@ keepHeapModest()
 const [folder, keyFile, text = '{}'] = process.argv.slice(2)
 const options = JSON.parse(text)
 
-/** Writes the key file whole or not at all. */
+/** Writes the key file atomically. */
 function keep(content) {
   writeFileSync(`${keyFile}.new`, JSON.stringify(content), { mode: 0o600 })
   renameSync(`${keyFile}.new`, keyFile)

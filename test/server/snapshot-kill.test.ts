@@ -1,8 +1,7 @@
 /**
- * A server that is killed at any moment of a restore must have the old store or the new one, whole.
- *
- * PLENUM_SNAPSHOT_KILLS raises the number of rounds (default 8). It runs the built package: `npm run build` comes
- * first.
+ * A server that is killed at any point during a restore must be left with the complete old store or the complete new
+ * one. PLENUM_SNAPSHOT_KILLS sets the number of rounds (default 8). The test uses the built package, so run `npm run
+ * build` first.
  */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -32,7 +31,8 @@ interface Place {
 const asking = (token: string) => ({ headers: { 'X-Vault-Token': token } })
 
 /**
- * Makes a store and two snapshots of it. Every secret has the state 0 in the first and 1 in the second, which has more.
+ * Creates a store and two snapshots of it. Every secret has state 0 in the first snapshot and state 1 in the second,
+ * which also contains more secrets.
  */
 async function makePlace(): Promise<Place> {
   const folder = join(root, 'store')
@@ -72,8 +72,8 @@ async function makePlace(): Promise<Place> {
 }
 
 /**
- * Starts the restores, and kills the process `afterMs` after it has printed this many lines. Returns how many restores
- * were done, and what it wrote to standard error.
+ * Starts the restore process and kills it `afterMs` after it has printed `lines` lines. Returns the number of completed
+ * restores and the process's stderr.
  */
 function restoreAndKill({ folder, key, token, snapshots }: Place, lines: 1 | 2, afterMs: number) {
   const child = spawn(process.execPath, [restorer, folder, key.toString('hex'), token, ...snapshots], {
@@ -134,7 +134,7 @@ it(
       expect(existsSync(join(place.folder, 'replacement'))).toBe(false)
       restores += done
     }
-    // Otherwise nothing was ever restored, and nothing was tested.
+    // With too few completed restores, the test would prove nothing.
     expect(restores).toBeGreaterThanOrEqual(Math.floor(KILLS / 2))
   },
   Math.max(60_000, KILLS * 4000),

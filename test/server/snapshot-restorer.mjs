@@ -1,9 +1,7 @@
 /**
- * Restores two snapshots in turn, over HTTP, until it is killed. For snapshot-kill.test.ts.
- *
- *     node snapshot-restorer.mjs FOLDER KEY-IN-HEX TOKEN SNAPSHOT SNAPSHOT
- *
- * Prints `open` when it begins, and after each restore which one it was.
+ * Restores two snapshots alternately over HTTP until it is killed. Used by snapshot-kill.test.ts: `node
+ * snapshot-restorer.mjs FOLDER KEY-IN-HEX TOKEN SNAPSHOT SNAPSHOT`. Prints `open` when it starts, and after each
+ * restore prints which snapshot it restored.
  */
 import { readFileSync, writeSync } from 'node:fs'
 import { startServer } from '../../dist/server/index.js'

@@ -1,6 +1,6 @@
 /**
- * Snapshots of the embedded server: saved while writes go on, restored whole or not at all. On disk and in memory. Not
- * against another server: a restore replaces everything that is there.
+ * Tests snapshots of the embedded server, on disk and in memory: they can be saved during writes and are restored
+ * atomically. These tests never run against another server, because a restore replaces all of its data.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
@@ -68,7 +68,7 @@ const unseal = (server: TestServer, key: Buffer) =>
 const errorOf = ({ text }: { readonly text: string }): string => JSON.parse(text).errors.join()
 
 describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) => {
-  it('brings back what was there, seals the server, and is restored with the same unseal key', async () => {
+  it('restores the saved data and seals the server, which unseals with the same key', async () => {
     const server = await start(kind)
     await write(server, 'kept', 'old')
     const other = await call(server, 'POST', 'auth/token/create', { body: '{}' })
@@ -87,11 +87,11 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     expect((await unseal(server, server.unsealKey)).status).toBe(200)
     expect(await valueOf(server, 'kept')).toBe('old')
     expect(await valueOf(server, 'later')).toBeUndefined()
-    // Tokens that were revoked since then are valid again: the page on backups says so.
+    // Tokens revoked after the snapshot are valid again, as the backup docs say.
     expect((await call(server, 'GET', 'auth/token/lookup-self', { token })).status).toBe(200)
     await write(server, 'kept', 'newest')
     expect(await valueOf(server, 'kept')).toBe('newest')
-    // The same archive, again, and one of the restored store.
+    // Restore the same archive again, and then a snapshot of the restored store.
     const second = await save(server)
     expect((await restore(server, archive)).status).toBe(204)
     await unseal(server, server.unsealKey)
@@ -101,7 +101,7 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     expect(await valueOf(server, 'kept')).toBe('newest')
   })
 
-  it('has the state of one moment while writes go on', async () => {
+  it('captures a single point in time while writes continue', async () => {
     const server = await start(kind)
     for (let i = 0; i < 12; i += 1) await write(server, `bulk/${i}`, randomBytes(300_000).toString('base64'))
     let next = 0
@@ -123,13 +123,13 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     await unseal(server, server.unsealKey)
     const { text } = await call(server, 'GET', 'secret/metadata/seq?list=true')
     const found = (JSON.parse(text).data.keys as string[]).map(Number).sort((a, b) => a - b)
-    // Each was written after the one before it was acknowledged: the state of one moment has no gap.
+    // Each secret was written after the previous one was acknowledged, so a point-in-time snapshot has no gaps.
     expect(found).toEqual(Array.from({ length: found.length }, (_, i) => i))
     expect(found.length).toBeGreaterThanOrEqual(before)
     for (const n of found) expect(await valueOf(server, `seq/${n}`)).toBe(String(n))
   })
 
-  it('S46: altered, cut off, swapped or foreign is 400, and the store as it was', async () => {
+  it('S46: gets a 400 if altered, truncated, swapped or foreign, and leaves the store unchanged', async () => {
     const server = await start(kind)
     await write(server, 'kept', 'there')
     const archive = await save(server)
@@ -142,7 +142,7 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
       ['cut off', archive.subarray(0, archive.length - 20)],
       ['altered', Buffer.from(archive).fill(0, 200, 210)],
       ['without its last file', pack(files.slice(0, 3))],
-      // Only somebody who forges the file on purpose, without a key, would do these.
+      // The following cases can only come from deliberate forgery by an attacker who has no key.
       [
         'an entry altered, the sums right',
         forged(archive, 'state.bin', (content) => flipped(content, content.length - 5)),
@@ -165,7 +165,7 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     if (kind === 'disk') expect(readdirSync(server.folder)).not.toContain('replacement')
   })
 
-  it('of a store with other unseal keys needs force, and then those keys', async () => {
+  it('needs force if it has different unseal keys, and the server then needs those keys', async () => {
     const [server, other] = await Promise.all([start(kind), start(kind)])
     await write(other, 'kept', 'of the other')
     const archive = await save(other)
@@ -180,7 +180,7 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     expect((await call(server, 'GET', 'secret/data/kept')).status).toBe(403)
   })
 
-  it('from before a rekey needs force; from before a rotation it does not', async () => {
+  it('needs force if taken before a rekey, but not if taken before a key rotation', async () => {
     const server = await start(kind)
     await write(server, 'kept', 'first')
     const archive = await save(server)
@@ -211,7 +211,7 @@ function flipped(content: Buffer, at: number): Buffer {
   return altered
 }
 
-describe('who may save and restore', () => {
+describe('saving and restoring a snapshot', () => {
   it('needs a token with sudo, which is checked before the body is read', async () => {
     const server = await start('disk')
     const archive = await save(server)
@@ -237,7 +237,7 @@ describe('who may save and restore', () => {
     expect((await restore(server, archive)).status).toBe(503)
   })
 
-  it('can be done with the last use of a token, and so can sealing', async () => {
+  it('works with the last use of a token, as does sealing', async () => {
     const server = await start('disk')
     const archive = await save(server)
     for (const [path, body] of [['sys/seal'], [SNAPSHOT, archive]] as const) {
@@ -250,7 +250,7 @@ describe('who may save and restore', () => {
     }
   })
 
-  it('is in the audit log, without any content of the archive', async () => {
+  it('is recorded in the audit log, without any archive content', async () => {
     const folder = join(root, 'audit')
     mkdirSync(folder)
     const file = join(folder, 'audit.log')
@@ -279,8 +279,8 @@ describe('who may save and restore', () => {
   })
 })
 
-describe('on the wire', () => {
-  it('is what clients of Vault expect: gzip, not cached, and never wrapped', async () => {
+describe('the snapshot endpoint', () => {
+  it('responds as Vault clients expect: gzip, not cached and never wrapped', async () => {
     const server = await start('memory')
     const { headers } = await call(server, 'GET', SNAPSHOT)
     expect(headers.get('content-type')).toBe('application/gzip')
@@ -291,7 +291,7 @@ describe('on the wire', () => {
     expect(JSON.parse(listed.text).data.config.servers).toMatchObject([{ leader: true, voter: true }])
   })
 
-  it('holds no value in clear and no key', async () => {
+  it('returns an archive with no plaintext value and no key', async () => {
     const server = await start('disk')
     await write(server, 'name-in-the-tree', 'canary-value-91723')
     const plain = gunzipSync(await save(server))
@@ -305,14 +305,14 @@ describe('on the wire', () => {
     }
   })
 
-  it('S14: takes archives larger than any other body, into files of its own that others cannot read', async () => {
+  it('S14: accepts archives over the normal body limit, and writes them to private files', async () => {
     const server = await start('disk')
     const bulk = randomBytes(750_000).toString('base64')
     await Promise.all(Array.from({ length: 36 }, (_, i) => write(server, `bulk/${i}`, bulk)))
     const archive = await save(server)
     expect(archive.length).toBeGreaterThan(33 * 1024 * 1024)
     await write(server, 'later', 'x')
-    // It arrives in two parts, so that the copy can be looked at in between.
+    // Upload the archive in two parts, so that the temporary copy can be checked in between.
     const parts = [archive.subarray(0, 20_000_000), archive.subarray(20_000_000)] as const
     const status = await new Promise<number>((resolve, reject) => {
       const headers = { 'X-Vault-Token': server.rootToken.reveal() }
@@ -341,7 +341,7 @@ describe('on the wire', () => {
     expect((await valueOf(server, 'bulk/35')) === bulk).toBe(true)
   }, 60_000)
 
-  it('after a bad archive the connection still works, and only one restore runs at a time', async () => {
+  it('keeps the connection usable after a bad archive, and runs only one restore at a time', async () => {
     const server = await start('disk')
     const archive = await save(server)
     const bad = Buffer.concat([Buffer.from('no archive'), randomBytes(20_000_000)])
@@ -357,7 +357,7 @@ describe('on the wire', () => {
     await until(isRestoring)
     const second = await restore(server, archive)
     expect([second.status, errorOf(second)]).toEqual([400, expect.stringContaining('another snapshot')])
-    // A client that goes away in the middle does not block the next restore.
+    // A client that disconnects mid-upload does not block the next restore.
     slow.destroy()
     await cut
     await until(() => !isRestoring())
@@ -367,7 +367,7 @@ describe('on the wire', () => {
     expect(third.status).toBe(204)
   })
 
-  it('is refused to a client in the same process, which does not use HTTP', async () => {
+  it('is unavailable to an in-process client, which does not use HTTP', async () => {
     const { startServer } = await import('../../src/server/index.ts')
     let made: { rootToken: string } | undefined
     const server = await startServer({

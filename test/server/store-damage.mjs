@@ -1,10 +1,8 @@
 /**
- * Damages copies of a store, opens each as a server does and reads all that was in it. For store-damage.test.ts.
- *
- *     node store-damage.mjs FOLDER SEED COUNT [FROM]
- *
- * Prints one line a case: `<number> <damage> begins`, then `<number> refused|served <details as JSON>`. A line that begins and
- * has no end is a case that ended the process. FOLDER is for its own use.
+ * Damages copies of a store, opens each copy as a server would and reads everything in it. Used by
+ * store-damage.test.ts: `node store-damage.mjs FOLDER SEED COUNT [FROM]`. FOLDER is a scratch folder. For each case it
+ * prints `<number> <damage> begins`, then `<number> refused|served <details as JSON>`. A case without a result line
+ * crashed the process.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -31,7 +29,7 @@ const ask = (server, token, method, path, body) =>
     body: body === undefined ? undefined : JSON.stringify(body),
   })
 
-/** A store with some of everything, and an older copy of it. */
+/** Creates a store with every kind of data, and an older copy of it. */
 async function makeStore(name) {
   const store = join(folder, name)
   const server = await open(store)
@@ -103,7 +101,7 @@ const DAMAGES = {
     kept.copy(data, two)
     return data
   },
-  // The two header pages are left out: with an older header the store is an older one, and whole.
+  // The two header pages are skipped, because an older header gives an older but intact store.
   'an older page': ({ data, old }, random) => {
     const at = (2 + random.below(Math.min(data.length, old.length) / PAGE - 2)) * PAGE
     old.copy(data, at, at, at + PAGE)
@@ -134,7 +132,7 @@ async function look(errors) {
       else if (answer.includes(text)) counts.right += 1
       else counts.wrong.push(path)
     }
-    // Pages that are free are used again, which is where damage in their list would show.
+    // Writes reuse free pages, so they reveal any damage to the free list.
     for (let n = 0; n < 30 && counts.refused === 0; n += 1) {
       const { status } = await ask(server, whole.token, 'POST', `one/after/${n}`, { text: 'after'.repeat(1000) })
       if (status !== 204) counts.refused += 1

@@ -1,10 +1,9 @@
 /**
- * S46: the file of a store is damaged at random: bits, pages, a missing end, pages of its own past or of another store.
- * The server must refuse the store and say what to do, or serve what is right and answer the rest with errors. It must
- * never serve other data, never say "absent", and never crash. PLENUM_DAMAGES sets how many cases there are (default
- * 80), PLENUM_SEED which.
- *
- * It runs the built package: `npm run build` comes first.
+ * S46: damages a store's file at random with flipped bits, damaged pages, truncation, or pages from an older copy or
+ * another store. The server must either refuse to open the store and say what to do, or serve the intact data and
+ * return errors for the rest. It must never serve wrong data, report existing data as missing, or crash. PLENUM_DAMAGES
+ * sets the number of cases (default 80), and PLENUM_SEED selects them. The test uses the built package, so run `npm run
+ * build` first.
  */
 import { spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,8 +18,8 @@ const root = mkdtempSync(join(tmpdir(), 'plenum-damage-'))
 afterAll(() => rmSync(root, { recursive: true, force: true }))
 
 /**
- * What LMDB itself prints when it reads a damaged tree: a page beyond the end, pages that form a loop, or a page of the
- * wrong kind. The case must still end as all others do.
+ * Messages that LMDB prints when it reads a damaged tree: a page past the end of the file, a loop of pages, or a page
+ * of the wrong type. A case that prints one must still finish normally.
  */
 const LMDB_MESSAGES =
   /^(?:page \d+ not found error|excess cursor stack error|internal error, index points to a \w+ page!\?)\n/gm
@@ -33,7 +32,7 @@ interface Served {
   readonly errors: readonly string[]
 }
 
-it(`S46: ${COUNT} damaged files are refused, or serve what is right`, { timeout: 60_000 + COUNT * 2000 }, () => {
+it(`S46: ${COUNT} damaged files are rejected or serve only correct data`, { timeout: 60_000 + COUNT * 2000 }, () => {
   const script = join(import.meta.dirname, 'store-damage.mjs')
   const { stdout, stderr, status, signal } = spawnSync(
     process.execPath,
@@ -42,7 +41,7 @@ it(`S46: ${COUNT} damaged files are refused, or serve what is right`, { timeout:
   )
   const lines = stdout.trim().split('\n')
   const unexpected = stderr.replaceAll(LMDB_MESSAGES, '')
-  // The last line says which case ended the process.
+  // If the process crashed, the last line shows which case caused it.
   expect({ status, signal, last: lines.at(-1), seed: SEED, stderr: unexpected }).toMatchObject({
     status: 0,
     signal: null,
@@ -61,7 +60,7 @@ it(`S46: ${COUNT} damaged files are refused, or serve what is right`, { timeout:
   expect(refusals.length).toBeLessThan(COUNT)
 })
 
-describe('S46: a store with files that are not its own', () => {
+describe('S46: a store with foreign files', () => {
   const KEY = 'key'
   async function makeStore(name: string): Promise<{ folder: string; [KEY]: Buffer }> {
     const folder = join(root, name)
@@ -80,7 +79,7 @@ describe('S46: a store with files that are not its own', () => {
     }
   }
 
-  it('the data of another store is not unsealed with the key of this one', async () => {
+  it('cannot unseal the data of another store with its own key', async () => {
     const one = await makeStore('one')
     const other = await makeStore('other')
     cpSync(join(other.folder, 'data.mdb'), join(one.folder, 'data.mdb'))
@@ -88,7 +87,7 @@ describe('S46: a store with files that are not its own', () => {
     expect(await open(one.folder, other[KEY])).toBe('open')
   })
 
-  it('an entry of the barrier from another store does not authenticate', async () => {
+  it('fails to authenticate a barrier entry from another store', async () => {
     const one = await makeStore('mixed')
     const other = await makeStore('mixed-in')
     const { open: openLmdb } = await import('lmdb')
@@ -110,7 +109,7 @@ describe('S46: a store with files that are not its own', () => {
     )
   })
 
-  it('opens without its lock files, which hold nothing, and corrects modes that were too open', async () => {
+  it('opens without its lock files, which contain no data, and fixes overly permissive modes', async () => {
     const { folder, key } = await makeStore('locks')
     for (const name of readdirSync(folder)) if (name.includes('lock')) rmSync(join(folder, name))
     for (const name of readdirSync(folder)) chmodSync(join(folder, name), 0o666)
@@ -119,7 +118,7 @@ describe('S46: a store with files that are not its own', () => {
     expect(await open(folder, key)).toBe('open')
   })
 
-  it('of a newer version is left as it is', async () => {
+  it('is left unchanged if it has a newer format version', async () => {
     const { folder, key } = await makeStore('newer')
     writeFileSync(join(folder, 'store.json'), '{"format":"plenum-store","version":99,"data":"present"}')
     const before = readFileSync(join(folder, 'data.mdb'))

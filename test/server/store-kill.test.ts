@@ -1,7 +1,6 @@
 /**
- * A store whose process is killed at any moment opens again, with every acknowledged batch in it and no half ones.
- *
- * PLENUM_KILLS raises the number of rounds (default 60). It runs the built package: `npm run build` comes first.
+ * A store must reopen after its process is killed at any moment, with every acknowledged batch and no partial batches.
+ * PLENUM_KILLS sets the number of rounds (default 60). The test uses the built package, so run `npm run build` first.
  */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
@@ -12,7 +11,7 @@ import { openLmdbStorage, type Storage } from '../../src/server/storage/index.ts
 
 const KILLS = Number(process.env['PLENUM_KILLS'] ?? '60')
 const LANES = 3
-/** Rounds in one folder; the first round of a folder is often killed while the store is being made. */
+/** The number of rounds per folder. A folder's first round is often killed while the store is being created. */
 const ROUNDS_A_FOLDER = 5
 const writer = join(import.meta.dirname, 'store-writer.mjs')
 const built = join(import.meta.dirname, '../../dist/server/storage/index.js')
@@ -29,8 +28,8 @@ interface Killed {
 }
 
 /**
- * Starts a writer and kills it after a random time: in every third round counted from its start, else from the moment
- * when the store is open.
+ * Starts a writer and kills it after a random delay. The delay counts from process start in every third round, and
+ * otherwise from when the store is open.
  */
 function writeAndKill(folder: string, first: number, round: number): Promise<Killed> {
   const child = spawn(process.execPath, [writer, folder, String(first)], { stdio: ['ignore', 'pipe', 'pipe'] })
@@ -64,7 +63,7 @@ const textAt = (storage: Storage, key: string): string | undefined => {
   return bytes === undefined ? undefined : Buffer.from(bytes).toString()
 }
 
-/** Whether the store has this batch. Throws when it has only a part of it, or has altered it. */
+/** Returns whether the store contains batch `n`. Throws if the batch is incomplete or altered. */
 function isThere(storage: Storage, n: number): boolean {
   const x = textAt(storage, `batch/${n}/x`)
   const y = textAt(storage, `batch/${n}/y`)
@@ -74,7 +73,9 @@ function isThere(storage: Storage, n: number): boolean {
   return true
 }
 
-/** Whether a later batch may have deleted this one. `newest`: the last batch of which anything was found. */
+/**
+ * Returns whether a later batch may have deleted batch `n`. `newest` is the latest batch with any entry in the store.
+ */
 function mayBeDeleted(n: number, newest: number): boolean {
   const by = n + 40
   return by % 3 === 0 && by <= newest
@@ -98,7 +99,8 @@ async function lane(rounds: number, name: string): Promise<number> {
     const lost = killed.acknowledged.filter((n) => !isThere(storage, n) && !mayBeDeleted(n, newest))
     expect(lost).toEqual([])
     const written = storage.list('last/').map((name) => Number(textAt(storage, `last/${name}`)))
-    // Each writer overwrites its entry in the batch that it names, so that batch is there too.
+    // Each writer updates its `last` entry in the same batch that the entry refers to, so that batch must be present
+    // too.
     expect(written.filter((n) => !isThere(storage, n) && !mayBeDeleted(n, newest))).toEqual([])
     if (killed.acknowledged.length > 0 && written.length === 0) throw new Error('acknowledged batches left no trace')
     await storage.close()
@@ -114,7 +116,7 @@ it(
     const lanes = await Promise.all(
       Array.from({ length: LANES }, (_, i) => lane(Math.ceil(KILLS / LANES), `lane-${i}`)),
     )
-    // Else the kills came before anything was written, and nothing was tested.
+    // If the kills came before anything was written, the test would prove nothing.
     expect(lanes.reduce((sum, acknowledged) => sum + acknowledged, 0)).toBeGreaterThan(KILLS)
   },
   Math.max(60_000, KILLS * 2000),

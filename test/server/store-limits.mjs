@@ -1,8 +1,7 @@
 /**
- * What a store does under limits that a process sets for itself. For store-limits.test.ts; prints JSON.
- *
- *     node store-limits.mjs modes FOLDER     with umask 0: which files come to be, and their modes
- *     node store-limits.mjs full FOLDER      writes until the system refuses, then looks at what is there
+ * Runs a store under per-process limits and prints the result as JSON. Used by store-limits.test.ts. `node
+ * store-limits.mjs modes FOLDER` reports the files created under umask 0, and their modes. `node store-limits.mjs full
+ * FOLDER` writes until the OS refuses, then checks what was stored.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -30,7 +29,7 @@ async function full() {
   const outcomes = await Promise.all(
     Array.from({ length: 60 }, async (_, n) => {
       const writes = ['x', 'y', 'z'].map((name) => ({ kind: 'put', key: `batch/${n}/${name}`, value }))
-      // One after another in part, so that some share a transaction and some do not.
+      // Stagger the commits, so that some share a transaction and some do not.
       await new Promise((resolve) => setTimeout(resolve, (n % 10) * 15))
       return storage.commit(writes).then(
         () => 'written',

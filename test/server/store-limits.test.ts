@@ -1,6 +1,6 @@
 /**
- * The store in a process with an open umask, and in one whose files may not grow beyond a limit. Both are settings of a
- * whole process, so each test starts one. It runs the built package: `npm run build` comes first.
+ * Tests the store under a permissive umask and under a file size limit. Both settings apply to a whole process, so each
+ * test starts its own. The tests use the built package, so run `npm run build` first.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -21,7 +21,7 @@ function run(command: string, folder: string): unknown {
   return JSON.parse(stdout)
 }
 
-it('S14: makes its folders 0700 and its files 0600 under an open umask', () => {
+it('S14: creates folders with mode 0700 and files with mode 0600 under a permissive umask', () => {
   expect(run('exec "$1" "$2" modes "$3"', join(root, 'new', 'store'))).toEqual({
     folder: '700',
     parent: '700',
@@ -29,8 +29,8 @@ it('S14: makes its folders 0700 and its files 0600 under an open umask', () => {
   })
 })
 
-it('refuses what does not fit, whole, and goes on with what does', () => {
-  // A file may grow to 600 KiB here; the system then cuts off writes as it does on a full disk.
+it('rejects a whole batch that does not fit, and still accepts batches that do', () => {
+  // Limit files to 600 KiB. Beyond that, the OS cuts off writes as it does on a full disk.
   const { entries, after } = run('ulimit -f 1200; exec "$1" "$2" full "$3"', join(root, 'full')) as {
     entries: readonly { outcome: string; entries: number }[]
     after: string

@@ -1,9 +1,7 @@
 /**
- * Writes batches into a store until it is killed, and says on stdout which ones were acknowledged. For store-kill.test.ts.
- *
- *     node store-writer.mjs FOLDER FIRST
- *
- * Batch n: two entries that hold n, and the entry `last` of its writer; every third batch deletes an older one.
+ * Writes batches to a store until it is killed, and prints the number of each acknowledged batch to stdout. Used by
+ * store-kill.test.ts: `node store-writer.mjs FOLDER FIRST`. Batch n writes two entries that contain n, and its writer's
+ * `last` entry. Every third batch also deletes an older batch.
  */
 import { writeSync } from 'node:fs'
 import { openLmdbStorage } from '../../dist/server/storage/index.js'

@@ -1,10 +1,10 @@
-/** Policies, capabilities and what a user interface asks, over the wire, on the embedded server, OpenBao or Vault alike. */
+/** Tests policies, capabilities and the UI endpoints over HTTP, against the embedded server, OpenBao or Vault. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 let vault: Target
 let mount: string
-/** May read and list below `<mount>/data/open`, and is denied `<mount>/data/open/shut`. */
+/** A token that can read and list under `<mount>/data/open`, but is denied `<mount>/data/open/shut`. */
 let token: string
 let accessor: string
 let policy: string
@@ -36,9 +36,9 @@ const get = (path: string, as?: string): Promise<RawAnswer> =>
   vault.request('GET', path, as === undefined ? {} : { token: as })
 
 describe('policies', () => {
-  it('are listed by both names, by GET and by LIST, the older one also at the top level', async () => {
+  it('are listed at both paths by GET and LIST, and the legacy path repeats them at the top level', async () => {
     const lists = ['sys/policies/acl?list=true', 'sys/policy', 'sys/policy?list=true']
-    // OpenBao 2.5.5 answers a GET of it with 405.
+    // OpenBao 2.5.5 responds to a plain GET of `sys/policies/acl` with 405.
     for (const path of vault.embedded ? ['sys/policies/acl', ...lists] : lists) {
       const keys = field(await get(path), 'data', 'keys') as string[]
       expect([path, keys]).toEqual([path, expect.arrayContaining(['default', 'root', policy])])
@@ -53,7 +53,7 @@ describe('policies', () => {
     expect((await get('sys/policies/acl?list=true')).json['keys']).toBeUndefined()
   })
 
-  it('are written, read and deleted by the older name', async () => {
+  it('are written, read and deleted at the legacy path', async () => {
     const name = vault.unique('older')
     const text = 'path "x" { capabilities = ["read"] }'
     expect((await vault.request('PUT', `sys/policy/${name}`, { body: { policy: text } })).status).toBe(204)
@@ -66,12 +66,12 @@ describe('policies', () => {
     expect((await get(`sys/policy/${name}`)).status).toBe(404)
   })
 
-  it('have names in lower case, and the built-in ones stay', async () => {
+  it('have lowercase names, and the built-in ones are protected', async () => {
     const name = vault.unique('Upper')
     const made = await vault.request('PUT', `sys/policies/acl/${name}`, {
       body: { policy: 'path "x" { capabilities = ["read"] }' },
     })
-    // OpenBao 2.7 converts without a word.
+    // OpenBao 2.7 converts the name without a warning.
     if (vault.embedded)
       expect([made.status, String(field(made, 'warnings'))]).toEqual([200, expect.stringContaining('converted to')])
     expect(field(await get(`sys/policies/acl/${name}`), 'data', 'name')).toBe(name.toLowerCase())
@@ -88,7 +88,7 @@ describe('policies', () => {
 })
 
 describe('capabilities', () => {
-  it('of several paths, sorted, also at the top level', async () => {
+  it('of several paths are returned sorted, and repeated at the top level', async () => {
     const paths = [`${mount}/data/open/x`, `${mount}/data/open/shut`, `${mount}/data/both`, `${mount}/none`]
     const wanted = {
       [`${mount}/data/open/x`]: ['list', 'read'],
@@ -107,14 +107,14 @@ describe('capabilities', () => {
     }
   })
 
-  it('of one path also by the name capabilities', async () => {
+  it('of a single path are also returned in the field capabilities', async () => {
     const answer = await post('sys/capabilities-self', { path: `${mount}/data/open/x` }, token)
     expect(field(answer, 'data', 'capabilities')).toEqual(['list', 'read'])
     expect(field(answer, 'capabilities')).toEqual(['list', 'read'])
     expect(field(await post('sys/capabilities-self', { paths: 'any/thing' }), 'data', 'any/thing')).toEqual(['root'])
   })
 
-  it('S43: of a token that does not exist are refused, and asking needs a policy', async () => {
+  it('S43: cannot be looked up for an unknown token, or without a policy that allows it', async () => {
     const unknown = await post('sys/capabilities', { paths: ['x'], token: 'hvs.AAAAAAAAAAAAAAAAAAAAAAAA' })
     expect(unknown.status).toBe(400)
     expect((await post('sys/capabilities-accessor', { paths: ['x'], accessor: 'none' })).status).toBe(400)
@@ -129,7 +129,7 @@ describe('capabilities', () => {
 })
 
 describe('sys/internal/ui', () => {
-  it('S42: shows nobody but those who may the mounts that are not open to all', async () => {
+  it('S42: shows non-public mounts only to callers with access to them', async () => {
     const open = vault.unique('open')
     await post(`sys/mounts/${open}`, { type: 'kv', config: { listing_visibility: 'unauth' }, options: { version: 2 } })
     const nobody = field(await get('sys/internal/ui/mounts', ''), 'data', 'secret') as Record<string, unknown>
@@ -142,7 +142,7 @@ describe('sys/internal/ui', () => {
     await vault.request('DELETE', `sys/mounts/${open}`)
   })
 
-  it('S42: answers "no such mount" and "not yours" alike', async () => {
+  it('S42: responds the same way for a missing mount and a forbidden one', async () => {
     const texts = await Promise.all(
       [`sys/internal/ui/mounts/${mount}/data/x`, `sys/internal/ui/mounts/${vault.unique('none')}/data/x`].map(
         async (path) => {
@@ -161,7 +161,7 @@ describe('sys/internal/ui', () => {
     })
   })
 
-  it('shows the sum of what all policies allow', async () => {
+  it('shows the combined permissions of all policies', async () => {
     const answer = await get('sys/internal/ui/resultant-acl', token)
     expect(field(answer, 'data', 'root')).toBe(false)
     expect(field(answer, 'data', 'exact_paths', `${mount}/data/open/shut`)).toEqual({ capabilities: ['deny'] })
@@ -171,8 +171,8 @@ describe('sys/internal/ui', () => {
     expect((await get('sys/internal/ui/resultant-acl', '')).status).toBe(403)
   })
 
-  it('names no namespace but the root', async () => {
-    // OpenBao has namespaces, and answers 404 when there are none.
+  it('lists no namespace other than the root', async () => {
+    // OpenBao supports namespaces, and responds with 404 when there are none.
     if (vault.embedded) expect(field(await get('sys/internal/ui/namespaces'), 'data', 'keys')).toEqual([''])
     expect((await get('sys/internal/ui/namespaces', '')).status).toBeGreaterThanOrEqual(400)
   })

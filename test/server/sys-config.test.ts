@@ -1,4 +1,4 @@
-/** CORS and the headers of the audit log over the wire, on the embedded server, OpenBao or Vault alike. */
+/** Tests CORS and audited request headers over HTTP, against the embedded server, OpenBao or Vault. */
 import { readFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ const ORIGIN = 'https://ui.example.com'
 describe('sys/config/cors', () => {
   afterAll(() => vault.request('DELETE', 'sys/config/cors'))
 
-  it('S49: is off at first', async () => {
+  it('S49: is disabled by default', async () => {
     const answer = await vault.request('GET', 'sys/config/cors')
     expect(field(answer, 'data', 'enabled')).toBe(false)
     expect(field(answer, 'enabled')).toBe(false)
@@ -27,7 +27,7 @@ describe('sys/config/cors', () => {
     expect(vault.embedded ? [405] : [400, 405]).toContain(preflight.status)
   })
 
-  it('lets the pages that it names ask, and no others', async () => {
+  it('allows requests only from the configured origins', async () => {
     const body = { allowed_origins: `${ORIGIN},http://localhost:3000`, allowed_headers: ['X-Mine'] }
     expect((await vault.request('POST', 'sys/config/cors', { body })).status).toBe(204)
     const config = field(await vault.request('GET', 'sys/config/cors'), 'data')
@@ -53,7 +53,7 @@ describe('sys/config/cors', () => {
       token: '',
       headers: { Origin: ORIGIN, 'Access-Control-Request-Method': 'LIST' },
     })
-    // OpenBao 2.5.5 answers 200 without a body.
+    // OpenBao 2.5.5 responds with 200 and no body.
     expect(vault.embedded ? [204] : [200, 204]).toContain(preflight.status)
     expect(preflight.headers.get('Access-Control-Allow-Methods')).toContain('LIST')
     expect(preflight.headers.get('Access-Control-Allow-Headers')).toContain('X-Mine')
@@ -66,7 +66,7 @@ describe('sys/config/cors', () => {
     expect(field(await vault.request('GET', 'sys/config/cors'), 'data', 'enabled')).toBe(false)
   })
 
-  it('refuses an empty list of origins, and one that has all beside some', async () => {
+  it('rejects an empty origin list, and a list that mixes * with other origins', async () => {
     for (const origins of ['', ['*', ORIGIN]]) {
       const refused = await vault.request('POST', 'sys/config/cors', { body: { allowed_origins: origins } })
       expect(refused.status).toBeGreaterThanOrEqual(400)
@@ -75,7 +75,7 @@ describe('sys/config/cors', () => {
 })
 
 describe('sys/config/auditing/request-headers', () => {
-  it('keeps headers by their names in lower case', async () => {
+  it('stores header names in lowercase', async () => {
     const name = vault.unique('X-Of-A-Test')
     const path = `sys/config/auditing/request-headers/${name}`
     expect((await vault.request('PUT', path, { body: { hmac: true } })).status).toBe(204)
@@ -107,7 +107,7 @@ describe('the audit log', () => {
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it('S36: has the headers asked for on every request, logins and refusals too, and never a token', async () => {
+  it('S36: records configured headers for all requests, even logins and denials, but never a token', async () => {
     await using server = await startTestServer({ auditFolder: folder })
     const root = server.rootToken.reveal()
     const send = (method: string, path: string, body?: unknown, token = root): Promise<Response> =>
@@ -144,7 +144,7 @@ describe('the audit log', () => {
     expect(text).not.toContain(root)
   })
 
-  it('has in clear the keys that the mount allows, and nothing below or beside them', async () => {
+  it('records only the keys that the mount allows in plaintext, not nested or sibling keys', async () => {
     await using server = await startTestServer({ auditFolder: folder })
     const send = (method: string, path: string, body: unknown): Promise<Response> =>
       fetch(`${server.address}/v1/${path}`, {

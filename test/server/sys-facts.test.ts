@@ -1,4 +1,4 @@
-/** What the server reports about itself, over the wire: metrics, versions, plugins, counters and similar endpoints. */
+/** Tests what the server reports about itself over HTTP: metrics, versions, plugins, counters and similar endpoints. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,9 +7,9 @@ import { embeddedOnly, openTarget, type RawAnswer, type Target } from '../suppor
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-facts-'))
 let vault: Target
-/** A token with the policy `default` alone. */
+/** A token with only the `default` policy. */
 let poor: string
-/** A token that may read what is below `sys/`, without sudo. */
+/** A token that can read everything under `sys/`, without sudo. */
 let reader: string
 let policy: string
 beforeAll(async () => {
@@ -38,11 +38,11 @@ const dataOf = (answer: RawAnswer): Record<string, unknown> =>
 const embedded = process.env['PLENUM_TEST_VAULT_ADDR'] === undefined
 
 describe('access', () => {
-  it('all but the state of replication need a token and a policy', async () => {
+  it('every endpoint except replication status needs a token and a policy', async () => {
     const paths = ['version-history?list=true', 'host-info', 'plugins/catalog']
     // HashiCorp Vault 2 does not count tokens.
     if (vault.server !== 'vault') paths.push('internal/counters/tokens')
-    // OpenBao's -dev opens sys/metrics to everybody.
+    // OpenBao in -dev mode serves sys/metrics without a token.
     if (embedded) paths.push('metrics')
     for (const path of [...paths, 'config/state/sanitized', 'config/ui/headers?list=true'])
       for (const token of ['', poor]) {
@@ -52,21 +52,21 @@ describe('access', () => {
     for (const path of paths) expect([path, (await get(`sys/${path}`, reader)).status]).toEqual([path, 200])
   })
 
-  it('what shows data of others, or would change something, needs sudo', async () => {
+  it('endpoints that show data of other callers or can make changes need sudo', async () => {
     const alike = ['config/ui/headers/x', 'plugins/catalog/auth/approle']
-    // OpenBao 2.5.5 asks for no sudo here.
+    // OpenBao 2.5.5 does not require sudo for the last two paths.
     for (const path of [...alike, ...(embedded ? ['config/state/sanitized', 'in-flight-req'] : [])])
       expect([path, (await get(`sys/${path}`, reader)).status]).toEqual([path, 403])
   })
 })
 
 describe('sys', () => {
-  it('version-history has the version that runs', async () => {
+  it('version-history lists the running version', async () => {
     const { version } = (await get('sys/seal-status')).json as unknown as { version: string }
     const { keys, key_info: info } = dataOf(await get('sys/version-history?list=true'))
     if (embedded) expect(keys).toEqual([version])
     expect(Object.values(info as object)[0]).toMatchObject({
-      // OpenBao 2.7 leaves it out.
+      // OpenBao 2.7 omits `build_date`.
       ...(embedded ? { build_date: expect.any(String) } : {}),
       previous_version: null,
       timestamp_installed: expect.stringMatching(/^20\d\d-/),
@@ -92,11 +92,11 @@ describe('sys', () => {
     expect((await get('sys/plugins/catalog/auth/none')).status).toBe(404)
     const body = { sha256: '00', command: 'x' }
     const { status } = await vault.request('PUT', 'sys/plugins/catalog/auth/mine', { body })
-    // OpenBao 2.5.5 says 500: it has no folder for plugins.
+    // OpenBao 2.5.5 returns 500 because it has no plugin folder.
     expect(embedded ? [400] : [400, 500]).toContain(status)
   })
 
-  it('in-flight-req shows the request that asks', async () => {
+  it('in-flight-req shows the current request', async () => {
     const [found] = Object.values((await get('sys/in-flight-req')).json)
     expect(found).toMatchObject({ request_path: '/v1/sys/in-flight-req', request_method: 'GET' })
   })
@@ -119,7 +119,7 @@ describe('sys', () => {
   })
 
   embeddedOnly(() => {
-    it('headers for a user interface are not kept', async () => {
+    it('UI headers are not stored', async () => {
       expect((await vault.request('PUT', 'sys/config/ui/headers/X-A', { body: { values: 'b' } })).status).toBe(400)
       expect((await get('sys/config/ui/headers/X-A')).status).toBe(404)
       expect((await vault.request('DELETE', 'sys/config/ui/headers/X-A')).status).toBe(204)
@@ -130,7 +130,7 @@ describe('sys', () => {
 
 embeddedOnly(() => {
   describe('sys/metrics', () => {
-    it('counts requests, logins, tokens and audit entries, in both forms', async () => {
+    it('counts requests, logins, tokens and audit entries, in both formats', async () => {
       const device = vault.unique('metered')
       const options = { file_path: join(folder, 'metered.log') }
       await vault.request('PUT', `sys/audit/${device}`, { body: { type: 'file', options } })
@@ -154,7 +154,7 @@ embeddedOnly(() => {
       expect(readFileSync(options.file_path, 'utf8')).toContain('sys/metrics')
     })
 
-    it('is in the text format of Prometheus when that is asked for', async () => {
+    it('uses the Prometheus text format on request', async () => {
       const { headers, text } = await get('sys/metrics?format=prometheus')
       expect(headers.get('content-type')).toBe('text/plain; version=0.0.4')
       for (const line of text.trimEnd().split('\n'))
@@ -183,7 +183,7 @@ embeddedOnly(() => {
         await vault.request('POST', `auth/${logins}/login`, { body: { role_id: 'none', secret_id: 'none' } })
       const after = await times()
       const grown = (name: string): number => (after.get(name) ?? Number.NaN) - (before.get(name) ?? Number.NaN)
-      // This request itself is counted once it is answered.
+      // The metrics request itself is counted once its response is sent.
       expect(grown('vault_core_handle_request_count')).toBeGreaterThanOrEqual(21)
       expect(grown('vault_core_handle_login_request_count')).toBeGreaterThanOrEqual(3)
       for (const name of [

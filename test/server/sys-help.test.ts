@@ -1,11 +1,11 @@
-/** Help and the OpenAPI document over the wire, on the embedded server, OpenBao or Vault alike. */
+/** Tests path help and the OpenAPI document over HTTP, against the embedded server, OpenBao or Vault. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 let vault: Target
 let mount: string
 let approle: string
-/** A token with the policy `default` alone. */
+/** A token with only the `default` policy. */
 let token: string
 beforeAll(async () => {
   vault = await openTarget()
@@ -26,7 +26,7 @@ const get = (path: string, as?: string): Promise<RawAnswer> =>
   vault.request('GET', path, as === undefined ? {} : { token: as })
 
 describe('help', () => {
-  it('describes what is at a path, without the envelope, whatever the policy', async () => {
+  it('describes a path without the response envelope, regardless of policy', async () => {
     for (const path of ['sys/mounts/x/tune', `${mount}/config`, `auth/${approle}/role/x`, 'auth/token/lookup-self']) {
       const answer = await get(`${path}?help=1`, token)
       expect([path, answer.status]).toEqual([path, 200])
@@ -39,7 +39,7 @@ describe('help', () => {
   })
 
   embeddedOnly(() => {
-    it('says what the path is for, what it takes and what can be done', async () => {
+    it('shows the purpose, parameters and operations of a path', async () => {
       const answer = await get('sys/policies/acl/x?help=1', token)
       const help = String(answer.json['help'])
       for (const part of ['sys/policies/acl/{name}', 'policy (string)', 'name (string, path)', 'read, update, delete'])
@@ -52,7 +52,7 @@ describe('help', () => {
     })
   })
 
-  it('exists also for an auth method that is only a name, and for paths whose fields clients choose', async () => {
+  it('is also available for a placeholder auth method, and for paths with free-form fields', async () => {
     const ldap = vault.unique('helped-ldap')
     // OpenBao 2.7 has no ldap.
     await vault.request('POST', `sys/auth/${ldap}`, { body: { type: vault.embedded ? 'ldap' : 'jwt' } })
@@ -73,22 +73,22 @@ describe('help', () => {
     expect([answer.status, answer.text.includes('planted')]).toEqual([200, false])
   })
 
-  it('S50: needs a token, also where nothing else does', async () => {
-    // OpenBao 2.5.5 answers such help of an open path with 500.
+  it('S50: needs a token, even on unauthenticated paths', async () => {
+    // OpenBao 2.5.5 responds with 500 to such a help request on an unauthenticated path.
     const open = vault.embedded ? [`auth/${approle}/login`] : []
     for (const path of ['sys/mounts', `${mount}/config`, ...open])
       for (const as of ['', 'wrong'])
         expect([path, as, (await get(`${path}?help=1`, as)).status]).toEqual([path, as, 403])
   })
 
-  it('of a path that does not exist is 404', async () => {
+  it('returns 404 for a path that does not exist', async () => {
     expect((await get('sys/no-such-thing?help=1')).status).toBe(404)
     expect((await get(`${vault.unique('none')}/x?help=1`)).status).toBe(404)
   })
 })
 
 describe('sys/internal/specs/openapi', () => {
-  it('S50: names no mount to nobody', async () => {
+  it('S50: reveals no mounts to an unauthenticated caller', async () => {
     for (const as of ['', 'wrong']) {
       const answer = await get('sys/internal/specs/openapi', as)
       expect(answer.text).not.toContain(mount)
@@ -97,7 +97,7 @@ describe('sys/internal/specs/openapi', () => {
     }
   })
 
-  it('has the mounts that the caller may see, without the envelope', async () => {
+  it('lists the mounts that the caller may see, without the response envelope', async () => {
     const answer = await get('sys/internal/specs/openapi')
     expect(answer.status).toBe(200)
     expect(answer.json).toMatchObject({
@@ -114,7 +114,7 @@ describe('sys/internal/specs/openapi', () => {
   })
 
   embeddedOnly(() => {
-    it('shows which paths need sudo, which are open and which list', async () => {
+    it('shows which paths need sudo, which are unauthenticated and which support LIST', async () => {
       const answer = await get('sys/internal/specs/openapi')
       const paths = answer.json['paths'] as unknown as Record<string, Record<string, unknown>>
       expect(paths['/sys/remount']).toEqual({

@@ -1,6 +1,6 @@
 /**
- * `sys/loggers` changes log levels while the server runs. Tested over the wire, on a server whose program keeps a log,
- * and on one whose program keeps none.
+ * `sys/loggers` changes log levels at runtime. These tests call it over HTTP, on a server with a log and on a server
+ * without one.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openLog } from '../../src/features/server/cli/log.ts'
@@ -44,7 +44,7 @@ async function ask(method: string, path: string, body?: unknown, token = root) {
 }
 
 describe('sys/loggers', () => {
-  it('decides what the server logs', async () => {
+  it('controls what the server logs', async () => {
     const mount = async (path: string): Promise<boolean> => {
       lines.length = 0
       await ask('POST', `sys/mounts/${path}`, { type: 'kv' })

@@ -1,4 +1,4 @@
-/** Mounts, auth mounts, tuning and remounting over the wire, on the embedded server, OpenBao or Vault alike. */
+/** Tests mounts, auth mounts, tuning and remounting over HTTP, against the embedded server, OpenBao or Vault. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
@@ -20,7 +20,7 @@ async function newMount(name: string, more: Record<string, unknown> = {}): Promi
 }
 
 describe('sys/mounts', () => {
-  it('reads back every setting that was given', async () => {
+  it('reads back every setting that was written', async () => {
     const mount = await newMount('settings', {
       description: 'of a test',
       local: true,
@@ -105,7 +105,7 @@ describe('sys/mounts', () => {
 })
 
 describe('sys/auth', () => {
-  it('shows the token type, tunes it, and refuses one that does not exist', async () => {
+  it('shows and tunes the token type, and rejects an unknown type', async () => {
     const path = vault.unique('role')
     expect((await post(`sys/auth/${path}`, { type: 'approle', description: 'd' })).status).toBe(204)
     expect(field(await get(`sys/auth/${path}`), 'data')).toMatchObject({
@@ -130,7 +130,7 @@ describe('sys/auth', () => {
     ])
   })
 
-  it('tuned lifetimes apply from the next login on', async () => {
+  it('applies tuned TTLs from the next login', async () => {
     const path = vault.unique('ttl')
     await post(`sys/auth/${path}`, { type: 'approle' })
     await post(`auth/${path}/role/r`, { token_policies: ['x'] })
@@ -144,7 +144,7 @@ describe('sys/auth', () => {
     await vault.request('DELETE', `sys/auth/${path}`)
   })
 
-  it('lists and removes a method that nobody can log in with', async () => {
+  it('lists and removes a method that does not support logins', async () => {
     const path = vault.unique('ldap')
     // OpenBao 2.7 has no ldap.
     const type = vault.embedded ? 'ldap' : 'jwt'
@@ -163,7 +163,7 @@ async function credentials(path: string): Promise<{ roleId: string; secretId: st
 }
 
 describe('sys/remount', () => {
-  /** Waits for the end of a remount: OpenBao and Vault work on after they have answered. */
+  /** Waits for a remount to finish. OpenBao and Vault complete it in the background after responding. */
   async function finished(id: unknown): Promise<RawAnswer> {
     for (let tries = 0; tries < 100; tries += 1) {
       const status = await get(`sys/remount/status/${String(id)}`)
@@ -196,7 +196,7 @@ describe('sys/remount', () => {
     await vault.request('DELETE', `sys/mounts/${to}`)
   })
 
-  it('ends the tokens of an auth method that moves, and the method works at its new path', async () => {
+  it('revokes the tokens of a moved auth method, which then works at its new path', async () => {
     const from = vault.unique('auth-from')
     const to = vault.unique('auth-to')
     await post(`sys/auth/${from}`, { type: 'approle' })
@@ -216,7 +216,7 @@ describe('sys/remount', () => {
     await vault.request('DELETE', `sys/auth/${to}`)
   })
 
-  it('refuses mounts that do not exist, paths that are taken, and what belongs to the system', async () => {
+  it('rejects missing mounts, paths in use and system paths', async () => {
     const taken = await newMount('taken')
     const mine = await newMount('mine')
     for (const [from, to] of [

@@ -1,4 +1,7 @@
-/** Answers warn about parameters that an endpoint does not know. On the embedded server, OpenBao or Vault alike. */
+/**
+ * Responses warn about parameters that an endpoint does not recognize. Runs against the embedded server, OpenBao or
+ * Vault.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -27,8 +30,8 @@ afterAll(async () => {
 const VALUE = 'planted-7f1c'
 const ignored = (names: string): string => `Endpoint ignored these unrecognized parameters: [${names}]`
 
-describe('parameters that an endpoint does not take', () => {
-  it('are named in the warnings of an answer with a body', async () => {
+describe('unrecognized parameters', () => {
+  it('are listed in the warnings of a response with a body', async () => {
     for (const [method, path, body] of [
       ['POST', 'auth/token/create', { zz: VALUE, aa: VALUE, policies: ['default'] }],
       ['POST', 'sys/tools/random', { zz: VALUE, aa: VALUE }],
@@ -43,13 +46,13 @@ describe('parameters that an endpoint does not take', () => {
     expect(read.json['warnings']).toEqual([ignored('zz')])
   })
 
-  it('are named in the answer to a login', async () => {
+  it('are listed in a login response', async () => {
     await vault.request('POST', `auth/${userpass}/users/u`, { body: { password: VALUE } })
     const answer = await vault.request('POST', `auth/${userpass}/login/u`, { body: { password: VALUE, otp: VALUE } })
     expect([answer.status, answer.json['warnings']]).toEqual([200, [ignored('otp')]])
   })
 
-  it('are distinguished from those that the path replaces', async () => {
+  it('are distinguished from parameters that the path overrides', async () => {
     const body = { role_name: 'other' }
     const answer = await vault.request('POST', `auth/${approle}/role/r/secret-id`, { body })
     expect(answer.json['warnings']).toEqual([
@@ -57,7 +60,7 @@ describe('parameters that an endpoint does not take', () => {
     ])
   })
 
-  it('leave an answer without a body as it is', async () => {
+  it('do not add a body to an empty response', async () => {
     const policy = vault.unique('told')
     for (const [path, body] of [
       [`sys/policies/acl/${policy}`, { policy: 'path "a" {}', zz: VALUE }],
@@ -72,7 +75,7 @@ describe('parameters that an endpoint does not take', () => {
     expect((await vault.request('GET', `auth/${approle}/role/absent?zz=1`)).json).toEqual({ errors: [] })
   })
 
-  it('do not exist where every name is accepted', async () => {
+  it('are not reported by endpoints that accept any field', async () => {
     await vault.request('POST', 'cubbyhole/told', { body: { any: VALUE } })
     const answer = await vault.request('GET', 'cubbyhole/told')
     expect([answer.json['data'], answer.json['warnings']]).toEqual([{ any: VALUE }, null])
@@ -82,7 +85,7 @@ describe('parameters that an endpoint does not take', () => {
   })
 
   embeddedOnly(() => {
-    it('S11: stand in the audit log by their names, never by their values', async () => {
+    it('S11: appear in the audit log by name, never with their values', async () => {
       const file = join(folder, 'parameters.log')
       const device = vault.unique('told')
       await vault.request('PUT', `sys/audit/${device}`, { body: { type: 'file', options: { file_path: file } } })

@@ -1,4 +1,4 @@
-/** Password policies over the wire, on the embedded server, OpenBao or Vault alike. */
+/** Tests password policies over HTTP, against the embedded server, OpenBao or Vault. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openTarget, type Target } from '../support/target.helper.ts'
 
@@ -18,7 +18,7 @@ const policy =
 const at = (more = ''): string => `sys/policies/password/${name}${more}`
 
 describe('sys/policies/password', () => {
-  it('keeps a policy as written, lists it, makes passwords by it, and forgets it', async () => {
+  it('stores a policy as written, lists it, generates passwords from it and deletes it', async () => {
     expect((await vault.request('PUT', at(), { body: { policy } })).status).toBe(204)
     expect((await vault.request('GET', at())).json).toMatchObject({ data: { policy } })
     expect((await vault.request('GET', 'sys/policies/password?list=true')).json).toMatchObject({
@@ -37,12 +37,12 @@ describe('sys/policies/password', () => {
     for (const path of [at(), at('/generate')]) expect((await vault.request('GET', path)).status).toBe(404)
   })
 
-  it('refuses a policy that cannot make passwords', async () => {
+  it('rejects a policy that cannot generate passwords', async () => {
     for (const bad of ['', 'length = 2', 'length = 200\nrule "charset" { charset = "a" }', 'length = 10', 'rule {'])
       expect([bad, (await vault.request('PUT', at(), { body: { policy: bad } })).status]).toEqual([bad, 400])
   })
 
-  it('is only for those whose policy allows it', async () => {
+  it('requires an ACL policy that allows access', async () => {
     const made = await vault.request('POST', 'auth/token/create', { body: { policies: ['default'] } })
     const token = (made.json as unknown as { auth: { client_token: string } }).auth.client_token
     for (const path of [at(), at('/generate')]) expect((await vault.request('GET', path, { token })).status).toBe(403)

@@ -1,4 +1,4 @@
-/** Rate-limit quotas over the wire, on the embedded server, OpenBao or Vault alike. */
+/** Tests rate-limit quotas over HTTP, against the embedded server, OpenBao or Vault. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
@@ -44,7 +44,7 @@ describe('sys/quotas/rate-limit', () => {
     expect((await get(`sys/quotas/rate-limit/${name}`)).status).toBe(404)
   })
 
-  it('refuses invalid rates and unknown paths', async () => {
+  it('rejects invalid rates and unknown paths', async () => {
     const name = vault.unique('bad')
     const refused = async (body: unknown): Promise<unknown> => {
       const answer = await post(`sys/quotas/rate-limit/${name}`, body)
@@ -57,7 +57,7 @@ describe('sys/quotas/rate-limit', () => {
     expect(await refused({ rate: 1, path: `${none}/` })).toContain(`invalid mount path "${none}/"`)
   })
 
-  it('S30: counts however a path is written, lists included, and answers 429', async () => {
+  it('S30: counts requests however the path is encoded, including lists, and returns 429', async () => {
     const name = vault.unique('tight')
     await post(`${mount}/data/x`, { data: { v: 1 } })
     const body = { rate: 3, interval: '1h', path: mount }
@@ -68,7 +68,7 @@ describe('sys/quotas/rate-limit', () => {
     expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 429])
     const [, , , last] = answers
     expect(String(last === undefined ? '' : field(last, 'errors'))).toContain('rate limit quota exceeded')
-    // A wrong token does not get past the limit either, and gets the same answer.
+    // An invalid token does not bypass the limit, and gets the same response.
     expect((await vault.request('GET', `${mount}/data/x`, { token: 'wrong' })).status).toBe(429)
     const forged = await vault.request('GET', `${mount}/data/x`, { headers: { 'X-Forwarded-For': '10.1.2.3' } })
     expect(forged.status).toBe(429)
@@ -88,7 +88,7 @@ describe('sys/quotas/rate-limit', () => {
 })
 
 describe('sys/quotas/config', () => {
-  it('exempts paths, and says in headers how much is left', async () => {
+  it('exempts paths, and reports the remaining quota in headers', async () => {
     const before = field(await get('sys/quotas/config'), 'data') as Record<string, unknown>
     expect(before).toMatchObject({
       enable_rate_limit_audit_logging: false,

@@ -1,6 +1,6 @@
 /**
- * Policies with templates, which put the caller's name or id into a path. On the embedded server, OpenBao or Vault
- * alike (see target.helper.ts).
+ * Tests templated policies, which insert the caller's name or ID into a path. Runs against the embedded server, OpenBao
+ * or Vault (see target.helper.ts).
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
@@ -43,7 +43,7 @@ const write = async (token: string, path: string): Promise<number> =>
   (await vault.request('POST', `${secrets}/${path}`, { token, body: { value: '1' } })).status
 
 describe('a policy with templates', () => {
-  it('gives each caller a folder of their own, and no other', async () => {
+  it('gives each caller access only to their own folder', async () => {
     const [ann, bob] = [await login('ann'), await login('bob')]
     expect(await write(ann.token, 'people/ann/x')).toBe(204)
     expect(await write(bob.token, 'people/bob/x')).toBe(204)
@@ -57,27 +57,27 @@ describe('a policy with templates', () => {
     expect((await vault.request('GET', `${secrets}/people/ann/x`, { token: bob.token })).status).toBe(403)
   })
 
-  it('knows entities by id and name, the same in child tokens', async () => {
+  it('resolves the entity ID and name', async () => {
     const { token, entity } = await login('cid')
     expect(await write(token, `ids/${entity}`)).toBe(204)
     expect(await write(token, `ids/${entity}x`)).toBe(403)
     const child = await vault.request('POST', 'auth/token/create', { body: { policies: [policy] }, token })
     // These policies do not allow the creation of tokens.
     expect(child.status).toBe(403)
-    // Vault and OpenBao name an entity `entity_` and eight digits of their own; here they are the first eight of its
-    // id.
+    // Vault and OpenBao name an entity `entity_` plus eight digits unrelated to its ID. The embedded server uses the
+    // first eight digits of the ID.
     if (vault.embedded) expect(await write(token, `names/entity_${entity.slice(0, 8)}`)).toBe(204)
     else expect(await write(token, `names/entity_${entity.slice(0, 8)}`)).toBe(403)
   })
 
-  it('drops what it cannot resolve, and keeps the rest', async () => {
+  it('drops rules that it cannot resolve, and keeps the rest', async () => {
     const { token, entity } = await login('dan')
     for (const path of ['others/dan', 'groups/ops', 'others/{{identity.entity.aliases.other.name}}'])
       expect(await write(token, path)).toBe(403)
     expect(await write(token, `ids/${entity}`)).toBe(204)
   })
 
-  it('allows nothing by it to a token without an entity', async () => {
+  it('grants no templated path to a token without an entity', async () => {
     const made = await vault.request('POST', 'auth/token/create', { body: { policies: [policy] } })
     const token = String(field(made, 'auth', 'client_token'))
     for (const path of ['people/x/x', 'ids/undefined', 'people/undefined/x']) expect(await write(token, path)).toBe(403)

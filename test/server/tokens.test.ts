@@ -1,6 +1,6 @@
 /**
- * Tokens and token roles over the wire, on the embedded server, OpenBao or Vault alike (see target.helper.ts). Where a
- * real server differs the test says so; docs/server-api.md has the reasons.
+ * Tests tokens and token roles over HTTP, against the embedded server, OpenBao or Vault (see target.helper.ts). Each
+ * test notes where a real server differs, and docs/server-api.md explains why.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
@@ -93,7 +93,7 @@ describe('token roles', () => {
     expect(refusal(await create({}, undefined, `create/${name}`))).toEqual([400, `unknown role ${name}`])
   })
 
-  it('are made with `create` and changed with `update`', async () => {
+  it('need the `create` capability to be created and `update` to be changed', async () => {
     const name = named('role')
     roles.push(name)
     const maker = await create({
@@ -123,14 +123,14 @@ describe('token roles', () => {
     [{ path_suffix: 'a..b' }, 'path cannot contain parent references'],
     [{ token_num_uses: -1 }, "'token_num_uses' cannot be negative"],
     [{ token_period: -1 }, 'token_period'],
-  ])('refuse %j', async (body, text) => {
+  ])('reject %j', async (body, text) => {
     const name = named('refused')
     const answer = await vault.request('POST', `auth/token/roles/${name}`, { body })
     expect(refusal(answer)).toEqual([400, expect.stringContaining(text)])
     expect((await vault.request('GET', `auth/token/roles/${name}`)).status).toBe(404)
   })
 
-  it('let callers give the policies that the role allows, which they could not give otherwise', async () => {
+  it('let callers assign the allowed policies, which they could not assign otherwise', async () => {
     const name = await role({
       allowed_policies: 'deploy',
       allowed_policies_glob: 'team-*',
@@ -165,7 +165,7 @@ describe('token roles', () => {
     expect((await create({ policies: ['deploy'] }, caller)).status).toBe(403)
   })
 
-  it('S3, S39: give no root token to who is not root', async () => {
+  it('S3, S39: never issue a root token to a caller who is not root', async () => {
     const name = await role({ allowed_policies: [' Root'], allowed_policies_glob: '*' })
     const caller = textOf(
       await create({
@@ -184,7 +184,7 @@ describe('token roles', () => {
     ])
   })
 
-  it('limit what the caller asks for, and warn about it', async () => {
+  it('cap the limits that the caller requests, with a warning', async () => {
     const name = await role({ token_period: '1h', token_explicit_max_ttl: '2h', token_num_uses: 3, renewable: false })
     const made = await create(
       { policies: ['default'], period: '30m', explicit_max_ttl: '9h', num_uses: 9 },
@@ -202,7 +202,7 @@ describe('token roles', () => {
     ])
   })
 
-  it('S39, S54: give tokens the entity of a name, if they may', async () => {
+  it('S39, S54: assign a token the entity of an alias, if the role allows that alias', async () => {
     const name = await role({ allowed_entity_aliases: 'Bob,team-*' })
     const entityOf = async (alias: string, more: object = {}): Promise<unknown> =>
       field(await create({ entity_alias: alias, ...more }, undefined, `create/${name}`), 'auth', 'entity_id')
@@ -220,7 +220,7 @@ describe('token roles', () => {
     expect(field(await lookUp(token), 'data', 'entity_id')).toBe(bob)
   })
 
-  it('decide about batch tokens', async () => {
+  it('control whether batch tokens are issued', async () => {
     const always = await role({ token_type: 'batch', orphan: true, renewable: false })
     const usually = await role({ token_type: 'default-batch' })
     const type = async (name: string, body: Record<string, unknown>): Promise<unknown> =>
@@ -242,7 +242,7 @@ describe('token roles', () => {
     expect(field(await lookUp(made), 'data', 'bound_cidrs')).toEqual(['10.99.0.0/16'])
   })
 
-  it('are read again when their tokens are renewed, and without the role renewal fails', async () => {
+  it('are read again when a token is renewed, and renewal fails if the role was deleted', async () => {
     const name = await role({ token_period: '1h' })
     const token = textOf(await create({ policies: ['default'] }, undefined, `create/${name}`))
     await vault.request('POST', `auth/token/roles/${name}`, { body: { token_period: '20m' } })
@@ -290,7 +290,7 @@ describe('tokens', () => {
     })
   })
 
-  it('warn as Vault does, in its order', async () => {
+  it('produce the same warnings as Vault, in the same order', async () => {
     const made = await create({ policies: ['ghost-of-a-policy'], ttl: '30m', explicit_max_ttl: '5m' })
     expect(field(made, 'warnings')).toEqual([
       'TTL of "30m" exceeded the effective max_ttl of "5m"; TTL value is capped accordingly',
@@ -299,7 +299,7 @@ describe('tokens', () => {
     expect(field(made, 'auth', 'lease_duration')).toBe(300)
   })
 
-  it('of type batch are what Vault’s CLI asks for, which wants every token renewable', async () => {
+  it('of type batch can be created by Vault’s CLI, which always requests a renewable token', async () => {
     const made = await create({ type: 'batch', policies: ['default'], renewable: true, ttl: '10m' })
     expect(field(made, 'auth')).toMatchObject({
       token_type: 'batch',
@@ -317,7 +317,7 @@ describe('tokens', () => {
     }
   })
 
-  it('S38: of type batch die with their parent', async () => {
+  it('S38: of type batch stop working when their parent is revoked', async () => {
     const parent = textOf(
       await create({ policies: [await policy('path "auth/token/create" { capabilities = ["update"] }')] }),
     )
@@ -327,7 +327,7 @@ describe('tokens', () => {
     expect((await self(batch)).status).toBe(403)
   })
 
-  it('leave out the policy `default` when asked to, also where the parent has it', async () => {
+  it('omit the `default` policy on request, even if the parent has it', async () => {
     const parent = textOf(
       await create({ policies: [await policy('path "auth/token/create" { capabilities = ["update"] }')] }),
     )
@@ -336,7 +336,7 @@ describe('tokens', () => {
     expect(field(await create({}, parent), 'auth', 'policies')).toContain('default')
   })
 
-  it('S40: revoked with the parent, three generations deep; an orphan lives', async () => {
+  it('S40: are revoked with their parent across three generations, except for orphans', async () => {
     const name = await policy('path "auth/token/create*" { capabilities = ["update", "sudo"] }')
     const parent = textOf(await create({ policies: [name] }))
     const child = textOf(await create({}, parent))
@@ -349,7 +349,7 @@ describe('tokens', () => {
     expect(alive).toEqual([403, 403, 403, 200])
   })
 
-  it('that are revoked alone leave their children as orphans', async () => {
+  it('leave their children as orphans when revoked with revoke-orphan', async () => {
     const name = await policy('path "auth/token/create" { capabilities = ["update"] }')
     const parent = textOf(await create({ policies: [name] }))
     const child = textOf(await create({}, parent))
@@ -362,7 +362,7 @@ describe('tokens', () => {
     ])
   })
 
-  it('S39: with `update` alone nobody gets an orphan, a period or an id of their own', async () => {
+  it('S39: cannot be orphans, be periodic or have a custom ID if the caller has only `update`', async () => {
     const name = await policy('path "auth/token/create" { capabilities = ["update"] }')
     const caller = textOf(await create({ policies: [name] }))
     const asked: readonly [Record<string, unknown>, string][] = [
@@ -375,7 +375,7 @@ describe('tokens', () => {
     for (const [body, text] of asked) expect(refusal(await create(body, caller))).toEqual([400, text])
   })
 
-  it('with limited uses make no children', async () => {
+  it('with limited uses cannot create child tokens', async () => {
     const name = await policy('path "auth/token/create" { capabilities = ["update"] }')
     const caller = textOf(await create({ policies: [name], num_uses: 5 }))
     expect(refusal(await create({}, caller))).toEqual([400, 'restricted use token cannot generate child tokens'])
@@ -420,7 +420,7 @@ describe('tokens', () => {
     expect([asked.status, field(asked, 'data', 'id')]).toEqual([200, token])
   })
 
-  it('have the refusals of Vault', async () => {
+  it('fail with the same errors as in Vault', async () => {
     expect(refusal(await lookUp('nobody'))).toEqual([403, 'bad token'])
     const ask = (path: string, body: unknown): Promise<RawAnswer> =>
       vault.request('POST', `auth/token/${path}`, { body })
@@ -433,7 +433,7 @@ describe('tokens', () => {
 })
 
 describe('the TTLs of a mount', () => {
-  it('apply to new logins and to renewals, as they are tuned at that time', async () => {
+  it('apply to new logins and renewals with their currently tuned values', async () => {
     const mount = vault.unique('tuned')
     expect((await vault.request('POST', `sys/auth/${mount}`, { body: { type: 'approle' } })).status).toBe(204)
     await vault.request('POST', `auth/${mount}/role/app`, { body: { token_policies: 'default' } })

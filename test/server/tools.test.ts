@@ -1,4 +1,4 @@
-/** `sys/tools` on the wire, asked of the embedded server, OpenBao or Vault alike (target.helper.ts). */
+/** Tests `sys/tools` over HTTP, against the embedded server, OpenBao or Vault (see target.helper.ts). */
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
@@ -16,7 +16,7 @@ const random = async (path: string, body: object = {}): Promise<string> =>
   String(field(await post(path, body), 'data', 'random_bytes'))
 
 describe('sys/tools/random', () => {
-  it('gives as many bytes as are asked for, in the path or in the body, in either format', async () => {
+  it('returns the number of bytes requested in the path or body, in either format', async () => {
     const lengths = await Promise.all([
       random('random').then((text) => Buffer.from(text, 'base64').length),
       random('random/16').then((text) => Buffer.from(text, 'base64').length),
@@ -30,7 +30,7 @@ describe('sys/tools/random', () => {
     expect(await random('random')).not.toBe(await random('random'))
   })
 
-  it('warns when a seal has no source of randomness of its own', async () => {
+  it('warns when the seal has no entropy source', async () => {
     const answer = await post('random/seal/8')
     expect([answer.status, field(answer, 'warnings')]).toEqual([
       200,
@@ -43,14 +43,14 @@ describe('sys/tools/random', () => {
     ['random', { bytes: -1 }, "'bytes' cannot be less than 1"],
     ['random/131073', {}, "'bytes' should be less than 131072"],
     ['random', { format: 'x' }, 'unsupported encoding format "x"; must be "hex" or "base64"'],
-  ])('%s %j is refused', async ([path, body, text], { skip }) => {
+  ])('%s %j is rejected', async ([path, body, text], { skip }) => {
     const isVault = vault.server === 'vault'
     skip(isVault && path === 'random/131073', 'HashiCorp Vault 2 has a higher limit')
     const answer = await post(path, body)
     expect([answer.status, field(answer, 'errors')]).toEqual([400, [isVault ? text.replaceAll("'", '"') : text]])
   })
 
-  it('S10: refuses what is no number, or no source, without repeating it', async () => {
+  it('S10: rejects an invalid number or source without echoing it', async () => {
     for (const answer of [await post('random', { bytes: 'planted' }), await post('random/planted/8')]) {
       expect([answer.status, answer.text.includes('planted') && vault.embedded]).toEqual([400, false])
     }
@@ -77,7 +77,7 @@ describe('sys/tools/hash', () => {
     expect(await sum('hash', { input, algorithm: name })).toBe(wanted)
   })
 
-  it('uses SHA-256 by default, and gives base64 when asked', async () => {
+  it('uses SHA-256 by default, and returns base64 on request', async () => {
     expect(await sum('hash', { input })).toBe(createHash('sha256').update(abc).digest('hex'))
     expect(await sum('hash', { input, format: 'base64' })).toBe(createHash('sha256').update(abc).digest('base64'))
     expect(await sum('hash', {})).toBe(createHash('sha256').digest('hex'))
@@ -88,7 +88,7 @@ describe('sys/tools/hash', () => {
     ['hash', { input: '*planted*' }, /^unable to decode input as base64: (?!.*planted)/],
     ['hash', { input: 'YWJ' }, /^unable to decode input as base64: /],
     ['hash', { input, format: 'x' }, /^unsupported encoding format "?x"?; must be "hex" or "base64"$/],
-  ])('%s %j is refused', async (path, body, text) => {
+  ])('%s %j is rejected', async (path, body, text) => {
     const answer = await post(path, body)
     expect([answer.status, (field(answer, 'errors') as string[])[0]]).toEqual([400, expect.stringMatching(text)])
   })

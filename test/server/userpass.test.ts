@@ -1,6 +1,6 @@
 /**
- * The auth method `userpass` and the lockout of its users, on the embedded server, OpenBao or Vault alike (see
- * target.helper.ts). Where they differ the test says so by name.
+ * Tests the `userpass` auth method and user lockout against the embedded server, OpenBao or Vault (see
+ * target.helper.ts). Each test notes which server behaves differently.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
@@ -36,7 +36,7 @@ const WRONG = { errors: ['invalid username or password'] }
 const told = ({ status, json }: RawAnswer): unknown => [status, json]
 
 describe('users', () => {
-  it('are made, read without their password, listed and deleted', async () => {
+  it('are created, read without their password, listed and deleted', async () => {
     const missing = await vault.request('POST', `auth/${mount}/users/ann`, { body: { token_policies: 'a' } })
     const text = vault.embedded ? 'missing password' : expect.stringContaining('password')
     expect(told(missing)).toEqual([400, { errors: [text] }])
@@ -88,7 +88,7 @@ describe('users', () => {
     })
   })
 
-  it('S54: are one entity each, however the name is written', async () => {
+  it('S54: each have one entity, regardless of the case of the name', async () => {
     await user('una')
     await user('uwe')
     const entityOf = (answer: RawAnswer): unknown => field(answer, 'auth', 'entity_id')
@@ -124,7 +124,7 @@ describe('users', () => {
     expect(told(await login('eve'))).toEqual([400, { errors: ['auth methods cannot create root tokens'] }])
   })
 
-  it('S1: a wrong password and a user who does not exist are one answer', async () => {
+  it('S1: get the same response for a wrong password and an unknown name', async () => {
     await user('sam')
     expect(told(await login('sam', 'wrong'))).toEqual(told(await login('nobody', 'wrong')))
     await login('sam')
@@ -163,9 +163,7 @@ describe('user lockout', () => {
     ])
   })
 
-  it('S2: counts a name however it is written, and refuses the right password too, until the time is over', async ({
-    skip,
-  }) => {
+  it('S2: ignores the case of the name, and rejects even the correct password until it expires', async ({ skip }) => {
     skip(vault.isOlderVault, 'Vault 1.19.0 counts each spelling of a name separately')
     await user('bob')
     for (const name of ['bob', 'Bob', 'BOB']) expect(told(await login(name, 'wrong'))).toEqual([400, WRONG])
@@ -178,7 +176,7 @@ describe('user lockout', () => {
     await expect.poll(async () => (await login('bob')).status, { timeout: 10_000, interval: 200 }).toBe(200)
   })
 
-  it('S2: guesses at the same time are no more guesses than one by one', async () => {
+  it('S2: allows no more concurrent guesses than sequential ones', async () => {
     await user('ivy')
     await tune({ lockout_duration: '10m' })
     const guesses = await Promise.all(
@@ -190,7 +188,7 @@ describe('user lockout', () => {
 
   it('can be listed and lifted', async () => {
     await user('kim')
-    // OpenBao still lists a name whose lockout is over.
+    // OpenBao still lists a user whose lockout has expired.
     await vault.request('POST', `sys/locked-users/${accessor}/unlock/bob`)
     for (let guess = 0; guess < 3; guess += 1) await login('kim', 'wrong')
     expect(await lockedNames()).toEqual([

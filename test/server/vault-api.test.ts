@@ -1,6 +1,6 @@
 /**
- * What Plenum relies on in the API of Vault: one suite for the embedded server, OpenBao and Vault (see target.helper.ts).
- * Where a real server answers differently the test names it.
+ * Tests the parts of Vault's API that Plenum relies on, against the embedded server, OpenBao or Vault (see
+ * target.helper.ts). Each test notes where a real server responds differently.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
@@ -57,7 +57,7 @@ describe('KV version 2', () => {
     expect(field(await vault.request('GET', `${mount}/data/a/one?version=1`), 'data', 'data', 'value')).toBe('x')
   })
 
-  it('checks and sets', async () => {
+  it('supports check-and-set', async () => {
     expect((await put('cas', { v: 1 }, { cas: 0 })).status).toBe(200)
     const lost = await put('cas', { v: 2 }, { cas: 0 })
     expect([lost.status, field(lost, 'errors')]).toEqual([
@@ -76,7 +76,7 @@ describe('KV version 2', () => {
     expect(field(await get('race'), 'data', 'metadata', 'version')).toBe(1)
   })
 
-  it('answers a deleted version with 404 and a full envelope, and a missing one with an empty error list', async () => {
+  it('returns 404 with a full envelope for a deleted version, and with no errors for a missing one', async () => {
     await put('gone', { v: 1 })
     expect((await vault.request('DELETE', `${mount}/data/gone`)).status).toBe(204)
     const deleted = await get('gone')
@@ -91,7 +91,7 @@ describe('KV version 2', () => {
     expect(field(await get('gone'), 'data', 'metadata', 'destroyed')).toBe(true)
   })
 
-  it('keeps custom metadata beside the data', async () => {
+  it('stores custom metadata next to the data', async () => {
     await put('meta', { v: 1 })
     expect(
       (
@@ -120,7 +120,7 @@ describe('KV version 2', () => {
     ])
   })
 
-  it('lists children, folders with a slash, and nothing as 404', async () => {
+  it('lists children, marks folders with a slash, and returns 404 for an empty list', async () => {
     await put('list/a', {})
     await put('list/a/b', {})
     await put('list/c', {})
@@ -133,13 +133,13 @@ describe('KV version 2', () => {
     expect((await vault.request('GET', `${mount}/metadata/empty?list=true`)).status).toBe(404)
   })
 
-  it('refuses a write without data', async () => {
+  it('rejects a write without data', async () => {
     const refused = await vault.request('POST', `${mount}/data/x`, { body: { options: {} } })
     expect([refused.status, field(refused, 'errors')]).toEqual([400, ['no data provided']])
     expect((await put('empty', {})).status).toBe(200)
   })
 
-  it('deletes metadata and all versions for good', async () => {
+  it('permanently deletes metadata and all versions', async () => {
     await put('purge', { v: 1 })
     expect((await vault.request('DELETE', `${mount}/metadata/purge`)).status).toBe(204)
     expect((await vault.request('GET', `${mount}/metadata/purge`)).status).toBe(404)
@@ -160,7 +160,7 @@ async function tokenWith(
 }
 
 describe('policies and tokens', () => {
-  it('read on a prefix makes a miss 404; no rule makes it 403', async () => {
+  it('a missing secret is 404 with read access to its prefix, and 403 without', async () => {
     await put('open/here', { v: 1 })
     const { token } = await tokenWith(`path "${mount}/data/open/*" { capabilities = ["read"] }`)
     expect((await get('open/here', token)).status).toBe(200)
@@ -170,7 +170,7 @@ describe('policies and tokens', () => {
     expect((await vault.request('POST', `${mount}/data/open/here`, { token, body: { data: {} } })).status).toBe(403)
   })
 
-  it('S53: an edited policy counts from the next request on', async () => {
+  it('S53: an edited policy takes effect on the next request', async () => {
     const name = vault.unique('edited')
     await put('edited', { v: 1 })
     await vault.request('PUT', `sys/policies/acl/${name}`, {
@@ -187,7 +187,7 @@ describe('policies and tokens', () => {
     expect((await get('edited', token)).status).toBe(403)
   })
 
-  it('create and update are two capabilities', async () => {
+  it('create and update are separate capabilities', async () => {
     const create = await tokenWith(`path "${mount}/data/split/*" { capabilities = ["create"] }`)
     const update = await tokenWith(`path "${mount}/data/split/*" { capabilities = ["update"] }`)
     const write = (token: string): Promise<RawAnswer> =>
@@ -198,7 +198,7 @@ describe('policies and tokens', () => {
     expect((await write(update.token)).status).toBe(200)
   })
 
-  it('refuses a policy that does not parse, and reads back name and text alone', async () => {
+  it('rejects a policy that does not parse, and reads back only the name and text', async () => {
     const name = vault.unique('text')
     const refused = await vault.request('PUT', `sys/policies/acl/${name}`, {
       body: { policy: 'path "x" { capabilities = ["fly"] }' },
@@ -217,7 +217,7 @@ describe('policies and tokens', () => {
     expect((await vault.request('GET', `sys/policies/acl/${name}`)).status).toBe(404)
   })
 
-  it('tokens look themselves up, renew and end', async () => {
+  it('tokens can look up, renew and revoke themselves', async () => {
     const { token, auth } = await tokenWith('path "none" { capabilities = ["read"] }')
     expect(auth).toMatchObject({
       token_type: 'service',
@@ -246,7 +246,7 @@ describe('policies and tokens', () => {
     expect([dead.status, String(field(dead, 'errors'))]).toEqual([403, expect.stringContaining('permission denied')])
   })
 
-  it('S40: children end with their parent, before the answer', async () => {
+  it('S40: child tokens are revoked with their parent, before the response is sent', async () => {
     const parent = await tokenWith('path "auth/token/create" { capabilities = ["update"] }')
     const made = await vault.request('POST', 'auth/token/create', { token: parent.token, body: { ttl: '10m' } })
     const child = String(field(made, 'auth', 'client_token'))
@@ -255,7 +255,7 @@ describe('policies and tokens', () => {
     expect((await vault.request('GET', 'auth/token/lookup-self', { token: child })).status).toBe(403)
   })
 
-  it('S37: a token with five uses serves at most five of fifty requests at once', async () => {
+  it('S37: a token with five uses serves at most five of fifty concurrent requests', async () => {
     const { token } = await tokenWith(`path "${mount}/data/uses" { capabilities = ["read"] }`, { num_uses: 5 })
     await put('uses', { v: 1 })
     const answers = await Promise.all(Array.from({ length: 50 }, () => get('uses', token)))
@@ -265,7 +265,7 @@ describe('policies and tokens', () => {
     expect((await get('uses', token)).status).toBe(403)
   })
 
-  it('S38: an altered batch token is nobody', async () => {
+  it('S38: an altered batch token is rejected', async () => {
     const { token, auth } = await tokenWith(`path "${mount}/data/uses" { capabilities = ["read"] }`, { type: 'batch' })
     expect(auth).toMatchObject({ token_type: 'batch', renewable: false, accessor: '' })
     expect((await get('uses', token)).status).toBe(200)
@@ -276,7 +276,7 @@ describe('policies and tokens', () => {
     expect([400, 403]).toContain(child.status)
   })
 
-  it('capabilities-self tells what a token may do', async () => {
+  it('capabilities-self reports what a token may do', async () => {
     const { token } = await tokenWith(`path "${mount}/data/open/*" { capabilities = ["read"] }`)
     const answer = await vault.request('POST', 'sys/capabilities-self', {
       token,
@@ -288,7 +288,7 @@ describe('policies and tokens', () => {
     })
   })
 
-  it('has one answer for a missing and a wrong token', async () => {
+  it('returns the same response for a missing token and an invalid one', async () => {
     for (const token of ['', 'hvs.AAAAAAAAAAAAAAAAAAAAAAAA', 'x']) {
       const answer = await vault.request('GET', `${mount}/data/a/one`, { token })
       expect([answer.status, String(field(answer, 'errors'))]).toEqual([
@@ -346,12 +346,12 @@ describe('AppRole', () => {
     })
   })
 
-  it('gives batch tokens when told to', async () => {
+  it('issues batch tokens when configured to', async () => {
     const { roleId, secretId } = await newRole(vault.unique('batch'), { token_type: 'batch', token_ttl: '5m' })
     expect(field(await login(roleId, secretId), 'auth')).toMatchObject({ token_type: 'batch', renewable: false })
   })
 
-  it('has one error text for every mismatch', async () => {
+  it('returns the same error for every mismatch', async () => {
     const { roleId, secretId } = await newRole(vault.unique('mismatch'), {})
     for (const [id, secret] of [
       [roleId, 'wrong'],
@@ -363,16 +363,16 @@ describe('AppRole', () => {
     }
   })
 
-  it('S37: a secret-id with two uses logs in at most twice, whoever comes at once', async () => {
+  it('S37: a secret ID with two uses logs in at most twice, even with concurrent logins', async () => {
     const name = vault.unique('limited')
     const { roleId, secretId } = await newRole(name, { secret_id_num_uses: 2 })
     const answers = await Promise.all(Array.from({ length: 10 }, () => login(roleId, secretId)))
     expect(answers.filter(({ status }) => status === 200)).toHaveLength(2)
-    // Eight failures lock the role_id. OpenBao 2.5.5 does not count some of those that came at the same time.
+    // Eight failures lock the role_id. OpenBao 2.5.5 does not count all concurrent failures.
     expect(vault.embedded ? [403] : [400, 403]).toContain((await login(roleId, secretId)).status)
   })
 
-  it('looks up and destroys secret-ids', async () => {
+  it('looks up and destroys secret IDs', async () => {
     const name = vault.unique('lookup')
     const { roleId, secretId, accessor } = await newRole(name, { secret_id_ttl: '1h' })
     const known = await vault.request('POST', role(`${name}/secret-id/lookup`), { body: { secret_id: secretId } })
@@ -390,7 +390,7 @@ describe('AppRole', () => {
     expect((await login(roleId, secretId)).status).toBe(400)
   })
 
-  it('a deleted role logs nobody in', async () => {
+  it('rejects logins with a deleted role', async () => {
     const name = vault.unique('deleted')
     const { roleId, secretId } = await newRole(name, {})
     expect((await vault.request('DELETE', role(name))).status).toBe(204)
@@ -406,7 +406,7 @@ describe('mounts', () => {
     expect(field(await vault.request('GET', 'sys/auth'), 'data', `${approle}/`)).toMatchObject({ type: 'approle' })
   })
 
-  it('S41: cannot lie over or under the system’s own', async () => {
+  it('S41: cannot overlap the system mounts', async () => {
     for (const path of ['sys', 'sys/x', 'auth/x', 'cubbyhole', 'identity']) {
       expect(
         (await vault.request('POST', `sys/mounts/${path}`, { body: { type: 'kv' } })).status,
@@ -417,7 +417,7 @@ describe('mounts', () => {
     ).toBeGreaterThanOrEqual(400)
   })
 
-  it('answer 404 where there is no mount, and 403 to a token that may not know', async () => {
+  it('return 404 if they do not exist, but 403 to a token without access to the path', async () => {
     expect((await vault.request('GET', `${vault.unique('nowhere')}/x`)).status).toBe(404)
     const { token } = await tokenWith('path "none" { capabilities = ["read"] }')
     expect((await vault.request('GET', `${vault.unique('nowhere')}/x`, { token })).status).toBe(403)

@@ -1,6 +1,6 @@
 /**
- * Response wrapping over the wire, on the embedded server, OpenBao or Vault alike (see target.helper.ts). Tests that need
- * the server's audit log or clock start an embedded server of their own.
+ * Tests response wrapping over HTTP, against the embedded server, OpenBao or Vault (see target.helper.ts). Tests that
+ * need the server's audit log or clock start their own embedded server.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -47,8 +47,8 @@ async function childToken(policies: string, more: object = {}): Promise<string> 
   return String(field(made, 'auth', 'client_token'))
 }
 
-describe('a wrapped answer', () => {
-  it('is not made for callers without a token, except for a login', async ({ skip }) => {
+describe('a wrapped response', () => {
+  it('is not created for callers without a token, except for a login', async ({ skip }) => {
     if (!vault.embedded) return skip('Vault and OpenBao wrap for everybody')
     const headers = { 'X-Vault-Wrap-TTL': '3600' }
     const counted = async () => field(await vault.request('GET', 'sys/internal/counters/tokens'), 'data')
@@ -68,7 +68,7 @@ describe('a wrapped answer', () => {
     expect([login.status, tokenOf(login)]).toEqual([200, expect.stringMatching(/^hvs\./)])
   })
 
-  it('has a token, and nothing of its content', async () => {
+  it('contains a token and none of the original content', async () => {
     const answer = await wrapping('GET', `${mount}/data/a`)
     expect(answer.status).toBe(200)
     expect(answer.text).not.toContain('planted')
@@ -90,7 +90,7 @@ describe('a wrapped answer', () => {
     })
   })
 
-  it('is unwrapped to the original answer, by its own token or by another that names it', async () => {
+  it('is unwrapped to the original response, with the wrapping token in the header or the body', async () => {
     for (const open of [unwrap, unwrapFor]) {
       const answer = await open(tokenOf(await wrapping('GET', `${mount}/data/a`)))
       expect(answer.status).toBe(200)
@@ -100,7 +100,7 @@ describe('a wrapped answer', () => {
     }
   })
 
-  it('keeps the status of the original answer', async () => {
+  it('keeps the status of the original response', async () => {
     await vault.request('POST', `${mount}/data/gone`, { body: { data: { v: 1 } } })
     await vault.request('DELETE', `${mount}/data/gone`)
     const answer = await wrapping('GET', `${mount}/data/gone`)
@@ -109,7 +109,7 @@ describe('a wrapped answer', () => {
     expect([inside.status, field(inside, 'data', 'data')]).toEqual([404, null])
   })
 
-  it('is not made for an error, an empty answer or an empty list', async () => {
+  it('is not created for an error, an empty response or an empty list', async () => {
     const missing = await wrapping('GET', `${mount}/data/never`)
     expect([missing.status, missing.json]).toEqual([404, { errors: [] }])
     const empty = await wrapping('LIST', `${mount}/metadata/never/`)
@@ -120,7 +120,7 @@ describe('a wrapped answer', () => {
     expect([refused.status, field(refused, 'wrap_info')]).toEqual([400, undefined])
   })
 
-  it('with a secret-id or a token shows its accessor, and does not keep it alive', async () => {
+  it('shows the accessor of a wrapped secret ID or token, and does not keep it alive', async () => {
     const roleId = field(await vault.request('GET', `auth/${approle}/role/r/role-id`), 'data', 'role_id')
     const wrappedId = await wrapping('POST', `auth/${approle}/role/r/secret-id`)
     expect(field(wrappedId, 'wrap_info', 'creation_path')).toBe(`auth/${approle}/role/r/secret-id`)
@@ -143,7 +143,7 @@ describe('a wrapped answer', () => {
     expect(dead.status).toBe(403)
   })
 
-  it('outlives the token that asked for it', async () => {
+  it('outlives the token that requested it', async () => {
     const token = await childToken('default')
     const answer = await vault.request('POST', 'sys/wrapping/wrap', {
       token,
@@ -155,8 +155,8 @@ describe('a wrapped answer', () => {
   })
 })
 
-describe('the header', () => {
-  it.each(['abc', '5x', '-5', '-1m'])('%s is refused before anything happens', async (ttl) => {
+describe('the X-Vault-Wrap-TTL header', () => {
+  it.each(['abc', '5x', '-5', '-1m'])('%s is rejected before the request is executed', async (ttl) => {
     const answer = await wrapping('POST', `${mount}/data/refused`, { data: { v: 1 } }, ttl)
     expect([answer.status, String(field(answer, 'errors'))]).toEqual([
       400,
@@ -165,7 +165,7 @@ describe('the header', () => {
     expect((await vault.request('GET', `${mount}/data/refused`)).status).toBe(404)
   })
 
-  it('of 0 asks for no wrapping, and every form of a duration is accepted', async () => {
+  it('disables wrapping when 0, and accepts every duration format', async () => {
     expect(field(await wrapping('GET', `${mount}/data/a`, undefined, '0'), 'data', 'data', 'n')).toBe(1)
     expect(field(await wrapping('GET', `${mount}/data/a`, undefined, '1h30m'), 'wrap_info', 'ttl')).toBe(5400)
     expect(field(await wrapping('GET', `${mount}/data/a`, undefined, '1d'), 'wrap_info', 'ttl')).toBe(86_400)
@@ -173,7 +173,7 @@ describe('the header', () => {
 })
 
 describe('sys/wrapping', () => {
-  it('wrap wraps whatever it is given, and only with the header', async () => {
+  it('wrap accepts any data, and requires the wrap TTL header', async () => {
     const data = { a: 1, nested: { list: [true, null, 'x'] } }
     const refused = await vault.request('POST', 'sys/wrapping/wrap', { body: data })
     expect([refused.status, field(refused, 'errors')]).toEqual([
@@ -185,7 +185,7 @@ describe('sys/wrapping', () => {
     expect([empty.status, field(empty, 'data')]).toEqual([200, {}])
   })
 
-  it('S29: lookup needs no token of its own and spends nothing; used and unknown are answered alike', async () => {
+  it('S29: lookup needs no other token, consumes nothing, and treats a used token as unknown', async () => {
     const token = tokenOf(await wrapping('POST', 'sys/wrapping/wrap', { a: 1 }, '120'))
     for (const _ of [1, 2]) {
       expect(field(await lookup(token), 'data')).toEqual({
@@ -201,12 +201,12 @@ describe('sys/wrapping', () => {
       const answer = await lookup(bad)
       expect([answer.status, field(answer, 'errors')]).toEqual([400, BAD])
     }
-    // OpenBao: 403.
+    // OpenBao returns 403.
     const without = await vault.request('POST', 'sys/wrapping/lookup', { token: '' })
     expect(without.status).toBe(vault.embedded ? 400 : 403)
   })
 
-  it('rewrap gives a new token for the same answer, with the old path and time, and ends the old one', async () => {
+  it('rewrap issues a new token with the same response, path and TTL, and revokes the old one', async () => {
     const old = tokenOf(await wrapping('GET', `${mount}/data/a`, undefined, '90'))
     const rewrapped = await vault.request('POST', 'sys/wrapping/rewrap', { body: { token: old } })
     expect(rewrapped.status).toBe(200)
@@ -223,7 +223,7 @@ describe('sys/wrapping', () => {
 })
 
 describe('S28', () => {
-  it('S28: an answer is unwrapped once, whoever asks the second time', async () => {
+  it('S28: a response can be unwrapped only once, regardless of the caller', async () => {
     const token = tokenOf(await wrapping('POST', 'sys/wrapping/wrap', { a: 1 }))
     expect((await unwrap(token)).status).toBe(200)
     for (const again of [await unwrap(token), await unwrapFor(token)]) {
@@ -231,28 +231,28 @@ describe('S28', () => {
     }
   })
 
-  it('S28: a caller who may not unwrap does not spend it, and the token may name itself', async () => {
+  it('S28: a denied unwrap does not consume the token, and a token can pass itself in the body', async () => {
     const token = tokenOf(await wrapping('POST', 'sys/wrapping/wrap', { a: 1 }))
     const weak = await childToken(policy, { no_default_policy: true })
     for (const path of ['sys/wrapping/unwrap', 'sys/wrapping/rewrap']) {
       expect((await vault.request('POST', path, { token: weak, body: { token } })).status).toBe(403)
     }
     const itself = await vault.request('POST', 'sys/wrapping/unwrap', { token, body: { token } })
-    // OpenBao spends it twice, and answers 500.
+    // OpenBao consumes the token twice and responds with 500.
     expect([itself.status, field(itself, 'data')]).toEqual(vault.embedded ? [200, { a: 1 }] : [500, undefined])
   })
 
   it.each([
     ['with the wrapping token', unwrap],
     ['with another token', unwrapFor],
-  ])('S28, S37: of many who unwrap at once %s exactly one succeeds', async (_, open) => {
+  ])('S28, S37: exactly one of many concurrent unwraps %s succeeds', async (_, open) => {
     const token = tokenOf(await wrapping('POST', 'sys/wrapping/wrap', { a: 1 }))
     const answers = await Promise.all(Array.from({ length: 20 }, () => open(token)))
     expect(answers.filter(({ status }) => status === 200)).toHaveLength(1)
     expect(answers.filter(({ text }) => text.includes('"a":1'))).toHaveLength(1)
   })
 
-  it('S28: another token is not unwrapped, not rewrapped and not spent', async () => {
+  it('S28: an ordinary token is not unwrapped, rewrapped or consumed', async () => {
     const token = await childToken('default', { num_uses: 2 })
     for (const path of ['sys/wrapping/unwrap', 'sys/wrapping/rewrap']) {
       const answer = await vault.request('POST', path, { body: { token } })
@@ -268,25 +268,28 @@ describe('S28', () => {
     ['POST', 'auth/token/create'],
     ['POST', 'sys/wrapping/wrap'],
     ['POST', 'sys/capabilities-self'],
-  ] as const)('S28: a wrapping token is refused elsewhere, and dead for having tried (%s)', async (method, path) => {
-    const token = tokenOf(await wrapping('POST', 'sys/wrapping/wrap', { a: 1 }))
-    const headers = { 'X-Vault-Wrap-TTL': '60' }
-    const answer = await vault.request(method, path.replace('{mount}', mount), {
-      token,
-      headers,
-      ...(method === 'POST' ? { body: {} } : {}),
-    })
-    expect([answer.status, answer.text.includes('permission denied')]).toEqual([403, true])
-    expect((await unwrap(token)).status).toBe(400)
-  })
+  ] as const)(
+    'S28: using a wrapping token on another endpoint fails and invalidates the token (%s)',
+    async (method, path) => {
+      const token = tokenOf(await wrapping('POST', 'sys/wrapping/wrap', { a: 1 }))
+      const headers = { 'X-Vault-Wrap-TTL': '60' }
+      const answer = await vault.request(method, path.replace('{mount}', mount), {
+        token,
+        headers,
+        ...(method === 'POST' ? { body: {} } : {}),
+      })
+      expect([answer.status, answer.text.includes('permission denied')]).toEqual([403, true])
+      expect((await unwrap(token)).status).toBe(400)
+    },
+  )
 
-  it('S39: nobody can give a token the policy of wrapping tokens', async () => {
+  it('S39: the response-wrapping policy cannot be assigned to a token', async () => {
     const answer = await vault.request('POST', 'auth/token/create', { body: { policies: ['response-wrapping'] } })
     expect(answer.status).toBe(400)
   })
 })
 
-it('a policy can require wrapping, and limit its time', async () => {
+it('a policy can require wrapping and limit its TTL', async () => {
   await vault.request('POST', `sys/policies/acl/${policy}`, {
     body: {
       policy: `path "${mount}/data/a" { capabilities = ["read"] min_wrapping_ttl = "1m" max_wrapping_ttl = "2m" }`,
@@ -300,7 +303,7 @@ it('a policy can require wrapping, and limit its time', async () => {
 })
 
 describe('on the embedded server', () => {
-  it('S29: an expired wrapping token is answered as an unknown one', async () => {
+  it('S29: an expired wrapping token gets the same response as an unknown one', async () => {
     let now = Date.now()
     await using server = await startTestServer({ now: () => now })
     const call = async (path: string, token: string, ttl = ''): Promise<Response> =>
@@ -319,7 +322,7 @@ describe('on the embedded server', () => {
     }
   })
 
-  it('keeps what is wrapped encrypted', async () => {
+  it('wrapped data is encrypted at rest', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'plenum-wrapping-'))
     try {
       const server = await startTestServer({ folder })
@@ -339,7 +342,7 @@ describe('on the embedded server', () => {
     }
   })
 
-  it('S11, S12: the audit log holds neither what was wrapped nor the token, also when it is unwrapped', async () => {
+  it('S11, S12: the audit log contains neither the wrapped data nor the token, even after unwrapping', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'plenum-wrapping-'))
     try {
       await using server = await startTestServer({ auditFolder: folder })

@@ -1,4 +1,4 @@
-/** The steps that give and end access: credentials, revocations and people. */
+/** Simulation steps that grant and revoke access: credentials, revocations and users. */
 import { type Reads, ROLES } from './access.helper.ts'
 import { SECRET_FIELDS, TEAMS } from './hub.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
@@ -45,7 +45,10 @@ function invite({ at, world, oracle, step }: Context, team: string): Action {
   }
 }
 
-/** `how` concerns roles, whose batch tokens outlive a revocation by an hour. */
+/**
+ * Returns the actions that lift a revocation. `how` only applies to roles, whose batch tokens outlive a revocation by
+ * an hour.
+ */
 function lift(context: Context, name: string, how: 'wait' | 'at once' | 'too early'): Action[] {
   const { at, oracle, world, note } = context
   const isRole = name.startsWith('role:')
@@ -54,7 +57,8 @@ function lift(context: Context, name: string, how: 'wait' | 'at once' | 'too ear
     world.pass(2 * 3_600_000)
     note('2 hours pass')
   }
-  // After a revocation that was cut off, --at-once would make the credentials themselves work again.
+  // Finish the revocation first. After an interrupted revocation, --at-once would make the revoked credentials work
+  // again.
   const finish = atOnce ? [{ ...revoke(context, name, () => undefined), isPreparation: true }] : []
   return [
     ...finish,

@@ -1,4 +1,4 @@
-/** What the simulation remembers about access to prod: who has which credential, and what must not work any more. */
+/** Tracks access to prod in the simulation: who has which credential, and which credentials must no longer work. */
 import { CANARY, entriesOf, nameAt, SAME_ID, secretAt, TEAMS } from './hub.helper.ts'
 import type { Declaration } from './hub.helper.ts'
 import type { Contents, Data } from './vault.helper.ts'
@@ -14,22 +14,25 @@ export interface Person {
   readonly token: string
 }
 
-/** A person's mount is the hub's own. `orphan` is a token that an administrator has created. */
+/**
+ * A person or an administrator. `mount` is omitted for a person, who uses the hub's own auth mount. `orphan` is a token
+ * that an administrator created.
+ */
 type User = Omit<Person, 'team'> & { readonly mount?: string; readonly orphan?: string }
 
 export type Reads = readonly { readonly role: string; readonly path: string }[]
 
 interface Issued extends Credential {
   readonly role: string
-  /** From a login with it. */
+  /** A token from a login with this credential. */
   token?: string | undefined
   endedBy?: 'revoke' | 'retire'
 }
 
 export class Access {
-  /** Each person who has opened the invitation, and was not removed or revoked. */
+  /** Users who have accepted their invitation and have not been removed or revoked. */
   readonly people: Map<string, Person> = new Map()
-  /** What is revoked and not lifted, with the reads that worked before and are now denied. */
+  /** Active revocations, each with the reads that worked before it and are now denied. */
   readonly revoked: Map<string, Reads> = new Map()
   administrator: User | undefined
   formerAdministrator: User | undefined
@@ -48,7 +51,7 @@ export class Access {
     this.share(world.alice.declaration, true)
   }
 
-  /** Logs in as each role with the files on Alice's machine. */
+  /** Logs in as each role, using the credential files on Alice's machine. */
   async refresh(): Promise<void> {
     this.#tokens = new Map()
     for (const role of ROLES) {
@@ -70,14 +73,17 @@ export class Access {
     return [...this.#issued.keys()]
   }
 
-  /** `retire` keeps the current secret ID, and the tokens. */
+  /** Marks a role's credentials as revoked or retired. Retiring leaves the current secret ID and all tokens valid. */
   end(role: string, by: 'revoke' | 'retire'): void {
     const kept = by === 'retire' ? this.#world.credential(role)?.secret_id : undefined
     for (const issued of this.#issued.values())
       if (issued.role === role && issued.secret_id !== kept && issued.endedBy !== 'revoke') issued.endedBy = by
   }
 
-  /** A secret ID that a restore brought back is in no record. It may stay if `retire` names it. */
+  /**
+   * Marks a role's old secret IDs as retired. Plenum has no record of a secret ID that a restore brought back, so such
+   * an ID may stay valid if the output of `retire` lists it.
+   */
   async retire(role: string, output: string): Promise<void> {
     const { vaults, hub } = this.#world
     const named = []
@@ -96,12 +102,15 @@ export class Access {
     this.revoked.set(name, [...reads, ...(this.revoked.get(name) ?? [])])
   }
 
-  /** A restore repeats revocations, even those that were lifted. */
+  /** Expects every past revocation to be active again, because a restore repeats all revocations, even lifted ones. */
   expectRevokedAgain(): void {
     for (const name of this.#everRevoked) this.revoke(name, [])
   }
 
-  /** docs/emergency.md: a revocation does not cover a role or a copy that is made later, as those are that a restore took away. */
+  /**
+   * Stops expecting denials for roles and copies that a restore removed. They are recreated later, and a revocation
+   * does not cover roles or copies created after it (docs/emergency.md).
+   */
   async forgetMissing(contents: Contents): Promise<void> {
     const { vaults, hub } = this.#world
     const roles: string[] = []
@@ -114,7 +123,10 @@ export class Access {
       )
   }
 
-  /** docs/emergency.md: after `--lift --at-once`, a stolen token works for the rest of its hour. */
+  /**
+   * Stops checking a role's tokens. After `--lift --at-once`, a stolen token works for the rest of its hour
+   * (docs/emergency.md).
+   */
   forgetTokens(role: string): void {
     for (const issued of this.#issued.values()) if (issued.role === role) issued.token = undefined
   }
@@ -132,13 +144,15 @@ export class Access {
     this.administrator = undefined
   }
 
-  /** Until an apply has finished, both the old and the new declaration count. */
+  /**
+   * Records which teams may read each entry. Until an apply has finished, both the old and the new declaration count.
+   */
   share(declaration: Declaration, isFinished: boolean): void {
     for (const { name, teams } of entriesOf(declaration))
       this.#teams.set(name, isFinished ? teams : [...teams, ...(this.#teams.get(name) ?? [])])
   }
 
-  /** Returns a function for a restore of everything, which brings back the sharing of this moment. */
+  /** Saves the current sharing rules. Returns a function to call after a full restore, which reinstates them. */
   saveSharing(): () => void {
     const saved = new Map(this.#teams)
     return () => {
@@ -146,14 +160,17 @@ export class Access {
     }
   }
 
-  /** docs/teams.md: a team can still read the older versions of its own entry that is no longer declared. */
+  /**
+   * Records the originals that an apply deleted. A team can still read older versions of its own entry after the entry
+   * is no longer declared (docs/teams.md).
+   */
   noteDeletions(before: Contents, after: Contents): void {
     for (const [path, { live, marks }] of after)
       if (live === undefined && before.get(path)?.live !== undefined && !('plenum-copy-of' in marks))
         this.#undeclared.add(path)
   }
 
-  /** The reads of an entry that work now. */
+  /** Returns the roles and paths through which an entry can currently be read. */
   async readsOf(id: string, contents: Contents): Promise<Reads> {
     const reads = []
     for (const role of READERS)
@@ -162,7 +179,10 @@ export class Access {
     return reads
   }
 
-  /** `withPasswords`: a login with a password is slow, so it is tried only after a step that could change the result. */
+  /**
+   * Returns a description of each revoked credential that still works. Password logins are slow, so `withPasswords` is
+   * set only after a step that could change their result.
+   */
   async revokedThatWork(contents: Contents, withPasswords: boolean): Promise<string[]> {
     const found: string[] = []
     for (const issued of this.#issued.values()) {
@@ -208,13 +228,19 @@ export class Access {
     return body.auth?.client_token
   }
 
-  /** Under the id that both teams use, trading's values are the made-up ones, and those of analytics are generated. */
+  /**
+   * Returns whether a team may read the data at a path. Under the ID that both teams use, trading's values are canaries
+   * and analytics' values are generated.
+   */
   #isFor(team: string, path: string, data: Data | undefined): boolean {
     if (nameAt(path) === SAME_ID) return team === 'trading' || secretAt(path, data)?.startsWith(CANARY) !== true
     return this.#teams.get(nameAt(path))?.includes(team) === true
   }
 
-  /** Looks the secret ID up first, because a real server locks a role out after five refused logins. */
+  /**
+   * Logs in and returns the token. Looks up the secret ID first, because a real server locks a role out after five
+   * failed logins.
+   */
   async #logIn({ role, role_id, secret_id }: Issued): Promise<string | undefined> {
     const { vaults, hub } = this.#world
     const path = `auth/approle/role/plenum-${hub}-${role}`

@@ -1,4 +1,7 @@
-/** The steps that add and revoke a cluster's administrators. `chief` is always there, and signs in for each command. */
+/**
+ * Simulation steps that add and revoke cluster administrators. The administrator `chief` always exists and logs in for
+ * each command.
+ */
 import { Checkout } from './checkout.helper.ts'
 import { CANARY } from './hub.helper.ts'
 import { type Action, type Context, drawSteps, type Kind, type Step } from './step.helper.ts'
@@ -7,11 +10,14 @@ import { mustSucceed } from './value-steps.helper.ts'
 const MOUNT = 'userpass'
 const AS_CHIEF = ['cluster-admin']
 const RULES = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }'
-/** `harden` adds `admin` by default, so that name is the most likely to come back. */
+/** `harden` adds `admin` by default, so that user is the most likely to be recreated. */
 const NAME = 'admin'
 const PASSWORD = `${CANARY}password-of-admin`
 
-/** What the first `harden` leaves, except that the oracle keeps its root token. A restore may have taken it away. */
+/**
+ * Recreates the state after the first `harden` if it is missing, for example after a restore. Unlike `harden`, it
+ * leaves the oracle's root token valid.
+ */
 async function requireChief({ world }: Context): Promise<void> {
   const { prod } = world.vaults
   if ((await prod.request('GET', `auth/${MOUNT}/users/chief`)).status === 200) return
@@ -21,7 +27,7 @@ async function requireChief({ world }: Context): Promise<void> {
   await prod.request('POST', `auth/${MOUNT}/users/chief`, { password: `${CANARY}chief`, token_policies: AS_CHIEF })
 }
 
-/** On a machine of its own, because the timers' credentials would replace the operators' logins. */
+/** Runs `cluster harden` on a separate machine, because the timers' credentials would replace the operators' logins. */
 function harden({ world }: Context, options: string): Action {
   const at = new Checkout('chief', world.folder, { head: world.alice.declaration })
   return { at, as: AS_CHIEF, line: `cluster harden -e prod ${options}--password-file - --yes`, input: PASSWORD }
@@ -50,7 +56,7 @@ export const ADMINISTRATOR_STEPS: Readonly<Record<string, Kind>> = {
       await requireChief(context)
       const { administrator, formerAdministrator } = context.oracle.access
       if (administrator === undefined && formerAdministrator === undefined) return [add(context)]
-      // An old script, which still has the password.
+      // Simulates an old script that still has the password.
       return [{ ...harden(context, ''), input: (formerAdministrator ?? administrator)?.password ?? '' }]
     },
   },
@@ -76,8 +82,9 @@ export const ADMINISTRATOR_STEPS: Readonly<Record<string, Kind>> = {
 }
 
 /**
- * Spreads an administrator's career over a sequence. These steps only make sense in this order, which a draw rarely gives.
- * A real server gets none, because all of its hubs would share the administrators.
+ * Spreads three steps over a sequence: add an administrator, revoke them and harden again. The steps only make sense in
+ * this order, which a random draw rarely produces. They are not used with a real server, because all of its hubs would
+ * share the administrators.
  */
 export function withAdministrator(steps: readonly Step[], seed: number): Step[] {
   const career = ['cluster harden', 'revoke administrator', 'cluster harden']

@@ -1,4 +1,4 @@
-/** Somebody's copy of the hub's repository. Only plenum.yaml is under version control. */
+/** One user's checkout of the hub's repository. Only plenum.yaml is under version control. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -35,7 +35,7 @@ export class Checkout {
     this.write('plenum.yaml', stringify(declaration, { aliasDuplicateObjects: false }))
   }
 
-  /** Empty if there is no such file. */
+  /** Returns the file's content, or an empty string if the file does not exist. */
   read(file: string): string {
     const path = join(this.folder, file)
     return existsSync(path) ? readFileSync(path, 'utf8') : ''
@@ -76,7 +76,10 @@ function isMapping(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** A merge doubles an entry that one side renamed or moved while the other changed it. That is a conflict. */
+/**
+ * Counts the declared connections, to detect merge conflicts. A merge duplicates an entry that one side renamed or
+ * moved while the other side changed it.
+ */
 function entryCount({ projects }: Declaration): number {
   return Object.values(projects).flatMap(({ connections = {} }) => Object.keys(connections)).length
 }

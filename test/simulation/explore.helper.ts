@@ -1,4 +1,4 @@
-/** Runs one sequence for each seed, and shrinks those that fail. */
+/** Runs one sequence of steps for each seed, and shrinks the sequences that fail. */
 import { withAdministrator } from './administrator-steps.helper.ts'
 import { describeFailure, Tally } from './report.helper.ts'
 import { shrink } from './shrink.helper.ts'
@@ -6,7 +6,7 @@ import { KINDS, simulate } from './simulate.helper.ts'
 import { drawSteps } from './step.helper.ts'
 import type { RealServers } from './world.helper.ts'
 
-/** With this many, about a year passes in a sequence. */
+/** With this many steps, a sequence covers about one simulated year. */
 const STEPS_PER_SEED = 80
 
 export interface Exploration {

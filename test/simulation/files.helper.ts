@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
-/** Returns a function that puts the files back as they are now. */
+/** Returns a function that restores the folder's files to their current state. */
 export function saveFiles(folder: string): () => void {
   const saved = filesIn(folder)
   return () => {

@@ -1,16 +1,18 @@
-/** The simulated hub's plenum.yaml, and where the manual says that its entries are stored and who reads them. */
+/** The simulated hub's plenum.yaml, and the paths and readers that the docs specify for its entries. */
 import type { Data } from './vault.helper.ts'
 
 export const TEAMS = ['trading', 'analytics'] as const
 export const ROTATED = ['ledger', 'warehouse'] as const
-/** `rename` adds this to an id, or removes it. */
+/** The suffix that the `rename` step adds to or removes from an ID. */
 export const RENAMED = '_v2'
 /** Trading has an entry with this id that no file declares, and analytics sometimes declares it. */
 export const SAME_ID = 'payroll'
-/** Every secret that the simulation makes up starts with this. */
+/** The prefix of every secret that the simulation invents. */
 export const CANARY = 'canary-'
 
-/** The secret field of each entry, by the entry's first id. `reports` is imported, and `crm` comes from sync. */
+/**
+ * The secret field of each entry, keyed by the entry's original ID. `reports` is imported, and `crm` comes from sync.
+ */
 export const SECRET_FIELDS: Readonly<Record<string, string>> = {
   broker: 'password',
   prices: 'password',
@@ -77,19 +79,19 @@ export function firstDeclaration(
 }
 
 export interface Entry {
-  /** Its first id, which the model keeps through renames. */
+  /** The entry's original ID, which the model keeps using after a rename. */
   readonly name: string
-  /** As commands take it. */
+  /** The ID in the form that commands accept. */
   readonly id: string
   readonly project: string
   readonly section: Section
-  /** The teams that may read it. */
+  /** The teams that may read the entry. */
   readonly teams: readonly string[]
   /** The path of the original. */
   readonly path: string
-  /** Those of the original and its copies. */
+  /** The paths of the original and its copies. */
   readonly paths: readonly string[]
-  /** Each role that has to get it, with the paths that it tries in turn. */
+  /** Each role that must be able to read the entry, with the paths that it tries in order. */
   readonly lookups: readonly { readonly role: string; readonly paths: readonly string[] }[]
 }
 
@@ -133,7 +135,7 @@ export function idAt(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1)
 }
 
-/** The first id of the entry that a path or an id belongs to. */
+/** Returns the original ID of the entry that a path or ID belongs to. */
 export function nameAt(path: string): string {
   return idAt(path).replace(RENAMED, '')
 }

@@ -28,7 +28,10 @@ export function requireNone(invariant: keyof typeof INVARIANTS, findings: readon
   if (findings.length > 0) throw new Violation(invariant, findings.join('\n'))
 }
 
-/** Checks that do not concern lookups are skipped, because their alerts would hide a false green. */
+/**
+ * The health check commands. Checks unrelated to lookups are skipped, because their alerts would mask a false healthy
+ * result.
+ */
 const HEALTH_CHECKS = ['verify -e prod', 'monitor -e prod --once --skip audit backup review members']
 
 export class Oracle {
@@ -92,7 +95,9 @@ export class Oracle {
     return 'green'
   }
 
-  /** Makes an entry's lookups with the readers' own credentials. Returns what fails or differs from the original. */
+  /**
+   * Looks up an entry with each reader's own credentials. Returns the lookups that fail or differ from the original.
+   */
   async failingLookups({ id, name, path, lookups }: Entry): Promise<string[]> {
     const { vaults, hub, provider } = this.world
     const { contents, halfway } = this.values.prod
@@ -111,7 +116,10 @@ export class Oracle {
     return failing
   }
 
-  /** Judged by the plenum.yaml that `verify` and `monitor` read. */
+  /**
+   * Returns the failing lookups for the entries in Alice's plenum.yaml, which is the file that `verify` and `monitor`
+   * read.
+   */
   async #broken(): Promise<string[]> {
     const broken: string[] = []
     for (const entry of entriesOf(this.world.alice.declaration))

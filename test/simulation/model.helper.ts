@@ -1,6 +1,6 @@
 /**
- * What the simulation remembers about the values in one Vault. It predicts nothing: it compares the contents before and
- * after each command, and knows only whether the command was allowed to go back.
+ * Tracks the values in one Vault for the simulation. The model does not predict results. It compares the contents
+ * before and after each command, knowing only whether the command was allowed to restore an earlier value.
  */
 import { idAt, nameAt, secretAt } from './hub.helper.ts'
 import type { Contents, Data } from './vault.helper.ts'
@@ -9,12 +9,15 @@ import type { Contents, Data } from './vault.helper.ts'
 const KEPT_VERSIONS = 10
 
 export interface Change {
-  /** Whether the command was told to bring back an earlier value of this entry. */
+  /** Whether the command was explicitly asked to restore an earlier value of this entry. */
   readonly isOrdered: (name: string) => boolean
   readonly isCut: boolean
   readonly isRename: boolean
   readonly isApply: boolean
-  /** The old values that a copy of a history passes through. Empty for other commands. */
+  /**
+   * The old values that are written temporarily while a version history is copied. Empty for commands that copy no
+   * history.
+   */
   readonly passing: ReadonlySet<string>
 }
 
@@ -27,11 +30,11 @@ export class Values {
   contents: Contents
   readonly replaced: Set<string>
   readonly revoked: Set<string>
-  /** The old value at each path where a copy of a history was cut off. */
+  /** The old value at each path where copying a version history was interrupted. */
   readonly halfway: Map<string, string>
-  /** The ids that a rename has left. */
+  /** The IDs that entries had before a rename. */
   readonly #formerIds: Set<string>
-  /** By entry: each acknowledged content, and the number of changes since. */
+  /** For each entry, every acknowledged content and the number of changes since it was written. */
   readonly #acknowledged: Map<string, Map<string, number>>
 
   constructor(contents: Contents, from?: Values) {
@@ -67,15 +70,17 @@ export class Values {
       if (old === now) continue
       const wasHalfway = this.halfway.delete(path)
       if (now === undefined) continue
-      // docs/history.md: versions arrive oldest first. Until the second run, this must not be reported as healthy.
+      // Versions are copied oldest first (docs/history.md). An interrupted copy must not be reported as healthy until a
+      // second run finishes it.
       const isMoving = isHalfMoved(this.contents.get(path)?.marks) && this.replaced.has(now)
       if (isCut && (passing.has(now) || isMoving)) {
         this.halfway.set(path, now)
         continue
       }
-      // docs/commands.md: where the rename has not been run, an apply of the new id creates a new entry.
+      // In an environment where the rename has not been run, applying the new ID creates a new entry
+      // (docs/commands.md).
       const isNewEntry = !isRename && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
-      // docs/replaced-values.md: only a revoked value is remembered after its versions have dropped out.
+      // Once a value's versions have been pruned, Plenum remembers it only if it was revoked (docs/replaced-values.md).
       const isKnown = this.revoked.has(now) || secretsIn(before, nameAt(path)).includes(now)
       if (this.replaced.has(now) && isKnown && !isNewEntry && !isOrdered(nameAt(path)))
         back.push(`${path} has the replaced value ${now} again`)
@@ -88,7 +93,10 @@ export class Values {
     return back
   }
 
-  /** A soft-deleted version is not lost: `plenum restore` or `vault kv undelete` brings it back. */
+  /**
+   * Returns the acknowledged versions that were lost. A soft-deleted version is not lost, because `plenum restore` or
+   * `vault kv undelete` recovers it.
+   */
   #lose(before: Contents): string[] {
     const lost: string[] = []
     for (const [name, ages] of this.#acknowledged) {
@@ -115,12 +123,12 @@ export class Values {
   }
 }
 
-/** Whether an apply was cut off while it copied an entry to this path. */
+/** Returns whether the marks show that an apply was interrupted while copying an entry to this path. */
 export function isHalfMoved(marks: object = {}): boolean {
   return 'plenum-copy-of' in marks && !('plenum-version' in marks)
 }
 
-/** Those of all versions of an entry, soft-deleted ones included. */
+/** Returns the secrets in all versions of an entry, including soft-deleted versions. */
 function secretsIn(contents: Contents, name: string): string[] {
   return [...contents].flatMap(([path, { versions }]) =>
     nameAt(path) === name ? versions.flatMap(({ data }) => secretAt(path, data) ?? []) : [],
@@ -131,7 +139,7 @@ function liveIds(contents: Contents): Set<string> {
   return new Set([...contents].flatMap(([path, { live }]) => (live === undefined ? [] : idAt(path))))
 }
 
-/** The content of each version at any path of an entry. */
+/** Returns the content of each version at every path of an entry. */
 function versionsOf(contents: Contents, name: string): Map<string, string> {
   return new Map(
     [...contents]

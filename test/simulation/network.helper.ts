@@ -1,18 +1,21 @@
 /**
- * The network between the commands and their Vaults. It replaces undici's dispatcher, delivers one request at a time
- * in the order of sending, and can cut a command off. Requests to an embedded server use no socket, so a run is
- * repeatable.
+ * The simulated network between commands and their Vaults. It replaces undici's dispatcher, delivers requests one at a
+ * time in the order they were sent, and can cut a command off. Requests to an embedded server use no socket, so a run
+ * is repeatable.
  */
 import type { Dispatcher } from 'undici'
 import Agent from 'undici/lib/dispatcher/agent.js'
 import { vi } from 'vitest'
 import type { RawRequest, RawResponse, Vault } from './vault.helper.ts'
 
-/** Only writes are counted: a cut at a read leaves Vault as a cut at one of the writes around it does. */
+/**
+ * The point at which a command is cut off. Only writes are counted, because a cut at a read leaves Vault in the same
+ * state as a cut at an adjacent write.
+ */
 export interface Cut {
-  /** Counted from 1. */
+  /** The number of the write at which to cut, starting at 1. */
   readonly write: number
-  /** Whether Vault still executes that write. */
+  /** Whether Vault still executes the write at which the command is cut off. */
   readonly arrives: boolean
 }
 
@@ -57,7 +60,7 @@ export async function overNetwork(
   const { dispatch } = Agent.prototype
   const spy = vi.spyOn(Agent.prototype, 'dispatch').mockImplementation(function (this: Agent, options, handler) {
     const vault = vaults.find(({ address }) => address === options.origin)
-    // The scratch server of a real Vault's backup.
+    // Pass through requests to the scratch server that a backup of a real Vault starts.
     if (vault === undefined) return dispatch.call(this, options, handler)
     queue = queue.then(() => respond(handler, () => deliver(vault, options as RawRequest)))
     return true

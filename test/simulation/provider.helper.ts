@@ -1,6 +1,6 @@
 /**
- * Where the rotated entries log in. `ledger` has one password at a time, so its logins fail halfway through a rotation.
- * `warehouse` keeps the old one until it is retired.
+ * The system that the rotated entries log in to. `ledger` has one password at a time, so its logins fail partway
+ * through a rotation. `warehouse` accepts the old password until it is retired.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,19 +11,22 @@ import type { Data } from './vault.helper.ts'
 
 export interface Provider {
   readonly connections: { ledger: Fields; warehouse: Fields; dba?: Fields }
-  /** The login of `warehouse`, if it has two users that take turns. */
+  /** The initial login of `warehouse`, if it alternates between two users. */
   readonly firstUser?: string
   /** Creates the accounts with the passwords that Plenum generated. */
   open(stored: (name: string) => Data): Promise<void>
   accepts(name: string, data: Data): Promise<boolean>
-  /** Makes it accept this login. */
+  /** Makes the provider accept the credentials in `data`. */
   reset(name: string, data: Data): Promise<void>
 }
 
 const RULE = { every: '30d', grace: '0s' }
 const password = { generate: {} }
 
-/** Keeps the valid passwords of an entry as the lines of a file. It starts no other program, for speed. */
+/**
+ * A rotation script that stores an entry's valid passwords in a file, one per line. For speed, it starts no other
+ * program.
+ */
 const SCRIPT = `file="\${0%/*}/$1"
 read -r value
 others=; found=
@@ -61,7 +64,7 @@ export function scriptProvider(folder: string): Provider {
   }
 }
 
-/** `prefix` keeps the users of one run apart from those of others. */
+/** Returns a provider backed by PostgreSQL. `prefix` separates this run's users from those of other runs. */
 export function postgresProvider(database: RunningDatabase, prefix: string): Provider {
   const server = { conn_type: 'postgres', host: database.host, port: database.port, schema: 'postgres', password }
   const [ledger, dba, first, second] = [`${prefix}_ledger`, `${prefix}_dba`, `${prefix}_a`, `${prefix}_b`] as const

@@ -8,7 +8,7 @@ import { GO_SETTINGS, PROGRAMS } from '../support/real-server.helper.ts'
 import { Vault } from './vault.helper.ts'
 import type { RealServers } from './world.helper.ts'
 
-/** Both end with the test. */
+/** Starts PostgreSQL and Vault. Both stop when the test finishes. */
 export async function startRealServers(): Promise<RealServers> {
   const postgres = await startPostgres()
   onTestFinished(() => postgres.stop())

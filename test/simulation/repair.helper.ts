@@ -1,6 +1,6 @@
 /**
- * What Alice does about a hub that stays broken. Without it most of a run would be spent behind an old alert, which hides
- * the false green of any later fault.
+ * The step in which Alice repairs a hub that stays broken. Without it, an old alert would fire for most of a run and
+ * mask any later fault that the health checks miss.
  */
 import { liftAll } from './access-steps.helper.ts'
 import { entriesOf, ROTATED, VARIABLES } from './hub.helper.ts'

@@ -1,10 +1,10 @@
-/** Counts what a simulation did, and formats that and its failures. */
+/** Counts what a simulation did, and formats the counts and any failures. */
 import { INVARIANTS } from './invariants.helper.ts'
 import type { Failure } from './simulate.helper.ts'
 
 interface Counts {
   ran: number
-  /** Wrote to Vault. For a step without a command: had its effect. */
+  /** The number of steps that wrote to Vault or, for steps without a command, had their intended effect. */
   worked: number
   succeeded: number
   cut: number
@@ -12,7 +12,10 @@ interface Counts {
 
 export class Tally {
   readonly kinds: Map<string, Counts> = new Map()
-  /** How `verify` and `monitor` answered: red for a broken hub, green for a working one, or red for a working one. */
+  /**
+   * The results of `verify` and `monitor`. `broken`: they failed on a broken hub. `green`: they passed on a working
+   * hub. `alerting`: they failed on a working hub.
+   */
   readonly health = { broken: 0, green: 0, alerting: 0 }
 
   of(kind: string): Counts {

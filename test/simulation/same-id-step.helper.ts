@@ -1,4 +1,7 @@
-/** Trading adds an entry as the web UI does, and a merge by analytics declares the same id. It is reverted afterwards. */
+/**
+ * A step in which trading adds an entry as the web UI does, and analytics merges a change that declares the same ID.
+ * The merge is reverted afterwards.
+ */
 import { SAME_ID } from './hub.helper.ts'
 import { requireNone } from './invariants.helper.ts'
 import type { Kind } from './step.helper.ts'

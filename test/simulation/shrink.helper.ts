@@ -1,11 +1,14 @@
 /**
- * Makes a failing sequence as short as possible. Each attempt needs a new world, so this removes large chunks first and
- * leaves the steps' choices alone; fast-check's own shrinking would need thousands of attempts.
+ * Makes a failing sequence as short as possible. Each attempt needs a new world, so this shrinker removes large chunks
+ * first and does not change the steps' choices. fast-check's own shrinking would need thousands of attempts.
  */
 import type { Failure } from './simulate.helper.ts'
 import type { Step } from './step.helper.ts'
 
-/** An attempt counts only if it violates the same invariant. Stops early when `hasTime` returns false. */
+/**
+ * Returns the shortest failure found that violates the same invariant as `first`. Stops early when `hasTime` returns
+ * false.
+ */
 export async function shrink(
   first: Failure,
   attempt: (steps: readonly Step[]) => Promise<Failure | undefined>,

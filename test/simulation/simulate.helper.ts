@@ -20,7 +20,7 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   ...TIME_STEPS,
   'same id': SAME_ID_STEP,
   repair: REPAIR,
-  /** Goes on with the oldest step that was cut off and left. */
+  /** Resumes the oldest step that was cut off and has not been rerun. */
   rerun: { weight: 8, writes: 0, plan: () => [] },
 }
 
@@ -32,11 +32,11 @@ export interface Failure {
   /** The steps up to the one that failed. */
   readonly steps: readonly Step[]
   readonly log: readonly string[]
-  /** Of the last command. */
+  /** The output of the last command. */
   readonly output: string
 }
 
-/** Undefined if all invariants held. */
+/** Runs the steps and returns the first failure, or undefined if all invariants held. */
 export async function simulate(steps: readonly Step[], tally: Tally, real?: RealServers): Promise<Failure | undefined> {
   const world = await World.create(real)
   try {
@@ -59,15 +59,18 @@ export async function simulate(steps: readonly Step[], tally: Tally, real?: Real
 
 class Run {
   output = ''
-  /** For how many steps a lookup or a login has been failing. */
+  /** The number of steps for which a lookup or login has been failing. */
   brokenFor = 0
   readonly #oracle: Oracle
   readonly #world: World
   readonly #tally: Tally
   readonly #backups: Backup[] = []
-  /** Each starts with the command that was cut off. */
+  /** The remaining actions of each interrupted step, starting with the command that was cut off. */
   readonly #interrupted: { readonly actions: Action[]; readonly declared: string }[] = []
-  /** docs/backup.md: until a restore has finished, revoked access may be back, and `verify` has to fail. */
+  /**
+   * Whether a restore is unfinished. Until it finishes, revoked access may work again and `verify` must fail
+   * (docs/backup.md).
+   */
   #isRestoring = false
 
   constructor(oracle: Oracle, tally: Tally) {
@@ -120,7 +123,10 @@ class Run {
     this.brokenFor = 0
   }
 
-  /** What a command has to achieve was worked out from the plenum.yaml of its first run. */
+  /**
+   * Returns the remaining actions of the oldest interrupted step. Their expected results were derived from plenum.yaml
+   * at the first run, so they are not checked if the file has changed.
+   */
   #resume(): Action[] {
     const { actions = [], declared } = this.#interrupted.shift() ?? {}
     return actions.map((action) =>

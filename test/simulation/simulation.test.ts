@@ -1,4 +1,4 @@
-/** The quick run. docs/reliability.md describes the simulation, and how to run it for longer. */
+/** The short simulation run. docs/reliability.md describes the simulation and how to run it for longer. */
 import { expect, it } from 'vitest'
 import { explore } from './explore.helper.ts'
 import { Violation } from './invariants.helper.ts'
@@ -7,10 +7,13 @@ import { shrink } from './shrink.helper.ts'
 import { type Failure, KINDS, simulate } from './simulate.helper.ts'
 import { drawSteps, type Step } from './step.helper.ts'
 
-/** With a short sequence about people, these reach every kind of step. After a change to the steps, others may be needed. */
+/**
+ * Together with a short sequence of user management steps, these seeds cover every kind of step. Changing the steps may
+ * require different seeds.
+ */
 const SEEDS = [10, 11, 16]
 
-it('keeps the invariants through a year in a hub', { timeout: 900_000 }, async () => {
+it('maintains the invariants through a simulated year in a hub', { timeout: 900_000 }, async () => {
   const tally = new Tally()
   const ofPeople = Object.entries(KINDS).filter(([name]) => /people|person|^(?:share|pipeline)$/.test(name))
   const failure = await simulate(drawSteps(Object.fromEntries(ofPeople), 1, 12), tally)
@@ -24,10 +27,10 @@ it('keeps the invariants through a year in a hub', { timeout: 900_000 }, async (
   expect(Math.min(tally.health.green, tally.health.broken)).toBeGreaterThan(10)
 })
 
-it('keeps a revoked administrator out through harden, applies and restores', { timeout: 900_000 }, async () => {
+it('keeps a revoked administrator locked out through harden, applies and restores', { timeout: 900_000 }, async () => {
   const tally = new Tally()
   const checks = ['cluster harden', 'apply', 'backup restore', 'cluster harden']
-  // The variant of `revoke administrator` chooses `revoke`, then `people remove`.
+  // The variants make `revoke administrator` use `revoke` the first time and `people remove` the second time.
   const kinds = ['cluster harden', 'backup', 'revoke administrator', ...checks, 'revoke administrator', ...checks]
   const plain = { operator: 'alice', usesGit: true, entry: 0, cut: undefined, rerun: 'at once' } as const
   const steps = kinds.map((kind, index) => ({ ...plain, kind, serial: index + 1, variant: Number(index === 7) }))

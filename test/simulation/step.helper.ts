@@ -1,4 +1,4 @@
-/** What a step is, and how fast-check draws a sequence of them. */
+/** Defines simulation steps and generates random sequences of them with fast-check. */
 import fc from 'fast-check'
 import type { Checkout } from './checkout.helper.ts'
 import type { Entry } from './hub.helper.ts'
@@ -6,10 +6,13 @@ import type { Oracle } from './invariants.helper.ts'
 import type { Cut } from './network.helper.ts'
 import type { Command, Environment, Ran, World } from './world.helper.ts'
 
-/** Plain choices, which a step interprets when it runs. So it still makes sense after earlier steps are removed. */
+/**
+ * A step is a set of plain choices that are interpreted when it runs, so it stays valid after earlier steps are
+ * removed.
+ */
 export interface Step {
   readonly kind: string
-  /** Its position in the sequence as drawn. Makes its values unique. */
+  /** The step's position in the original sequence, used to make its values unique. */
   readonly serial: number
   readonly operator: 'alice' | 'bob'
   /** Whether the operator pulls before the step and pushes after it. */
@@ -29,13 +32,13 @@ export interface Context {
   readonly at: Checkout
   /** The backups that were acknowledged, oldest first. */
   readonly backups: Backup[]
-  /** Chooses by `step.variant`. */
+  /** Picks one of the options, based on `step.variant`. */
   readonly choose: <T>(options: readonly T[]) => T
-  /** Chooses one of these entries by `step.entry`, as the checkout declares it. */
+  /** Picks one of the named entries, based on `step.entry`, and returns it as the checkout declares it. */
   readonly entry: (names: readonly string[]) => Entry
-  /** A secret that has never been used. */
+  /** Returns a secret that has never been used. */
   readonly newSecret: (name: string) => string
-  /** Logs something that is not a command. */
+  /** Logs an event other than a command. */
   readonly note: (text: string) => void
 }
 
@@ -46,37 +49,40 @@ export interface Backup {
 }
 
 export interface Action extends Command {
-  /** It leads up to the step's own command, and is not cut off. */
+  /** Whether this action only prepares for the step's main command. Preparations are never cut off. */
   readonly isPreparation?: boolean
-  /** The entries whose earlier values the command is told to bring back. */
+  /** The entries whose earlier values the command is explicitly asked to restore. */
   readonly orders?: readonly string[] | 'all'
-  /** The environment whose history it copies, oldest version first. */
+  /** The environment whose history the command copies, oldest version first. */
   readonly copiesHistoryOf?: Environment
-  /** The earlier value at which that copy is meant to end. */
+  /** The earlier value that is expected to be current once the history is copied. */
   readonly restores?: string | undefined
-  /** Takes the model back in time. Called when a snapshot has been installed. */
+  /** Rewinds the model. Called when a snapshot has been installed. */
   readonly replacesVault?: () => void
-  /** Tells the model what was asked for. Also called for a run that was cut off or has failed. */
+  /** Updates the model with what the command was asked to do. Also called for a run that was cut off or failed. */
   readonly after?: (ran: Ran, isDone: boolean) => void | Promise<void>
-  /** What is left to do. Must be empty after a success, and after a second run that follows a cut at once. */
+  /**
+   * Returns the work that is left to do. Must be empty after a successful run, and after an immediate rerun of a
+   * command that was cut off.
+   */
   readonly unfinished?: (ran: Ran) => string[] | Promise<string[]>
 }
 
 export interface Kind {
   readonly weight: number
-  /** About how many writes its command makes, so that cuts fall inside it. 0: it runs no command. */
+  /** Roughly how many writes the step's command makes, so that cuts fall inside it. 0 if the step runs no command. */
   readonly writes: number
-  /** Always on Alice's machine. */
+  /** Whether the step always runs on Alice's machine. */
   readonly onHost?: true
-  /** Why it cannot run against a real server. */
+  /** The reason why the step cannot run against a real server. */
   readonly simulatedOnly?: string
-  /** Does what comes before the command, and returns the commands to run in turn. */
+  /** Performs any setup and returns the commands to run, in order. */
   readonly plan: (context: Context) => Action[] | Promise<Action[]>
 }
 
 /**
- * Each sequence favours some kinds and one entry. Faults need several steps on the same entry, which an even mix rarely
- * produces.
+ * Generates a random sequence that favours a few kinds of step and one entry. Bugs need several steps on the same entry
+ * to show up, which a uniform mix rarely produces.
  */
 export function drawSteps(kinds: Readonly<Record<string, Kind>>, seed: number, length: number): Step[] {
   const chance = (percent: number) => fc.nat(99).map((roll) => roll < percent)

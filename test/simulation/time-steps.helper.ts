@@ -1,4 +1,4 @@
-/** The steps that move through time: the clock, backups and their restores. */
+/** Simulation steps that involve time: advancing the clock, taking backups and restoring them. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { Values } from './model.helper.ts'

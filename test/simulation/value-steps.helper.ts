@@ -6,7 +6,10 @@ import { isHalfMoved, textOf } from './model.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
 import { type Environment, IMPORT, legacyFile, type Ran, SYNC } from './world.helper.ts'
 
-/** `set` and `restore` know nothing of the provider, so they break the login of a rotated entry. */
+/**
+ * The entries that steps choose from. `set` and `restore` do not update the provider, so they break the login of a
+ * rotated entry.
+ */
 export const ENTRIES: readonly string[] = [
   'broker',
   'prices',
@@ -23,7 +26,10 @@ export function mustSucceed({ status }: Ran): string[] {
   return status === 0 ? [] : [`it exits with status ${status}`]
 }
 
-/** The paths of an entry and its copies that have another value. A copy that does not exist yet, or is half moved, is left to `apply`. */
+/**
+ * Returns a message for each path of an entry or its copies that does not have `value`. Missing and partly moved copies
+ * are skipped, because `apply` handles them.
+ */
 export function lacking(oracle: Oracle, environment: Environment, entry: Entry, value: string | undefined): string[] {
   const values = oracle.values[environment]
   const copies = entry.paths.filter((path) => values.secret(path) !== undefined)
@@ -42,7 +48,10 @@ function set({ oracle, at }: Context, entry: Entry, environment: Environment, va
   }
 }
 
-/** An apply of the whole hub to prod. It may exit with 1 for entries that it holds back, but has to do the rest. */
+/**
+ * Returns an action that applies the whole hub to prod. The command may exit with status 1 for entries that it holds
+ * back, but must apply the rest.
+ */
 export function applying({ oracle }: Context, at: Checkout, line: string): Action {
   return {
     at,
@@ -63,7 +72,9 @@ export function applying({ oracle }: Context, at: Checkout, line: string): Actio
   }
 }
 
-/** The pipeline applies its checkout to prod, with its own variables and as the role `ci`. */
+/**
+ * Returns an action in which the pipeline applies its checkout to prod, with its own variables and as the `ci` role.
+ */
 export function pipelineRun(context: Context): Action {
   const { world, oracle } = context
   const variables = [...world.pipeline.read('variables').matchAll(/^(\w+)=['"]?([^'"\n]*)/gm)]
@@ -232,7 +243,7 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
         line: `promote --from dev --to prod --yes${words}`,
         orders: words.includes('--overwrite') ? [entry.name] : [],
         copiesHistoryOf: 'dev',
-        // The files of prod decide such a field, whatever dev has.
+        // A field that comes from an env file gets prod's value, regardless of the value in dev.
         restores: new RegExp(`^${VARIABLES[entry.name]}=['"]?([^'"\n]*)`, 'm').exec(at.read('.env'))?.[1],
         unfinished: () => (oracle.values.prod.halfway.has(entry.path) ? [`${entry.path} has an old version`] : []),
       }

@@ -1,4 +1,4 @@
-/** A Vault as the simulation's oracle reads it: with plain requests, and without Plenum's client. */
+/** Reads a Vault for the simulation's oracle, using plain requests instead of Plenum's client. */
 import { once } from 'node:events'
 import { type IncomingMessage, request as httpRequest } from 'node:http'
 import { type LocalServer, startServer } from '../../src/server/index.ts'
@@ -8,19 +8,19 @@ export type Data = Readonly<Record<string, string>>
 export interface Version {
   readonly number: number
   readonly isDeleted: boolean
-  /** Undefined if it was deleted before the oracle could read it. */
+  /** Undefined if the version was deleted before the oracle could read it. */
   readonly data: Data | undefined
 }
 
 export interface Stored {
-  /** What a reader gets. */
+  /** The data that a client currently reads. */
   readonly live: Data | undefined
-  /** Those that are not destroyed, oldest first. */
+  /** The versions that are not destroyed, oldest first. */
   readonly versions: readonly Version[]
   readonly marks: Data
 }
 
-/** By path in the hub's mount. */
+/** The stored entries, keyed by their path in the hub's mount. */
 export type Contents = ReadonlyMap<string, Stored>
 
 export interface RawRequest {
@@ -44,7 +44,7 @@ interface Response {
 interface Server {
   readonly address: string
   readonly token: string
-  /** Only the embedded server has these. */
+  /** Only the embedded server has `answer` and `close`. */
   readonly answer?: LocalServer['answer']
   readonly share?: string
   readonly close?: () => Promise<void>
@@ -66,7 +66,7 @@ export class Vault {
     this.close = server.close
   }
 
-  /** Without lockouts, which would make a revoked password look dead when it is not. */
+  /** Starts an embedded server. Lockouts are disabled, because they would hide a revoked password that still works. */
   static async embedded(): Promise<Vault> {
     const server = await startServer({
       storage: { kind: 'memory' },
@@ -86,7 +86,7 @@ export class Vault {
     })
   }
 
-  /** The embedded server needs a socket only for snapshots. */
+  /** Sends a raw request. Requests to the embedded server use a socket only for snapshots. */
   async send({ method, path, headers, body }: RawRequest): Promise<RawResponse> {
     if (this.#answer === undefined || path.includes('/snapshot')) {
       const sent = httpRequest(this.address + path, { method, headers }).end(body ?? undefined)
@@ -107,7 +107,7 @@ export class Vault {
     return { status, body: text === '' ? undefined : JSON.parse(text) }
   }
 
-  /** Returns whether it was sealed. */
+  /** Unseals the server if needed. Returns whether it was sealed. */
   async unseal(): Promise<boolean> {
     if ((await this.request('GET', 'sys/seal-status')).body.sealed !== true) return false
     await this.request('PUT', 'sys/unseal', { key: this.share })
@@ -118,13 +118,13 @@ export class Vault {
     return (await this.request('POST', 'auth/token/create', { policies, ttl: '1h' })).body.auth.client_token
   }
 
-  /** Undefined if the token gets nothing there. */
+  /** Reads a secret with the given token. Returns undefined if it is missing or access is denied. */
   async read(mount: string, path: string, token: string): Promise<Data | undefined> {
     const { status, body } = await this.request('GET', `${mount}/data/${path}`, undefined, token)
     return status === 200 ? body.data.data : undefined
   }
 
-  /** Every entry and copy in the mount. */
+  /** Returns every entry and copy in the mount. */
   async contents(mount: string): Promise<Contents> {
     const contents = new Map<string, Stored>()
     for (const path of [...(await this.#list(mount, 'airflow/')), ...(await this.#list(mount, 'projects/'))])

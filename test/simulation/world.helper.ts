@@ -23,7 +23,7 @@ import { Vault } from './vault.helper.ts'
 
 export type Environment = 'dev' | 'prod'
 
-/** Servers that outlive a run. Without them prod is an embedded server, and the clock is simulated. */
+/** Servers that outlive a run. Without them, prod is an embedded server and the clock is simulated. */
 export interface RealServers {
   readonly vault: { readonly address: string; readonly token: string; readonly share: string }
   readonly postgres: RunningDatabase
@@ -31,10 +31,10 @@ export interface RealServers {
 
 export interface Command {
   readonly at: Checkout
-  /** The words after `plenum`. `~/` is the folder of the world. */
+  /** The arguments after `plenum`. `~/` stands for the world's folder. */
   readonly line: string
   readonly input?: string
-  /** The policies of its token, or `admin`. Default: the operator's. */
+  /** The policies of the command's token, or `admin`. Default: the `operator` role's policy. */
   readonly as?: 'admin' | readonly string[]
   readonly env?: Readonly<Record<string, string>>
 }
@@ -61,9 +61,9 @@ export class World {
   readonly repository: Repository
   readonly alice: Checkout
   readonly bob: Checkout
-  /** Its file `variables` stands for the pipeline's settings. */
+  /** The pipeline's checkout. Its `variables` file represents the pipeline's settings. */
   readonly pipeline: Checkout
-  /** What happened, for people to read. */
+  /** A human-readable log of what happened. */
   readonly log: string[] = []
 
   private constructor(dev: Vault, prod: Vault, real: RealServers | undefined) {
@@ -85,7 +85,7 @@ export class World {
     return new World(await Vault.embedded(), prod, real)
   }
 
-  /** Sets the hub up as the manual does: dev first, then a promotion to prod. */
+  /** Sets up the hub as the docs describe: dev first, then a promotion to prod. */
   async setUp(): Promise<void> {
     const { alice, bob, pipeline, provider } = this
     const variables = Object.entries(VARIABLES).map(([name, variable]) => `${variable}=${CANARY}${name}-0\n`)
@@ -107,7 +107,7 @@ export class World {
       if (status !== 0) throw new Error(`plenum ${line} failed during setup:\n${output}`)
     }
     if (provider.firstUser !== undefined) {
-      // Without a terminal only `set` fills a `prompt` field, and it needs the mount that an apply creates.
+      // Without a terminal, only `set` can fill a `prompt` field, and `set` needs the mount that an apply creates.
       const { declaration } = alice
       delete declaration.projects['trading']?.connections?.['warehouse']
       alice.declaration = declaration
@@ -126,11 +126,11 @@ export class World {
     const contents = await this.vaults.prod.contents(this.hub)
     const entries = entriesOf(alice.declaration)
     await provider.open((name) => contents.get(entries.find((one) => one.name === name)?.path ?? '')?.live ?? {})
-    // docs/rotation.md: an entry that was never rotated or tested raises no alert.
+    // An entry that was never rotated or tested raises no alert (docs/rotation.md).
     await must('rotate --check -e prod')
   }
 
-  /** Runs a command line in this process. A cut is a kill: the files stay as they were at that moment. */
+  /** Runs a command line in this process. A cut simulates a kill, so the files are left as they were at that moment. */
   async run({ at, line, input = '', as, env }: Command, cut?: Cut): Promise<Ran> {
     const token = async (vault: Vault): Promise<string> =>
       as === 'admin' ? vault.token : vault.tokenWith(as ?? [`plenum-${this.hub}-operator`])
@@ -165,7 +165,7 @@ export class World {
       {
         cut,
         onCut: () => void (restoreFiles = [at.folder, join(this.folder, 'backups')].map(saveFiles)),
-        // A command that polls after its cut has to reach its deadline.
+        // Advance the clock faster after a cut, so that a polling command reaches its deadline.
         onRequest: (isCutOff) => this.pass(isCutOff ? 10_000 : 10),
       },
       async () => void (status = await run([...argv, '--hub', at.folder], io)),
@@ -174,12 +174,12 @@ export class World {
     return { ...traffic, status, output }
   }
 
-  /** Moves the simulated clock, which the commands and the embedded servers share. */
+  /** Advances the simulated clock, which the commands and the embedded servers share. */
   pass(milliseconds: number): void {
     if (!this.isReal) vi.setSystemTime(Date.now() + milliseconds)
   }
 
-  /** What a role's folder on Alice's machine holds now. */
+  /** Returns the credential currently in a role's credential folder on Alice's machine. */
   credential(role: string): Credential | undefined {
     const read = (file: string): string => this.alice.read(`.plenum/credentials/prod/${role}/${file}`).trim()
     const credential = { role_id: read('role_id'), secret_id: read('secret_id') }

@@ -1,4 +1,4 @@
-/** Projects for `plenum adopt` in a temporary folder, which also has the user's configuration folder. */
+/** Creates projects for `plenum adopt` in a temporary folder, which also contains the user's configuration folder. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -11,7 +11,7 @@ import { runPlenum } from './plenum.helper.ts'
 
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-adopt-'))
 
-/** Call it at the top of a file. The file's tests do not see the user's Vault, configuration or Python. */
+/** Isolates a test file from the user's Vault, configuration and Python. Call it at the top of the file. */
 export function useProjects(): void {
   useFolder(work)
   vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config'))
@@ -30,7 +30,7 @@ export const YES: AdoptOptions = {
   approve: async () => true,
 }
 
-/** Without `files`, a copy of examples/before-plenum. */
+/** Creates a project with the given files and returns its folder. Without `files`, it copies examples/before-plenum. */
 export function project(files?: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(work, 'project-'))
   if (files === undefined)
@@ -70,7 +70,7 @@ export const composeWith = (line: string): string => `${SMALL['compose.yaml']}  
 
 export const EMPTY_KEY: string = composeWith("AIRFLOW__CORE__FERNET_KEY: ''")
 
-/** A DAG file with one task, whose body is `lines`. `top` runs while the file loads. */
+/** Returns a DAG file with one task, whose body is `lines`. `top` is module-level code. */
 export function dagWith(lines: string, top = '', name = 'pit'): string {
   return `import os
 from airflow.decorators import dag, task
@@ -89,18 +89,18 @@ ${name}()
 `
 }
 
-/** The ids that an adoption has written to Vault, or would write. */
+/** Returns the addresses of the connections and variables that `adopt` wrote to Vault, or would write. */
 export function idsOf({ vault }: Pick<Adoption, 'vault'>): string[] {
   return vault.filter((address) => /^(?:connection|variable):/.test(address))
 }
 
-/** Runs the built command with a scrubbed environment. `text` has both outputs. */
+/** Runs the built command with a scrubbed environment. `text` contains stdout and stderr. */
 export async function plenumIn(cwd: string, ...args: string[]): Promise<{ status: number | null; text: string }> {
   const { status, stdout, stderr } = await runPlenum(args, { cwd, env: { HOME: work } })
   return { status, text: stdout + stderr }
 }
 
-/** The output of each command, while the project's embedded server runs. */
+/** Runs the commands while the project's embedded server is up, and returns their combined output. */
 export async function whileUp(folder: string, ...commands: string[]): Promise<string> {
   await plenumIn(folder, 'up', '--detach', '--port', '0')
   try {

@@ -9,7 +9,7 @@ import type { RunningDatabase } from './database-process.helper.ts'
 
 /** The tables `connection` and `variable` of one database, and methods that edit them as Airflow does. */
 export class AirflowTables {
-  /** Options of the command line that say where the database is. */
+  /** The command-line options that locate the database. */
   options: readonly string[]
   readonly engine: 'sqlite' | 'postgres'
   readonly run: (sql: string) => Promise<unknown>
@@ -53,7 +53,7 @@ export class AirflowTables {
   }
 }
 
-/** Runs each line as one statement, in its own transaction. */
+/** A Python script that runs each input line as one statement, in its own transaction. */
 const PYTHON_WRITER = `
 import sqlite3, sys
 db = sqlite3.connect(sys.argv[1], isolation_level=None, timeout=30)
@@ -73,7 +73,7 @@ export function endWriters(): void {
   writers.clear()
 }
 
-/** SQLite as Airflow writes it: through Python, which keeps it open. */
+/** Creates a SQLite database that is written as Airflow writes it: by a Python process that keeps it open. */
 export async function sqliteTables(folder: string, journal: 'WAL' | 'DELETE' = 'WAL'): Promise<AirflowTables> {
   const home = mkdtempSync(join(folder, 'airflow-'))
   const key = makeKey()

@@ -1,4 +1,4 @@
-/** Makes databases with Airflow's tables on each engine, for suites that read them, and has the rows for them. */
+/** Creates databases with Airflow's tables on each engine, and provides sample rows, for suites that read them. */
 import { execFileSync, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
@@ -25,7 +25,8 @@ export const OLD: string = makeKey()
 export const LOST: string = makeKey()
 
 /**
- * Where databases can be made. `make` runs SQL in a new database and returns the URL by which Airflow would reach it.
+ * An engine on which test databases can be created. `make` runs SQL in a new database and returns the URL that Airflow
+ * would connect to.
  */
 export interface Place {
   readonly engine: EngineName
@@ -74,12 +75,14 @@ export const wasmPlace: Place = {
 }
 
 /**
- * Python processes that hold a database of `walPlace` open. Its WAL is never checkpointed: the rows are in the log
- * alone.
+ * Functions that stop the Python processes keeping `walPlace` databases open. Their WAL is never checkpointed, so the
+ * rows exist only in the WAL.
  */
 const walHolders: (() => void)[] = []
 
-/** Call it at the top of a file that makes SQLite databases or uses `folder`. */
+/**
+ * Sets up `folder` and its cleanup. Call it at the top of a test file that creates SQLite databases or uses `folder`.
+ */
 export function useDatabasePlaces(): void {
   useFolder(folder)
   afterAll(() => {
@@ -158,7 +161,7 @@ interface Expected {
   readonly data: JsonObject
 }
 
-/** Rows that must be read alike from every version of Airflow, as EXPECTED. */
+/** Returns SQL for rows that must be read as `EXPECTED` from every Airflow version. */
 export function ordinaryRows(engine: EngineName): string {
   return [
     insert(engine, 'connection', [

@@ -1,6 +1,6 @@
 /**
- * Airflow's tables `connection` and `variable` as its versions have them, for each engine, and rows for them as Airflow
- * would write them.
+ * The schemas of Airflow's `connection` and `variable` tables for each Airflow version and database engine, and rows as
+ * Airflow would write them.
  */
 import { randomBytes } from 'node:crypto'
 import { Fernet } from '../../src/airflow/index.ts'
@@ -8,7 +8,7 @@ import { sensitive } from '../../src/base/sensitive/index.ts'
 
 export type EngineName = 'postgres' | 'mysql' | 'sqlite'
 
-/** Each version with the revision that alembic keeps for it. */
+/** The Alembic revision of each Airflow version. */
 export const AIRFLOW_VERSIONS = {
   '2.7': '405de8318b3a',
   '2.8': '10b52ebd31f7',
@@ -65,14 +65,14 @@ export function createTables(engine: EngineName, version: AirflowVersion): strin
   ].join(';\n')
 }
 
-/** SQLAlchemy stores a UUID without dashes where the engine has no type for it. */
+/** Returns the team ID as SQLAlchemy stores it, which is without dashes if the engine has no UUID type. */
 export function teamId(engine: EngineName): string {
   return engine === 'postgres' ? TEAM_ID : TEAM_ID.replaceAll('-', '')
 }
 
 export type Cells = Readonly<Record<string, string | number | boolean | null>>
 
-/** Texts are quoted the standard way: tests must put no backslash and no NUL into them. */
+/** Returns an INSERT statement. Strings use standard SQL quoting, so they must not contain a backslash or NUL. */
 export function insert(engine: EngineName, table: 'connection' | 'variable', rows: readonly Cells[]): string {
   const { quote } = WORDS[engine]
   const names = [...new Set(rows.flatMap((row) => Object.keys(row)))]

@@ -46,20 +46,23 @@ export async function backupsOf({ hub, home }: Place): Promise<Backups> {
   return { how, identity, recipient, warnings, open: (environment = 'dev') => openHub({ hub, environment }, silent) }
 }
 
-/** Writes the values with these numbers, as the versions with these numbers. */
+/** Writes versions `from` to `to` of an entry. Each value contains its version number. */
 export async function writeValues(client: VaultClient, path: string, from: number, to: number): Promise<void> {
   for (let at = from; at <= to; at += 1)
     await writeSecret(client, 'secret', path, sensitive({ value: `${CANARY} ${at}` }), at - 1)
 }
 
-/** The numbers of the values that the entry has, the oldest first. 0 stands for a deleted version. */
+/** Returns the number in the value of each version of an entry, oldest first. A deleted version gives 0. */
 export async function valuesOf(client: VaultClient, path: string): Promise<number[]> {
   const { versions = [] } = (await readSecretVersions(client, 'secret', path)) ?? {}
   const read = await Promise.all(versions.map(({ version }) => readSecret(client, 'secret', path, { version })))
   return read.map((one) => (one.kind === 'found' ? Number(/\d+/.exec(JSON.stringify(one.data.reveal()))) : 0))
 }
 
-/** The versions, times and marks of every entry but one. Change lists are left out, because they name what was written. */
+/**
+ * Returns the versions, timestamps and marks of every entry except `left`. Change lists are omitted, because they
+ * record every write.
+ */
 export async function allBut(client: VaultClient, left: string): Promise<unknown[]> {
   const paths = (await listAllSecrets(client, 'secret', '', { concurrency: 4 })).filter(
     (path) => path !== left && !/\/catalog\/[^/]+\/changes$/.test(path),

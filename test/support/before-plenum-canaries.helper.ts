@@ -1,9 +1,8 @@
 /**
- * Folders with secrets as hubs have them before Plenum, for tests that search for leaked values. One has a planted
- * value in every place that an importer reads. In the other, every file is broken right inside a planted value.
- *
- * Each run of letters between special characters holds MARK, so that every piece of a value is found. No id, host or
- * file name holds it.
+ * Creates folders with secrets as hubs store them before Plenum, for tests that search for leaked values. One folder
+ * has a planted value in every location that an importer reads. In the other, every file has a syntax error inside a
+ * planted value. Each run of letters between special characters contains MARK, so that any fragment of a value is
+ * found. No ID, host or file name contains MARK.
  */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,22 +10,22 @@ import sqlite from 'node-sqlite3-wasm'
 import { type Cells, createTables, encrypt, insert, makeKey } from './airflow-tables.helper.ts'
 
 export const MARK = 'Zq7kanary'
-/** A value without special characters. */
+/** Returns a planted value without special characters. */
 export const plain = (label: string): string => `${MARK}${label}-${MARK}`
-/** A value with special characters, which every format writes in another way. */
+/** Returns a planted value with special characters, which each format escapes differently. */
 export const hard = (label: string): string =>
   [
     `${MARK}${label} "${MARK}A" \\${MARK}B /%41${MARK}C@${MARK}D:${MARK}E #${MARK}F?&=+ ä '${MARK}G'`,
     `$${MARK}H \`${MARK}I\`://${MARK}J \${${MARK}K, ${MARK}`,
   ].join('\n')
 
-/** A Fernet key that is a planted value itself. */
+/** A Fernet key that is itself a planted value. */
 export const FERNET_KEY: string = Buffer.from(`${MARK}FernetKey0123456789012345`.padEnd(43, 'A'), 'base64url')
   .toString('base64url')
   .padEnd(44, '=')
 const LOST_KEY = makeKey()
 
-/** Environment variables that compose and devcontainer.json ask for. */
+/** Environment variables that the Compose file and devcontainer.json refer to. */
 export const ENVIRONMENT: Readonly<Record<string, string>> = {
   FROM_ENVIRONMENT_TOKEN: hard('Environment'),
   COMPOSE_SECRET_TOKEN: hard('ComposeSecret'),
@@ -68,8 +67,8 @@ function goodRows(): string {
 }
 
 /**
- * Rows that cannot be imported: a lost key, no JSON, an invalid port, ids that Vault cannot hold, a value that is too
- * large.
+ * Rows that cannot be imported: a lost key, invalid JSON, an invalid port, IDs that Vault cannot store, and a value
+ * that is too large.
  */
 export function badRows(): string {
   return [
@@ -107,7 +106,7 @@ const json = JSON.stringify
 const inUri = (text: string): string => encodeURIComponent(text).replaceAll("'", '%27')
 const indent = (text: string, by: string): string => text.replaceAll(/^/gm, by)
 
-/** Every file of the folder by its path. */
+/** Returns the content of every file in the folder, keyed by path. */
 function files(folder: string): Record<string, string> {
   return {
     'airflow/airflow.cfg': `[core]\nfernet_key_cmd = ${join(folder, 'print-key')}\n[database]\nsql_alchemy_conn = sqlite:///${join(folder, 'airflow/airflow.db')}\n`,
@@ -230,7 +229,7 @@ export function plantSources(folder: string): string[] {
   return [...paths, database]
 }
 
-/** The sources for which there are files that are broken inside a value. */
+/** The import sources that have sample files with a syntax error inside a value. */
 export type BrokenSource = 'env-file' | 'compose' | 'airflow-export' | 'airflow-settings' | 'helm'
 
 const BOMB = `${MARK}Bomb`
@@ -294,7 +293,7 @@ const BROKEN: Readonly<Record<BrokenSource, Readonly<Record<string, string>>>> =
   },
 }
 
-/** Writes the broken files below `folder`. Returns their paths by source. */
+/** Writes the broken files under `folder`. Returns their paths by source. */
 export function plantBroken(folder: string): Readonly<Record<BrokenSource, readonly string[]>> {
   const paths = Object.entries(BROKEN).map(([source, contents]) => [source, writeAll(join(folder, source), contents)])
   return Object.fromEntries(paths) as Record<BrokenSource, string[]>
@@ -304,7 +303,7 @@ function writeAll(folder: string, contents: Readonly<Record<string, string>>): s
   return Object.entries(contents).map(([name, content]) => {
     const path = join(folder, name)
     mkdirSync(join(path, '..'), { recursive: true })
-    // Written as bytes where the file must not be valid UTF-8.
+    // Write raw bytes if the file is meant to be invalid UTF-8.
     writeFileSync(path, content.includes('\xff') ? Buffer.from(content, 'latin1') : content)
     return path
   })

@@ -1,6 +1,6 @@
 /**
- * A proxy between a command and its Vault. It reports each request once Vault has carried it out, so that a test can
- * kill the command at that very moment. The command gets its answer only after `onDone` has ended.
+ * A proxy between a command and its Vault. It reports each request once Vault has executed it, so that a test can kill
+ * the command at exactly that point. The command gets its response only after `onDone` has finished.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -5,19 +5,22 @@
 import { type Dirent, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Returns where a value was found, and in which form. Never the value. */
+/** Returns where and in which form a value was found, without including the value. */
 export type Search = (where: string, what: Uint8Array | string) => string[]
 
 interface Form {
   readonly name: string
   readonly needle: Buffer
-  /** Whether case is ignored: names of hosts and ids may change theirs on the way. */
+  /** Whether to ignore case. Host names and IDs may change case during processing. */
   readonly isCaseless: boolean
 }
 
-/** Searches for each of the values. Give a part that all values share to find them all, and their pieces. */
+/**
+ * Returns a function that searches for each of the values. Pass a substring that all values share to find all of them,
+ * including fragments.
+ */
 export function searchFor(values: readonly string[]): Search {
-  // Many forms are the same for most values: each is searched for once.
+  // Many forms are identical for most values, so remove the duplicates.
   const forms = [
     ...new Map(
       values
@@ -35,7 +38,7 @@ export function searchFor(values: readonly string[]): Search {
   }
 }
 
-/** Lowercases Latin letters alone, so that all other bytes stay as they are. */
+/** Lowercases only ASCII letters, leaving all other bytes unchanged. */
 function lowered(what: string | Buffer): Buffer {
   const text = Buffer.from(what).toString('latin1')
   return Buffer.from(
@@ -71,7 +74,7 @@ function formsOf(value: string, index: number): Form[] {
   ]
 }
 
-/** The part of the value's base64 that does not depend on what comes before and after it. */
+/** Returns the part of the value's base64 encoding that does not depend on the surrounding bytes. */
 function inBase64(value: string, before: number): string {
   const bytes = Buffer.concat([Buffer.alloc(before), Buffer.from(value)])
   const text = bytes.toString('base64').replace(/=+$/, '')
@@ -79,7 +82,7 @@ function inBase64(value: string, before: number): string {
   return text.slice(Math.ceil((before * 8) / 6), isCut ? -1 : undefined)
 }
 
-/** Every regular file and link below, at any depth. */
+/** Returns every regular file and link under `folder`, at any depth. */
 export function filesBelow(folder: string): string[] {
   return entriesBelow(folder)
     .filter(({ entry }) => !entry.isDirectory())

@@ -1,4 +1,4 @@
-/** Makes self-signed certificates for tests, with `openssl`. */
+/** Generates self-signed certificates for tests with `openssl`. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { join } from 'node:path'
 export interface TestCertificate {
   readonly certificate: Buffer
   readonly key: Buffer
-  /** `NAME.pem` and `NAME.key` in the folder. */
+  /** The path of `NAME.pem`. The key is next to it in `NAME.key`. */
   readonly certificateFile: string
   readonly keyFile: string
 }
@@ -14,7 +14,7 @@ export interface TestCertificate {
 export interface CertificateOptions {
   /** Default `localhost`. */
   readonly commonName?: string
-  /** Alternative names, as openssl writes them. Default: `localhost` and 127.0.0.1. */
+  /** Subject alternative names, in openssl's syntax. Default: `localhost` and 127.0.0.1. */
   readonly altNames?: string
 }
 

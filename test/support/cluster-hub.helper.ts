@@ -1,4 +1,4 @@
-/** A hub on new nodes, with three holders of keys: `a` and `b` have age, `c` has PGP. */
+/** A hub on new cluster nodes, with three key holders: `a` and `b` use age, and `c` uses PGP. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -28,14 +28,14 @@ export interface KeyedCluster {
   readonly nodes: Nodes
   at(path: string): string
   identities(...holders: string[]): Identities
-  /** Options that suit every operation. */
+  /** Returns options that work for every operation. */
   how(): InitOptions & HardenOptions & ShareOptions & { readonly identities: Identities }
   ask<T>(work: (client: VaultClient) => Promise<T>, tokens?: TokenProvider): Promise<T>
   /** Runs `plenum cluster WORDS`. */
   run(words: string, input?: string): Promise<{ status: number | null; stdout: string; stderr: string }>
-  /** Restarts a node, with one of its files changed. */
+  /** Restarts a node, optionally changing one of its files first. */
   restart(name: string, change?: (old: string) => string, file?: string): Promise<void>
-  /** Whether a file or the output of a command has this text. */
+  /** Returns whether any file or command output contains `secret`. */
   hasLeaked(secret: string): boolean
   stop(): Promise<void>
 }
@@ -111,7 +111,7 @@ export async function keyedCluster(count: 1 | 3, options: Partial<ConfigOptions>
   }
 }
 
-/** `code: message` for each problem that the work fails with. */
+/** Returns a `code: message` line for each problem that `work` fails with, or `none` if it succeeds. */
 export function failureOf(work: Promise<unknown>): Promise<string> {
   return work.then(
     () => 'none',

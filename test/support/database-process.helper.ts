@@ -1,9 +1,7 @@
 /**
- * Starts servers for tests, such as databases and OpenBao. Each is on loopback, on a free port, with its data in a
- * temporary folder. It ends with the process that started it, however that ends, because a shell between them waits for
- * its own input to close.
- *
- * PostgreSQL and MariaDB refuse to run as root, so that root starts them as another user.
+ * Starts servers for tests, such as databases and OpenBao. Each listens on a free loopback port and stores its data in
+ * a temporary folder. A wrapper shell stops the server when its stdin closes, so the server never outlives the process
+ * that started it. PostgreSQL and MariaDB refuse to run as root, so tests running as root start them as another user.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { createHash, randomUUID } from 'node:crypto'
@@ -26,25 +24,25 @@ import { freePort } from '../ports.helper.ts'
 export interface RunningDatabase {
   readonly host: string
   readonly port: number
-  /** A user who may do everything. */
+  /** A user with full privileges. */
   readonly user: string
   readonly password: string
   createDatabase(name: string): Promise<void>
-  /** Returns the rows of the last statement; one text may have several statements. */
+  /** Runs one or more SQL statements and returns the rows of the last one. */
   query(database: string, sql: string): Promise<unknown[]>
   stop(): Promise<void>
 }
 
 export interface StartOptions {
-  /** PEM texts. Without them the server has no TLS. */
+  /** The PEM certificate and key. If omitted, TLS is disabled. */
   readonly tls?: { readonly cert: string; readonly key: string }
 }
 
-/** nobody:nogroup, on Debian and elsewhere. */
+/** The ID of nobody:nogroup on Debian and other systems. */
 const UNPRIVILEGED = 65_534
 const DATABASE_USER: ServerUser = process.getuid?.() === 0 ? { uid: UNPRIVILEGED, gid: UNPRIVILEGED } : {}
 
-/** Without an id: the user who runs the tests. */
+/** The user that a server runs as. Without IDs, it is the user running the tests. */
 export type ServerUser = { readonly uid?: number; readonly gid?: number }
 
 export interface ServerFolder {
@@ -52,9 +50,9 @@ export interface ServerFolder {
   readonly user: ServerUser
   /** Writes a file that belongs to the server's user. Returns its path. */
   write(name: string, text: string): string
-  /** Makes a folder that belongs to the server's user. Returns its path. */
+  /** Creates a folder that belongs to the server's user. Returns its path. */
   folder(name: string): string
-  /** Runs a command as the server's user. When it fails, the folder is removed. */
+  /** Runs a command as the server's user. If the command fails, the folder is removed. */
   run(command: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<void>
   remove(): void
 }
@@ -102,8 +100,9 @@ export function findProgram(command: string, fits: (path: string) => boolean = (
 const TEMPLATES = join(import.meta.dirname, '../../.cache/database-templates')
 
 /**
- * Gives the folder a subfolder `data`, which `make` fills. That takes seconds, so the first result for a `recipe` is kept
- * in `.cache` and copied from then on. The recipe must name all that the result depends on.
+ * Creates the subfolder `data` and fills it by calling `make`. That takes seconds, so the first result for each
+ * `recipe` is cached in `.cache` and copied from then on. The recipe must include everything that the result depends
+ * on.
  */
 export async function fillFromTemplate(
   folder: ServerFolder,
@@ -127,19 +126,18 @@ export async function fillFromTemplate(
   try {
     renameSync(draft, template)
   } catch (error) {
-    // Another process may have been faster.
+    // Another process may have created the template first.
     rmSync(draft, { recursive: true })
     if (!existsSync(template)) throw error
   }
   return data
 }
 
-/** Unlike `cpSync`, `cp` keeps the owner. */
+/** Copies with `cp`, which preserves the owner, unlike `cpSync`. */
 const copy = (from: string, to: string): Promise<unknown> => promisify(execFile)('cp', ['-Rp', from, to])
 
 /**
- * Runs the server until standard input is closed. Then it sends the signal `$1` to the server and removes the folder
- * `$2`.
+ * A shell script that runs the server until stdin is closed, then sends it the signal `$1` and removes the folder `$2`.
  */
 const GUARD = `signal=$1; folder=$2; shift 2
 "$@" >"$folder/log" 2>&1 </dev/null & server=$!
@@ -151,9 +149,9 @@ export interface ServerCommand {
   readonly args: (port: number) => readonly string[]
   readonly env?: NodeJS.ProcessEnv
   readonly signal: 'INT' | 'TERM' | 'KILL'
-  /** Default: 30 seconds. */
+  /** How long to wait for the server to start. Default: 30 seconds. */
   readonly patienceMs?: number
-  /** Resolves when the server answers. */
+  /** Resolves when the server responds. */
   readonly probe: (port: number) => Promise<void>
 }
 

@@ -1,4 +1,4 @@
-/** Checks the promises that every `--dry-run` makes. */
+/** Checks the guarantees that apply to every `--dry-run`. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'

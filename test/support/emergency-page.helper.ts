@@ -1,4 +1,4 @@
-/** docs/emergency.md, for the tests that run its commands. */
+/** Loads docs/emergency.md for the tests that run its commands. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -6,7 +6,7 @@ export const PAGE: string = readFileSync(join(import.meta.dirname, '../../docs/e
 
 export const LOST_MACHINE: string = PAGE.split('\n## ').find((one) => one.startsWith("An operator's machine")) ?? ''
 
-/** The command lines in a part of the page, without `plenum` and comments. */
+/** Returns the command lines in a section of the page, without the leading `plenum` or comments. */
 export function callsIn(text = ''): string[] {
   return [...text.matchAll(/^plenum (.+?)(?: +#.*)?$/gm)].map(([, call = '']) => call)
 }

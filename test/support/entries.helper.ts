@@ -1,4 +1,7 @@
-/** The everyday operations on a hub of `teams.helper.ts`. Whatever they tell or throw is searched for the canary. */
+/**
+ * Runs everyday operations on a hub from `teams.helper.ts`. Everything that they report or throw is searched for the
+ * canary.
+ */
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +10,7 @@ import * as plenum from '../../src/index.ts'
 import { field } from './target.helper.ts'
 import { TeamsHub } from './teams.helper.ts'
 
-/** Every secret of these tests has this text. */
+/** Every secret in these tests contains this string. */
 export const CANARY = 'k4nary'
 
 type Changed = Promise<plenum.EntryChanged>
@@ -73,7 +76,7 @@ export class EntriesHub extends TeamsHub {
     return this.run((hub, how) => plenum.explainLookUp(hub, name, { ...how, project }))
   }
 
-  /** Works with a token that has only this policy of the hub. */
+  /** Runs `work` with a token that has only the specified hub policy. */
   async as<T>(policy: string, work: (token: string) => Promise<T>): Promise<T> {
     const made = await this.target.request('POST', 'auth/token/create', {
       body: { policies: [`plenum-${this.name}-${policy}`], display_name: policy },
@@ -82,7 +85,7 @@ export class EntriesHub extends TeamsHub {
     return this.withToken(token, () => work(token))
   }
 
-  /** What a plan would change or finds drifted. */
+  /** Returns the changes and drift that a plan reports. */
   async pending(): Promise<string[]> {
     const { changes, drifted } = await this.plan()
     return [

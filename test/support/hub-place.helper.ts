@@ -1,6 +1,6 @@
 /**
- * Makes hubs, each in a folder of its own and with a home of its own, and runs the built command line on them. For
- * tests of what can go wrong around a hub.
+ * Creates hubs, each with its own folder and home, and runs the built CLI on them. Used by tests of failures in a hub's
+ * surroundings.
  */
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -11,7 +11,10 @@ import { type Ran, runPlenum, startPlenum } from './plenum.helper.ts'
 
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-bad-'))
 
-/** Call it at the top of a file that uses `work` or `newPlace`. Some tests enter the folder as another user. */
+/**
+ * Creates the `work` folder with mode 0755, because some tests enter it as another user. Call it at the top of a test
+ * file that uses `work` or `newPlace`.
+ */
 export function usePlaces(): void {
   useFolder(work, 0o755)
 }
@@ -30,7 +33,7 @@ projects:
 `
 const SECRET = 'planted-trading-key'
 
-/** A hub's folder and the home of whoever works with it. */
+/** A hub's folder and its user's home folder. */
 export interface Place {
   readonly hub: string
   readonly run: string
@@ -59,11 +62,11 @@ export function newPlace(inside: string = work): Place {
 interface How {
   readonly env?: Readonly<Record<string, string>>
   readonly input?: string
-  /** The user who runs the command, and who is not root. */
+  /** The ID of a non-root user to run the command as. */
   readonly uid?: number
-  /** Words of a shell behind the command, such as `| true`. */
+  /** Shell syntax to append to the command, such as `| true`. */
   readonly redirect?: string
-  /** Asks for a process of its own, as `uid` and `redirect` do. */
+  /** Runs the command in a new process. Implied by `uid` and `redirect`. */
   readonly isOwnProcess?: boolean
 }
 
@@ -81,10 +84,13 @@ export function plenum({ hub, home }: Place, args: readonly string[], how: How =
 
 export const UP: readonly string[] = ['up', '--port', '0', '-q']
 
-/** A hub with a store that `up` made and `down` left. Each test gets a copy. */
+/** A hub whose store was created by `up` and closed by `down`. Each test gets a copy. */
 let good: Place | undefined
 
-/** Call it at the top of a file, in place of `usePlaces`: it also makes that store before the tests. */
+/**
+ * Like `usePlaces`, but also creates a hub with a working store before the tests. Call it at the top of a test file
+ * instead of `usePlaces`.
+ */
 export function useGoodPlace(): void {
   usePlaces()
   beforeAll(async () => {
@@ -109,7 +115,7 @@ interface Refusal {
   readonly status?: number
 }
 
-/** Expects one message, with advice in it or below it, and no other output. */
+/** Expects exactly one error message, with a hint in or below it, and no other output. */
 export function expectRefusal({ status, stdout, stderr }: Ran, { message, status: wanted = 1 }: Refusal): void {
   expect(stderr).toMatch(message)
   expect(stderr.match(/^plenum: /gm)).toHaveLength(1)

@@ -1,6 +1,9 @@
 import { spawnSync } from 'node:child_process'
 
-/** False for a zombie too, which stays for ever in a container whose first process reaps none. */
+/**
+ * Returns whether a process is running. Zombies do not count, because they remain forever in a container whose init
+ * process does not reap them.
+ */
 export function isRunning(pid: number): boolean {
   return /^\s*[^Z\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout)
 }

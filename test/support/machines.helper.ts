@@ -1,6 +1,7 @@
 /**
- * Stand-ins for separate machines: each is an SSH server in a sandbox with its own files, users and processes, and an address
- * of its own on loopback. They share the system's programs, read-only, and the network. Everything on one ends with it.
+ * Simulates separate machines. Each is an SSH server in a sandbox with its own files, users, processes and loopback
+ * address. The machines share the network and, read-only, the host's programs. Stopping a machine stops everything
+ * running on it.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -13,7 +14,7 @@ import { freePort } from '../ports.helper.ts'
 
 const PATH = '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
-/** Why no machines with these programs can run here, if none can. */
+/** Returns the reason why machines with these programs cannot run on this host, or undefined if they can. */
 export function machinesProblem(programs: readonly string[]): string | undefined {
   const isMissing = (name: string) => spawnSync('sh', ['-c', 'command -v "$0"', name], { env: { PATH } }).status !== 0
   const missing = ['sshd', 'ssh', ...programs].filter(isMissing)
@@ -22,7 +23,7 @@ export function machinesProblem(programs: readonly string[]): string | undefined
 }
 
 export interface MachineOptions {
-  /** Read-only files and folders of this computer. */
+  /** Files and folders of the host to mount read-only. */
   readonly programs?: readonly Pick<Mount, 'source' | 'target'>[]
   /** Shell scripts for /usr/local/bin, by name. */
   readonly scripts?: Readonly<Record<string, string>>
@@ -30,20 +31,20 @@ export interface MachineOptions {
 
 export interface Machine {
   readonly address: string
-  /** Root's home, at the same path for the test. */
+  /** Root's home folder, which has the same path on the host. */
   readonly home: string
-  /** Where the test finds the machine's /opt. */
+  /** The host path of the machine's /opt. */
   readonly opt: string
   /** Runs a shell script as root. */
   run(script: string): Promise<Ran>
-  /** Starts a command whose input and output the test uses. */
+  /** Starts a command whose stdin and stdout the test controls. */
   start(command: string): Child
   stop(): Promise<unknown>
 }
 
 const USERS = { sshd: 101, openbao: 102, vault: 103, airflow: 104 }
 
-/** Returns the function that starts a machine. Only the first one has the key that logs in to the others. */
+/** Returns a function that starts a machine. Only the first machine has the SSH key for logging in to the others. */
 export async function machinesIn(
   folder: string,
 ): Promise<(name: string, options?: MachineOptions) => Promise<Machine>> {
@@ -60,7 +61,7 @@ export async function machinesIn(
 
   return async (name, { programs = [], scripts = {} } = {}) => {
     count += 1
-    // No other test has this port, and so none has this address.
+    // The address is derived from the port, which no other test uses, so the address is unique too.
     const address = `127.${port >> 8}.${port & 255}.${count}`
     const disk = join(folder, name)
     const home = join(disk, 'home')

@@ -1,6 +1,6 @@
 /**
- * Starts a MariaDB or MySQL for one suite, where the machine has one: on loopback, on a free port. Elsewhere it prints the
- * reason and returns undefined, so that the suite can skip.
+ * Starts MariaDB or MySQL for one suite on a free loopback port. If the server is not installed, prints the reason and
+ * returns undefined, so that the suite can skip.
  */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -22,7 +22,7 @@ export type { RunningDatabase } from './database-process.helper.ts'
 
 const host = '127.0.0.1'
 const user = 'plenum_admin'
-/** Small, and without waiting for the disk: no test needs the data to outlast a crash. */
+/** Use small buffers and do not wait for the disk, because no test needs the data to survive a crash. */
 const SETTINGS = [
   '--skip-name-resolve',
   '--innodb-flush-log-at-trx-commit=0',
@@ -49,16 +49,16 @@ export async function startMariadb({ tls }: StartOptions = {}): Promise<RunningD
     tls === undefined
       ? []
       : [`--ssl-cert=${folder.write('cert', tls.cert)}`, `--ssl-key=${folder.write('key', tls.key)}`]
-  // Removes the anonymous user, who would keep `user` from logging in from this host.
+  // Remove the anonymous user, which would prevent `user` from logging in from this host.
   const first = "DELETE FROM mysql.global_priv WHERE User = '';\nFLUSH PRIVILEGES;\n"
   return serve(folder, mariadbd, [`--datadir=${data}`, ...more], first)
 }
 
-/** Needs MySQL 8.4. MariaDB also installs a program of this name. */
+/** Starts MySQL 8.4. The version is checked because MariaDB also installs a program called `mysqld`. */
 export async function startMysql(): Promise<RunningDatabase | undefined> {
   const mysqld = findProgram('mysqld', (path) => execFileSync(path, ['--version']).includes(' Ver 8.4.'))
   if (mysqld === undefined) return undefined
-  // The program may be in a folder that only root can enter.
+  // Run as the current user, because the program may be in a folder that only root can enter.
   const folder = makeServerFolder('mysql', {})
   const options = [`--user=${userInfo().username}`, '--mysqlx=OFF', '--skip-log-bin', '--performance-schema=OFF']
   const data = await fillFromTemplate(folder, [mysqld, statSync(mysqld).mtimeMs, options, SETTINGS], (empty) =>

@@ -1,6 +1,6 @@
 /**
- * Running, uninitialised OpenBao or HashiCorp Vault nodes with TLS, from the files that `plenum cluster config` writes. They end with the
- * process that started them.
+ * Starts uninitialised OpenBao or HashiCorp Vault nodes with TLS, from the files that `plenum cluster config` writes.
+ * The nodes stop when the process that started them exits.
  */
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -13,21 +13,21 @@ import { freePort } from '../ports.helper.ts'
 import { GO_SETTINGS, PROGRAMS } from './real-server.helper.ts'
 
 export interface Nodes {
-  /** With `path`, `caFile`, and the name and address of each node. */
+  /** The cluster folder, with its `path`, `caFile`, and each node's name and address. */
   readonly folder: ClusterFolder
   kill(name: string): Promise<void>
-  /** Does nothing if the node runs. */
+  /** Starts a node, unless it is already running. */
   start(name: string): Promise<void>
   /** Kills all nodes and removes their folder. */
   stop(): Promise<void>
 }
 
-/** Values for `--node`. */
+/** Returns `--node` values that use free loopback ports. */
 export async function freeNodes(count: number): Promise<string[]> {
   return loopbackNodes(count, await freePort(2 * count))
 }
 
-/** The folder is a temporary one, unless `options` have `dir` or `hub`. The environment is `prod`. */
+/** Starts nodes for the `prod` environment, in a temporary folder unless `options` has `dir` or `hub`. */
 export async function startNodes(count: 1 | 3, options: Partial<ConfigOptions> = {}): Promise<Nodes> {
   const dir = options.dir ?? (options.hub === undefined ? mkdtempSync(join(tmpdir(), 'plenum-nodes-')) : undefined)
   const asked = { environment: 'prod', node: await freeNodes(count), ...options, dir }

@@ -1,7 +1,7 @@
 /**
- * Runs before each test file of the projects on real servers. It starts the project's server for the file, and sets the
- * variables in which `openTarget` looks for another server than Plenum's. Each file has its own server, because some
- * suites change what holds for a whole server: audit devices, quotas, keys.
+ * Runs before each test file in the test projects that use real servers. It starts the project's server and sets the
+ * variables that point `openTarget` at it. Each file gets its own server, because some suites change server-wide
+ * settings: audit devices, quotas and keys.
  */
 import { afterAll } from 'vitest'
 import { startRealServer } from './real-server.helper.ts'

@@ -1,11 +1,11 @@
-/** What the tests of `plenum people` and `plenum ui` share. */
+/** Shared helpers for the tests of `plenum people` and `plenum ui`. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AccessOptions, Sensitive } from '../../src/index.ts'
 import { field, type RawAnswer } from './target.helper.ts'
 import type { TeamsHub } from './teams.helper.ts'
 
-/** Options that approve every step, and collect the codes of warnings. */
+/** Returns options that approve every step and collect warning codes. */
 export function agreeing(warnings: unknown[] = []): AccessOptions {
   return {
     observer: { tell: (event) => void (event.kind === 'warning' && warnings.push(event.code)) },
@@ -24,7 +24,7 @@ export function unwrap({ target }: TeamsHub, link: Sensitive<string> | undefined
   return target.request('POST', 'sys/wrapping/unwrap', { token: link?.reveal().split('#wrap=')[1] ?? '' })
 }
 
-/** The projects of `PROJECTS` in which this token can read a value. */
+/** Returns the projects in `PROJECTS` in which this token can read a value. */
 export async function readable({ target, name }: TeamsHub, token: string): Promise<string[]> {
   const projects = []
   for (const [project, id] of Object.entries({ trading: 'broker', analytics: 'warehouse' })) {
@@ -34,7 +34,7 @@ export async function readable({ target, name }: TeamsHub, token: string): Promi
   return projects
 }
 
-/** Writes a page of two files into a new folder, and returns that. */
+/** Writes a minimal two-file web UI to a new folder, and returns the folder. */
 export function smallPage(parent: string): string {
   const folder = join(parent, 'page')
   mkdirSync(folder, { recursive: true })

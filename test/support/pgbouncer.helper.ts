@@ -1,4 +1,4 @@
-/** Starts a PgBouncer in front of a test PostgreSQL, where the machine has one. */
+/** Starts PgBouncer, if it is installed, in front of a test PostgreSQL. */
 import { Client } from 'pg'
 import { findProgram, makeServerFolder, type RunningDatabase, startServer } from './database-process.helper.ts'
 
@@ -7,7 +7,7 @@ export const PGBOUNCER: string | undefined = findProgram('pgbouncer')
 export interface PoolerOptions {
   /** Secrets by user, for `auth_file`. Other users are looked up in the database. */
   readonly users?: Readonly<Record<string, string>>
-  /** More settings of the database `postgres`, such as `user=…`. */
+  /** Extra settings for the `postgres` database, such as `user=…`. */
   readonly database?: string
   readonly authType?: 'scram-sha-256' | 'md5'
 }

@@ -1,7 +1,7 @@
 /**
- * What the tests that search for leaked secrets in imports and in sync share: one folder for the home, the temporary
- * files and the hubs, a Vault with planted values, and the built command line. All that the commands print is kept, and
- * `leaks()` searches everything in the end.
+ * Shared setup for the tests that search for secrets leaked by import and sync: one folder for the home, temporary
+ * files and hubs, a Vault with planted values, and the built CLI. All command output is recorded, and `leaks()`
+ * searches everything at the end.
  */
 import { type ChildProcess, execFileSync } from 'node:child_process'
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -30,7 +30,7 @@ const kept = join(work, 'kept')
 const children = join(work, 'children')
 const bin = join(work, 'bin')
 
-/** Files that the user wrote: the only ones that may hold planted values in the clear. */
+/** Files that the user wrote. No other file may contain planted values in plaintext. */
 export const sources: Set<string> = new Set()
 export function source(path: string, content: string): string {
   writeFileSync(path, content, { mode: 0o600 })
@@ -38,25 +38,25 @@ export function source(path: string, content: string): string {
   return path
 }
 
-/** Makes a hub's folder with every source in it. */
+/** Creates a hub folder that contains every import source. */
 export function plantedHub(name: string): string {
   const hub = place(name)
   for (const path of plantSources(hub)) sources.add(path)
   return hub
 }
 
-/** All output of the commands, and what else is to be searched, by where it came from. */
+/** All command output and any other text to search, keyed by where it came from. */
 export const said: Map<string, string> = new Map()
-/** Called after the tests, the last one first. */
+/** Cleanup functions, called in reverse order after the tests. */
 export const closing: (() => unknown)[] = []
 
-/** What is searched for. Fernet tokens are among it, because whoever has the key has their values. */
+/** The strings to search for. Fernet tokens are included, because anyone with the key can decrypt them. */
 const PLANTED = [MARK, FERNET_KEY, 'gAAAAAB']
 let secrets = [...PLANTED]
 let searching: Search = searchFor(secrets)
 export const search: Search = (where, what) => searching(where, what)
 
-/** Starts a Vault for one hub. Its root token is searched for as planted values are. */
+/** Starts a Vault for one hub, and adds its root token to the values to search for. */
 export async function newVault(): Promise<TestServer> {
   const server = await startTestServer()
   closing.push(server.close)
@@ -66,13 +66,13 @@ export async function newVault(): Promise<TestServer> {
 }
 
 let planted: TestServer | undefined
-/** The Vault that holds planted values in its mount `old`. */
+/** Returns the Vault that has planted values in its `old` mount. */
 export function oldVault(): TestServer {
   if (planted === undefined) throw new Error('usePlantedPlace has not run')
   return planted
 }
 
-/** Call it at the top of a file: it starts `oldVault` before the tests, and removes everything after them. */
+/** Starts `oldVault` before the tests and removes everything after them. Call it at the top of a test file. */
 export function usePlantedPlace(): void {
   useFolder(work)
   for (const folder of [home, temporary, kept, children, bin]) mkdirSync(folder)
@@ -89,7 +89,7 @@ export function usePlantedPlace(): void {
   })
 }
 
-/** Puts a `python3` on the PATH that writes down its environment and arguments, and then runs the real one. */
+/** Puts a `python3` wrapper on the PATH that records its environment and arguments, then runs the real Python. */
 function plantPrograms(): void {
   const python = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).trim()
   const path = join(bin, 'python3')
@@ -104,7 +104,7 @@ function plantPrograms(): void {
 /** The file with the root token of `oldVault()`. */
 export const TOKEN_FILE: string = join(work, 'token')
 
-/** What `oldVault()` holds, by path. */
+/** The entries in `oldVault()`, keyed by path. */
 const OBJECTS: Readonly<Record<string, Record<string, unknown>>> = {
   'airflow/connections/vault_uri': { conn_uri: `http://user:${encodeURIComponent(hard('VaultUri'))}@h.example.com/` },
   'airflow/connections/vault_conn': { conn_type: 'http', password: hard('VaultConn'), extra: { t: plain('VaultX') } },
@@ -114,7 +114,7 @@ const OBJECTS: Readonly<Record<string, Record<string, unknown>>> = {
   'projects/trading/vault_keys': { main: hard('VaultProject'), deep: { list: [plain('VaultDeep')] } },
 }
 
-/** Writes each object to the mount `old`, KV version 2, in two versions. */
+/** Writes two versions of each entry to the KV version 2 mount `old`. */
 async function plantVersions({ client }: TestServer): Promise<void> {
   await enableSecretsEngine(client, 'old', { type: 'kv', options: { version: '2' } })
   for (const [path, data] of Object.entries(OBJECTS)) {
@@ -123,7 +123,7 @@ async function plantVersions({ client }: TestServer): Promise<void> {
   }
 }
 
-/** Serves the same objects as KV version 1, in the mount `old` at another address. Returns that address. */
+/** Serves the same entries from a KV version 1 mount `old` at another address. Returns that address. */
 export async function startVersionOne(): Promise<string> {
   const paths = Object.keys(OBJECTS)
   return startFront(oldVault(), ({ url = '' }, _, response) => {
@@ -149,7 +149,7 @@ export interface Ran {
 export interface Call {
   readonly hub: string
   readonly env?: Readonly<Record<string, string>>
-  /** Asks for a process of its own, as `watch` and `started` do. */
+  /** Runs the command in a new process. Implied by `watch` and `started`. */
   readonly isOwnProcess?: boolean | undefined
   /** Called each time the process prints something, with the process and all its output so far. */
   readonly watch?: (child: ChildProcess, all: string) => void
@@ -177,8 +177,8 @@ function environment(hub: string, more: Readonly<Record<string, string>> = {}): 
 }
 
 /**
- * Runs `plenum`. Planted values in `args` are what the user wrote there: the name of the call in `said` leaves them
- * out.
+ * Runs `plenum`. Planted values in `args` are the user's own input, so they are omitted from the command's label in
+ * `said`.
  */
 export async function plenum(call: Call, ...args: readonly string[]): Promise<Ran> {
   const { hub, env, watch, started, isOwnProcess = watch !== undefined || started !== undefined } = call
@@ -202,7 +202,7 @@ export async function plenum(call: Call, ...args: readonly string[]): Promise<Ra
   return { status, signal: child.signalCode, out: stdout(), errors: stderr() }
 }
 
-/** Expects that the command ended by itself, printed no planted value, and met no bug. */
+/** Expects that the command exited normally, printed no planted value and hit no internal error. */
 export function expectDone(ran: Ran, statuses: readonly number[] = [0, 1]): void {
   const all = `${ran.errors}${ran.out}`
   expect(search('output', all), search('', all).length > 0 ? all.replaceAll(MARK, '<MARK>') : '').toEqual([])
@@ -211,8 +211,8 @@ export function expectDone(ran: Ran, statuses: readonly number[] = [0, 1]): void
 }
 
 /**
- * Keeps the command line and the environment of a process, as other processes of its user can read them. Variables that
- * it was given on purpose are left out.
+ * Records the command line and environment of a process, which other processes of the same user can read. Variables
+ * that the test passed on purpose are omitted.
  */
 export function noteProcess({ pid }: ChildProcess): void {
   const environ = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
@@ -220,7 +220,7 @@ export function noteProcess({ pid }: ChildProcess): void {
   said.set(`command line of ${pid}`, readFileSync(`/proc/${pid}/cmdline`, 'utf8'))
 }
 
-/** Variables that commands were given in their environment. */
+/** Environment variables that tests passed to commands on purpose. */
 const given = new Set<string>()
 export function inEnvironment(values: Readonly<Record<string, string>>): Record<string, string> {
   for (const [name, value] of Object.entries(values)) given.add(`${name}=${value}`)
@@ -229,7 +229,8 @@ export function inEnvironment(values: Readonly<Record<string, string>>): Record<
 const isGiven = (line: string): boolean => given.has(line)
 
 /**
- * Other programs wrote down what they were given, a file each. Removes the variables that the command itself was given.
+ * Each child program recorded its environment and arguments in a file. Removes the variables that the test passed to
+ * the command from those files.
  */
 function noteChildren(): void {
   for (const path of filesBelow(children)) {
@@ -239,7 +240,8 @@ function noteChildren(): void {
 }
 
 /**
- * Looks at a request in front of a Vault. Returns true when it has answered the request, which is then not passed on.
+ * Intercepts a request on its way to Vault. Returns true if it has responded, in which case the request is not
+ * forwarded.
  */
 export type Meddle = (request: IncomingMessage, body: string, response: ServerResponse) => boolean
 
@@ -282,12 +284,12 @@ async function handOn(
   response.end(await answer.text())
 }
 
-/** Environment variables that lead a command to a Vault. `front`: the address of a proxy in front of it. */
+/** Returns environment variables that point a command at a Vault. `front` is the address of a proxy in front of it. */
 export function inVault({ address, rootToken }: TestServer, front: string = address): Record<string, string> {
   return inEnvironment({ VAULT_ADDR: front, VAULT_TOKEN: rootToken.reveal() })
 }
 
-/** Whether a request writes an object, and not one of Plenum's own secrets. */
+/** Returns whether a request writes an entry, as opposed to one of Plenum's own secrets. */
 export function isObjectWritten({ method, url = '' }: IncomingMessage): boolean {
   return (method === 'POST' || method === 'PUT') && /^\/v1\/secret\/data\/(?!plenum\/)/.test(url)
 }
@@ -298,7 +300,7 @@ export const errorsOf: (status: number, text: string) => { status: number; text:
   status: number,
   text: string,
 ) => ({ status, text: JSON.stringify({ errors: [text] }) })
-/** Answers the requests for which `isEchoed` returns true. */
+/** Returns an interceptor that responds to the requests for which `isEchoed` returns true. */
 export function echo(answer: Answer, isEchoed: Meddle): Meddle {
   return (request, body, response) => {
     if (!isEchoed(request, body, response)) return false
@@ -310,11 +312,12 @@ export function echo(answer: Answer, isEchoed: Meddle): Meddle {
 }
 
 /**
- * Returns where planted values are in all that was printed, written, removed and given to other programs. Call it last.
+ * Searches everything that was printed, written, removed or passed to other programs, and returns where planted values
+ * were found. Call it last.
  */
 export function leaks(): string[] {
   noteChildren()
-  // Node's diagnostic reports, and what the system keeps of a crash, hold everything.
+  // Node's diagnostic reports and core dumps can contain any secret, so each one counts as a leak.
   const reports = filesBelow(work).filter((path) => /\/(?:report\.\d+\.[^/]*\.json|core(?:\.\d+)?)$/.test(path))
   if (readdirSync(kept).length === 0) throw new Error('the probe was not at work')
   return [

@@ -1,4 +1,4 @@
-/** Runs `plenum server` as a process of its own. */
+/** Runs `plenum server` in its own process. */
 import type { ChildProcess } from 'node:child_process'
 import { startPlenum } from './plenum.helper.ts'
 
@@ -7,7 +7,7 @@ const running: ChildProcess[] = []
 export interface ServerProcess {
   readonly child: ChildProcess
   readonly address: string
-  /** Standard output up to the text that was waited for, and what came with it. */
+  /** The stdout received by the time the `until` pattern matched. */
   readonly out: string
   /** Standard error so far. */
   log(): string
@@ -19,11 +19,11 @@ export interface ServerProcessOptions {
   readonly env?: Readonly<Record<string, string>>
   /** Where stderr goes. Default: a pipe that is read. */
   readonly err?: 'pipe' | number
-  /** The text on standard output that shows that the server has started. Default: its own message. */
+  /** The pattern on stdout that shows that the server has started. Default: the server's startup message. */
   readonly until?: RegExp
 }
 
-/** @throws Error with its standard error when it ends before that */
+/** Starts the server and waits until it is ready. Throws an error with its stderr if it exits first. */
 export async function launchServer(
   args: readonly string[],
   { folder, env = {}, err = 'pipe', until = /==> Vault server started!/ }: ServerProcessOptions,
@@ -53,7 +53,7 @@ export function stopServer(child: ChildProcess): Promise<number | null> {
   })
 }
 
-/** Stops all servers that were started here. */
+/** Stops all servers that this module started. */
 export async function stopServers(): Promise<void> {
   await Promise.all(running.splice(0).map((child) => stopServer(child)))
 }

@@ -1,6 +1,7 @@
 /**
- * Runs the built command `plenum`. `runPlenum` uses a process that has run commands before, which costs a fraction of a
- * new one. `startPlenum` starts a new one, for tests of the process itself: signals, terminals, users, limits, leaks.
+ * Runs the built `plenum` command. `runPlenum` reuses a process across commands, which is much cheaper than starting a
+ * new one. `startPlenum` starts a new process, for tests of the process itself: signals, terminals, users, limits and
+ * leaks.
  */
 import { type ChildProcess, fork, spawn, type StdioOptions } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -11,18 +12,18 @@ import { join } from 'node:path'
 export const PLENUM_MAIN: string = join(import.meta.dirname, '../../dist/cli/main.js')
 
 /**
- * V8 otherwise optimises undici's HTTP parser, a WebAssembly module, after the first few requests. That takes a fifth of
- * the CPU time of a short command.
+ * Stops V8 from optimising undici's HTTP parser, a WebAssembly module, after the first few requests. That optimisation
+ * takes a fifth of the CPU time of a short command.
  */
 export const NODE_FLAGS: string[] = ['--liftoff-only']
 
-/** Starts `plenum` in a shell script. */
+/** The command that starts `plenum`, quoted for use in a shell script. */
 export const PLENUM_IN_SHELL: string = [process.execPath, ...NODE_FLAGS, PLENUM_MAIN]
   .map((word) => `"${word}"`)
   .join(' ')
 
 export interface Ran {
-  /** `null` after a signal. */
+  /** The exit status, or `null` if a signal killed the process. */
   readonly status: number | null
   readonly stdout: string
   readonly stderr: string
@@ -30,18 +31,18 @@ export interface Ran {
 
 export interface RunOptions {
   readonly cwd?: string | undefined
-  /** The whole environment. Only PATH is inherited, unless it is given here. */
+  /** The complete environment. Only PATH is inherited, and it can be overridden here. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined
   /** Standard input. Default: empty. */
   readonly input?: string | Uint8Array | undefined
 }
 
 export interface StartOptions extends RunOptions {
-  /** A program and its arguments that start Node, such as `setpriv`. */
+  /** A wrapper command that starts Node, such as `setpriv` with its arguments. */
   readonly through?: readonly string[] | undefined
-  /** Options of Node itself. */
+  /** Options for Node itself. */
   readonly node?: readonly string[] | undefined
-  /** Default: pipes, of which the input is closed after `input`. */
+  /** Default: pipes, with stdin closed after `input` is written. */
   readonly stdio?: StdioOptions | undefined
 }
 
@@ -59,7 +60,7 @@ function environmentOf(env: RunOptions['env']): Record<string, string> {
   return Object.fromEntries(all.filter((entry): entry is [string, string] => entry[1] !== undefined))
 }
 
-/** Starts `plenum` as a process of its own. */
+/** Starts `plenum` in a new process. */
 export function startPlenum(args: readonly string[], options: StartOptions = {}): Started {
   const { cwd, env, input, through = [], node = [], stdio } = options
   const [program = '', ...words] = [...through, process.execPath, ...NODE_FLAGS, ...node, PLENUM_MAIN, ...args]
@@ -74,32 +75,35 @@ export function startPlenum(args: readonly string[], options: StartOptions = {})
   const ended = new Promise<Ran>((resolve, reject) => {
     child.on('error', reject)
     child.on('close', (status) => resolve({ status, ...printed }))
-    // A command may end without reading its input.
+    // A command may exit without reading its input.
     child.stdin?.on('error', (error: NodeJS.ErrnoException) => error.code === 'EPIPE' || reject(error))
   })
   if (input !== undefined) child.stdin?.end(input)
   return { child, stdout: () => printed.stdout, stderr: () => printed.stderr, ended }
 }
 
-/** A process that waits for commands, and the files that are its standard output and error. */
+/** A reusable process that waits for commands, and the files that receive its stdout and stderr. */
 interface Warm {
   readonly child: ChildProcess
-  /** The NODE_OPTIONS that it was started with. */
+  /** The NODE_OPTIONS that the process was started with. */
   readonly nodeOptions: string | undefined
   readonly stdout: number
   readonly stderr: number
 }
 
-/** They serve all test files of this process, and end when it ends. The one that was used last comes first. */
+/**
+ * Idle processes, most recently used first. They are shared by all test files in this process and exit when it does.
+ */
 const idle: Warm[] = []
 const MOST_IDLE = 3
 
-/** Variables that Node or OpenSSL read only when a process starts. A command that has one gets a new process. */
+/** Variables that Node or OpenSSL read only at startup. A command that is passed one of them runs in a new process. */
 const READ_AT_START = /^(?:NODE_(?!OPTIONS$)|UV_|SSL_|OPENSSL_|LD_)/
 
 /**
- * Runs a command to its end. Output of the programs that it starts is included, but they do not get `input`.
- * @throws Error when the command returns and leaves something open that would keep its process from ending
+ * Runs a command to completion. The result includes the output of programs that the command starts, but those programs
+ * do not receive `input`. Throws if the command returns but leaves a handle open that would keep its process from
+ * exiting.
  */
 export async function runPlenum(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const env = environmentOf(options.env)
@@ -146,7 +150,10 @@ function discard({ child, stdout, stderr }: Warm): void {
 
 type Answer = { readonly status: number } | { readonly open: readonly string[] }
 
-/** Returns the command's exit status, or that of the process if the command crashed it or called `process.exit`. */
+/**
+ * Sends a command to the process and returns its exit status. If the command crashes the process or calls
+ * `process.exit`, returns the process's exit status.
+ */
 async function ask(child: ChildProcess, command: RunOptions & { args: readonly string[] }): Promise<number | null> {
   child.ref()
   child.channel?.ref()
@@ -167,7 +174,10 @@ async function ask(child: ChildProcess, command: RunOptions & { args: readonly s
   }
 }
 
-/** Unlike a pipe, a file holds everything that was written by the time the answer arrives. */
+/**
+ * Opens an unlinked temporary file for output. Unlike a pipe, a file contains all output by the time the command's
+ * result arrives.
+ */
 function namelessFile(): number {
   const path = join(tmpdir(), `plenum-output-${randomUUID()}`)
   const file = openSync(path, 'ax+', 0o600)

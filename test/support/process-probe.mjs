@@ -1,10 +1,9 @@
 /**
- * Preloaded into a process of `plenum` (`node --import`). It keeps copies of the files that the process removes, so
- * that tests can search temporary files too, and makes the process break where a test says so.
- *
- * PLENUM_PROBE_KEPT   folder for copies of what is removed; read at each removal, because a process may run several commands
- * PLENUM_PROBE_BREAK  `uncaught` or `rejected`: an error that nobody catches as plenum.yaml is put in its place;
- *                     `disk`: the system refuses that
+ * Preloaded into a `plenum` process with `node --import`. It saves copies of the files that the process removes, so
+ * that tests can also search temporary files, and it injects failures on request. PLENUM_PROBE_KEPT is the folder for
+ * the copies. It is read at each removal, because a process may run several commands. PLENUM_PROBE_BREAK selects the
+ * failure to inject when plenum.yaml is moved into place: `uncaught` or `rejected` for an unhandled error, or `disk`
+ * for a file system error.
  */
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'

@@ -1,6 +1,6 @@
 /**
- * Starts a HashiCorp Vault or an OpenBao for one suite: one node with everything in memory, on loopback, which ends with
- * the process that started it. `PLENUM_TEST_VAULT` and `PLENUM_TEST_OPENBAO` name other programs than those of `npm test`.
+ * Starts HashiCorp Vault or OpenBao for one suite, as a single in-memory node on loopback. It stops when the process
+ * that started it exits. `PLENUM_TEST_VAULT` and `PLENUM_TEST_OPENBAO` override the binaries that `npm test` uses.
  */
 import { randomBytes } from 'node:crypto'
 import { resolve } from 'node:path'
@@ -20,12 +20,12 @@ export const GO_SETTINGS = { GOGC: '400' } as const
 
 export interface RealServer {
   readonly address: string
-  /** A token that may do everything. */
+  /** A root token. */
   readonly token: string
   stop(): Promise<void>
 }
 
-/** `more` is added to its configuration. */
+/** Starts a server in dev mode. `more` is appended to its configuration. */
 export async function startRealServer(server: keyof typeof PROGRAMS, more = ''): Promise<RealServer> {
   const folder = makeServerFolder(server, {})
   const token = randomBytes(12).toString('hex')
@@ -45,7 +45,7 @@ export async function startRealServer(server: keyof typeof PROGRAMS, more = ''):
   return { address: `http://127.0.0.1:${port}`, token, stop }
 }
 
-/** A HashiCorp Vault that also listens with TLS at `tlsPort`, and demands the client's certificate there. */
+/** Starts a HashiCorp Vault with an extra TLS listener on `tlsPort` that requires the client certificate. */
 export async function startVaultWithTls(
   server: TestCertificate,
   client: TestCertificate,

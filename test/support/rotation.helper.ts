@@ -1,4 +1,7 @@
-/** Database users that take turns, an admin with no more rights than the manual names, and a hub that rotates them. */
+/**
+ * Rotation fixtures: database users that alternate, an admin with only the documented privileges, and a hub that
+ * rotates the users.
+ */
 import { createConnection } from 'mysql2/promise'
 import { Client } from 'pg'
 import { type Rotated, type RotateOptions, rotateEntry, sensitive } from '../../src/index.ts'
@@ -58,7 +61,10 @@ export async function accepts(provider: Provider, login: Login): Promise<boolean
 }
 
 export class RotatingHub extends EntriesHub {
-  /** Each `prompt` is answered with `FIRST`, and that for a user with the first user. */
+  /**
+   * Declares the projects and runs `up`. A prompt for a user is answered with the first user, and every other prompt
+   * with `FIRST`.
+   */
   having(trading: object, platform: object = { variables: { day: 'monday' } }): Promise<this> {
     const askSecret = async (question: string) => sensitive(question.includes('which user') ? 'etl_a' : FIRST)
     return this.declare({ projects: JSON.stringify({ trading, platform }) }).up({
@@ -66,7 +72,10 @@ export class RotatingHub extends EntriesHub {
     })
   }
 
-  /** The connection with two users has the provider's kind as its id, and that with one has `_solo` behind it. */
+  /**
+   * Declares two connections for each provider. The one with two users has the provider's kind as its ID, and the one
+   * with a single user adds the suffix `_solo`.
+   */
   using(providers: readonly Provider[]): Promise<this> {
     const own: Record<string, object> = {}
     const admins: Record<string, object> = {}

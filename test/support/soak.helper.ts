@@ -1,10 +1,10 @@
-/** Runs a part of `npm run soak`, the endurance test, for as long as its arguments say. */
+/** Runs one part of the endurance test `npm run soak`, for the duration that the arguments specify. */
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 
 const main = join(import.meta.dirname, '../../soak/main.mjs')
 
-/** @throws Error with all its output when it fails */
+/** Runs the soak test and returns its report and progress output. Throws an error with all output if it fails. */
 export function soak(...args: readonly string[]): Promise<{ readonly report: string; readonly progress: string }> {
   const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
   let report = ''

@@ -1,6 +1,6 @@
 /**
- * Sets up `plenum sync` as a person runs it: a hub that was applied, an Airflow database that the tests edit, and the
- * built command between them, with no more rights than the hub's own role for sync has.
+ * Sets up `plenum sync` as a user runs it: an applied hub, an Airflow database that the tests edit, and the built
+ * command, which has only the permissions of the hub's sync role.
  */
 import { type ChildProcess } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -20,7 +20,7 @@ import type { AirflowTables } from './airflow-edits.helper.ts'
 import type { Target } from './target.helper.ts'
 import { type RunOptions, runPlenum, type Started, startPlenum } from './plenum.helper.ts'
 
-/** How long tests wait for something before they fail. In ms. */
+/** How long tests wait before failing, in milliseconds. */
 const PATIENCE_MS = 45_000
 
 export interface Ran {
@@ -29,7 +29,7 @@ export interface Ran {
   readonly errors: string
 }
 
-/** An event of `--json`, as far as tests look into it. */
+/** The fields of a `--json` event that tests check. */
 export interface SyncLine {
   readonly event: 'object' | 'pass' | 'trouble' | 'recovered' | 'finding'
   readonly address?: string
@@ -40,35 +40,35 @@ export interface SyncLine {
 
 export interface RunningSync {
   readonly events: readonly SyncLine[]
-  /** Its messages for people, on standard error. */
+  /** Returns the human-readable messages on stderr. */
   errors(): string
-  /** Waits for the first event that `isWanted` accepts. `since`: the index of the event to begin with. */
+  /** Waits for the first event that `isWanted` accepts, starting at index `since`. */
   until(isWanted: (event: SyncLine) => boolean, since?: number): Promise<SyncLine>
   untilSaid(pattern: RegExp): Promise<RegExpExecArray>
-  /** Ends the process. Returns its exit status. */
+  /** Stops the process and returns its exit status. */
   end(signal?: NodeJS.Signals): Promise<number | null>
-  /** Waits until the process ends by itself. Returns its exit status. */
+  /** Waits for the process to exit on its own and returns its exit status. */
   ended(): Promise<number | null>
 }
 
 const running = new Set<ChildProcess>()
 
-/** Ends the processes that a failed test left. */
+/** Kills any processes that a failed test left running. */
 export function endAll(): void {
   for (const child of running) child.kill('SIGKILL')
 }
 
 export interface HubOptions {
   readonly target: Pick<Target, 'address' | 'token' | 'client' | 'unique'>
-  /** YAML below `projects:`. */
+  /** The YAML under `projects:`. */
   readonly projects?: string | undefined
-  /** The Vault as plenum.yaml names it. Default: the target's address. */
+  /** The Vault setting as written in plenum.yaml. Default: the target's address. */
   readonly vault?: string
 }
 
 let hubs = 0
 
-/** A hub in a folder of its own, with a mount of its own. */
+/** A hub with its own folder and its own mount. */
 export class SyncHub {
   readonly name: string
   readonly mount: string
@@ -95,7 +95,7 @@ export class SyncHub {
     )
   }
 
-  /** Applies the hub as the operator. Sync then gets a token of its own role. */
+  /** Applies the hub as the operator, then logs in to get a token for the sync role. */
   async apply(): Promise<void> {
     const { client, token } = this.#target
     const ran = await this.plenum(['apply', '--yes'], { VAULT_TOKEN: token, DECLARED: 'planted-declared' })
@@ -132,7 +132,7 @@ export class SyncHub {
     return watch(started)
   }
 
-  /** Makes sync use this token instead of one of its role. */
+  /** Makes sync use this token instead of a token for the sync role. */
   useToken(token: string): void {
     this.#token = token
   }
@@ -151,7 +151,7 @@ export class SyncHub {
     return `airflow/${kind === 'connection' ? 'connections' : 'variables'}/${id}`
   }
 
-  /** What Airflow would be given; undefined for nothing. */
+  /** Returns the data that Airflow would read, or undefined if there is none. */
   async value(address: string): Promise<unknown> {
     const read = await readSecret(this.#target.client, this.mount, this.pathOf(address))
     return read.kind === 'found' ? read.data.reveal() : undefined
@@ -161,7 +161,7 @@ export class SyncHub {
     return (await readSecretVersions(this.#target.client, this.mount, this.pathOf(address)))?.versions ?? []
   }
 
-  /** The value of each version, the oldest first; undefined for a deleted one. */
+  /** Returns the value of each version, oldest first. A deleted version gives undefined. */
   async values(address: string): Promise<unknown[]> {
     const versions = await this.versions(address)
     return Promise.all(
@@ -242,7 +242,7 @@ export const isAbout =
     event.outcome?.kind === kind &&
     Object.entries(more).every(([key, value]) => event.outcome?.[key] === value)
 
-/** The last outcome of each object. */
+/** Returns the last outcome of each entry. */
 export function outcomesIn(lines: readonly SyncLine[]): Record<string, string | undefined> {
   const objects = lines.filter(({ event }) => event === 'object')
   return Object.fromEntries(objects.map(({ address, outcome }) => [address, outcome?.kind]))

@@ -1,7 +1,7 @@
 /**
- * The server that a suite runs against: the embedded one by default, any Vault or OpenBao with PLENUM_TEST_VAULT_ADDR and
- * PLENUM_TEST_VAULT_TOKEN (a root token). A suite makes mounts, policies and roles of its own, under names nobody else
- * uses, and removes them again.
+ * The server that a suite runs against. By default this is the embedded server. To use any Vault or OpenBao, set
+ * PLENUM_TEST_VAULT_ADDR and PLENUM_TEST_VAULT_TOKEN (a root token). Each suite creates its own mounts, policies and
+ * roles under unique names, and removes them afterwards.
  */
 import { randomBytes } from 'node:crypto'
 import { startTestServer } from '../../src/testing/index.ts'
@@ -11,14 +11,14 @@ export interface Target {
   readonly address: string
   readonly token: string
   readonly client: VaultClient
-  /** False for a Vault or OpenBao that somebody else runs. */
+  /** False for an external Vault or OpenBao. */
   readonly embedded: boolean
   readonly server: 'embedded' | 'vault' | 'openbao'
   /** HashiCorp Vault before 1.21, which lacks some features and fixes. */
   readonly isOlderVault: boolean
-  /** Returns a name that nobody else uses: `what-3f9a01cd`. */
+  /** Returns a unique name, such as `what-3f9a01cd`. */
   readonly unique: (what: string) => string
-  /** Sends a plain HTTP request, for what the typed client hides. */
+  /** Sends a plain HTTP request, to check details that the typed client hides. */
   request(method: string, path: string, options?: RawOptions): Promise<RawAnswer>
   close(): Promise<void>
 }
@@ -43,20 +43,23 @@ export function isEmbeddedRun(): boolean {
   return process.env['PLENUM_TEST_VAULT_ADDR'] === undefined
 }
 
-/** Registers tests of what only the embedded server does, and tests whose result cannot depend on the server. */
+/**
+ * Registers tests only when running against the embedded server. Use it for behaviour that only that server has, and
+ * for tests whose result does not depend on the server.
+ */
 export function embeddedOnly(register: () => void): void {
   if (isEmbeddedRun()) register()
 }
 
 /**
- * `auditFolder`: where the embedded server may write audit files. Other servers do not need it: they are asked with
- * absolute paths.
+ * Opens the server under test. `auditFolder` is where the embedded server may write audit files. Other servers do not
+ * need it, because tests pass them absolute paths.
  */
 export async function openTarget({ auditFolder }: { readonly auditFolder?: string } = {}): Promise<Target> {
   const { PLENUM_TEST_VAULT_ADDR: address, PLENUM_TEST_VAULT_TOKEN: token } = process.env
   if (address !== undefined && token !== undefined) {
     const client = new VaultClient({ address, tokens: staticToken(sensitive(token)) })
-    // Only HashiCorp Vault says whether it is the Enterprise edition.
+    // Only HashiCorp Vault has an `enterprise` field in its health response.
     const health = (await (await fetch(`${address}/v1/sys/health`)).json()) as { version: string }
     const server = 'enterprise' in health ? 'vault' : 'openbao'
     const isOlderVault = server === 'vault' && health.version.localeCompare('1.21', 'en', { numeric: true }) < 0
@@ -101,7 +104,7 @@ function target(parts: Omit<Target, 'embedded' | 'unique' | 'request'>): Target 
   }
 }
 
-/** Returns the value at this path of names in an answer's body. Throws when a name on the way is missing. */
+/** Returns the value at a path of keys in a response body. Throws if an intermediate key is missing. */
 export function field(answer: RawAnswer, ...path: string[]): unknown {
   return path.reduce<unknown>((value, key) => (value as Record<string, unknown>)[key], answer.json)
 }

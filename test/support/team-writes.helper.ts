@@ -1,16 +1,21 @@
-/** Generates what team barges may write: its project file, and requests with its pipeline's role. */
+/** Generates the input that team `barges` controls: its project file, and requests made with its pipeline's role. */
 import fc from 'fast-check'
 
-/** The connections of cranes that no file declares: without marks, from the web UI, and deleted with older versions. */
+/**
+ * Connections of team `cranes` that no file declares: one without marks, one added in the web UI, and a deleted one
+ * with older versions.
+ */
 export const UNDECLARED = ['payroll', 'added', 'retired'] as const
-/** Cranes declares this id at some point, with a generated password. */
+/** An ID that team `cranes` declares at some point, with a generated password. */
 export const LATER = 'later'
 const DECLARED = ['hoist', 'outside', 'prices', 'logs']
 
 const mostly = <T>(usual: fc.Arbitrary<T>, rare: fc.Arbitrary<T>): fc.Arbitrary<T> =>
   fc.oneof({ weight: 12, arbitrary: usual }, { weight: 1, arbitrary: rare })
 const anyId = fc.constantFrom(...UNDECLARED, LATER, ...DECLARED, 'mine')
-/** Declaring an id that cranes declares stops the run at once, so that is rare. */
+/**
+ * An ID for `barges` to declare. IDs that `cranes` declares are rare, because a duplicate stops the run immediately.
+ */
 const freeId = mostly(fc.constantFrom(...UNDECLARED, 'mine', 'ours'), fc.constantFrom(...DECLARED, LATER, 'Payroll'))
 const connectionPath = (folder: fc.Arbitrary<string>): fc.Arbitrary<string> =>
   fc.tuple(folder, anyId).map(([at, id]) => `airflow/connections/${at}${id}`)
@@ -68,7 +73,7 @@ const marks = fc.record(
 )
 const ownPath = mostly(connectionPath(fc.constant('barges/')), anyPath)
 const write = fc.oneof(
-  // What an apply by the team's own pipeline leaves.
+  // An entry as written by an apply from the team's own pipeline.
   fc.record({
     kind: fc.constant('entry'),
     path: fc.oneof(ownPath, fc.constant(`airflow/connections/barges/${LATER}`)),
@@ -86,7 +91,7 @@ const write = fc.oneof(
 export const merges = fc.record({
   writes: fc.array(write, { maxLength: 3 }),
   file: projectFile,
-  /** From this merge on, cranes declares `LATER`. */
+  /** Whether team `cranes` declares `LATER` from this merge on. */
   declaresLater: fc.boolean(),
 })
 

@@ -1,4 +1,4 @@
-/** A hub of several teams on the server of `target.helper.ts`, and what each of its roles can read there. */
+/** A multi-team hub on the server from `target.helper.ts`, with helpers to check what each of its roles can read. */
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -42,7 +42,7 @@ let target: Target
 let work: string
 let hubs = 0
 
-/** Call it at the top of a file. */
+/** Opens the target server for a test file. Call it at the top of the file. */
 export function useTeamsTarget(): void {
   beforeAll(async () => {
     work = mkdtempSync(join(tmpdir(), 'plenum-teams-'))
@@ -59,10 +59,10 @@ export function useTeamsTarget(): void {
 
 interface Declared {
   readonly teams: string
-  /** YAML. */
+  /** The projects, as YAML. */
   readonly projects: string
   readonly airflow: { readonly version: string; readonly provider: string; readonly page?: boolean }
-  /** Further keys beside the address of the Vault. */
+  /** Extra Vault settings, in addition to the address. */
   readonly vault: object
 }
 
@@ -83,7 +83,7 @@ export class TeamsHub {
     return this
   }
 
-  /** Replaces a piece of the projects' text. */
+  /** Replaces part of the projects' YAML. */
   edit(old: string | RegExp, now: string): this {
     const projects = this.#declared.projects.replace(old, now)
     assert.notEqual(projects, this.#declared.projects)
@@ -94,7 +94,7 @@ export class TeamsHub {
     return openHub({ hub: this.folder, environment: 'dev' }, silent, project === undefined ? 'required' : { project })
   }
 
-  /** Runs `up`, and expects that all is well and that nothing is left to do. */
+  /** Runs `up`, and expects it to succeed with no problems and no pending changes. */
   async up(how: How = {}): Promise<this> {
     const hub = this.open()
     const place = await placeToBringUp(hub, { observer: silent })
@@ -131,7 +131,10 @@ export class TeamsHub {
     )
   }
 
-  /** The data at a path below `airflow/`, or the status of the refusal. Default: as the administrator. */
+  /**
+   * Returns the data at a path under `airflow/`, or the HTTP status if the read fails. Reads as the administrator
+   * unless `role` is passed.
+   */
   async read(path: string, role?: string): Promise<unknown> {
     const token = role === undefined ? target.token : await this.tokenOf(role)
     const answer = await target.request('GET', `${this.name}/data/airflow/${path}`, { token })

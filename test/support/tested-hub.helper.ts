@@ -11,7 +11,7 @@ import type { Ran } from './plenum.helper.ts'
 
 export const PASSWORD: string = `${CANARY}-right`
 export const WRONG: string = `${CANARY}-wrong`
-/** For a connection's `password`. */
+/** A value for a connection's `password` field that resolves to the correct password. */
 export const RIGHT_ONE = { env: 'RIGHT' } as const
 export const WRONG_ONE = { env: 'WRONG' } as const
 
@@ -58,7 +58,7 @@ export class TestedHub {
     return Object.fromEntries(results.map((one) => [one.id, one]))
   }
 
-  /** `status method step` by id. */
+  /** Returns `status method step` for each connection, keyed by ID. */
   async outcomes(args: readonly string[], env: Env = {}): Promise<Record<string, string>> {
     return outcomesOf(await this.results(args, env))
   }
@@ -76,7 +76,7 @@ export interface Listening {
   close(): void
 }
 
-/** By default the server accepts connections and never responds. */
+/** Starts a server on a free loopback port. The default server accepts connections and never responds. */
 export async function listen(server: Server = createServer((socket) => socket.resume())): Promise<Listening> {
   const sockets = new Set<Socket>()
   server.on('connection', (socket: Socket) => {
