@@ -26,7 +26,7 @@ export class IoCommand extends Command {
   }
 
   /**
-   * Overrides a private method, because commander has no public way to read options from anything but `process.env`.
+   * Overrides a private method, because commander otherwise reads options only from the environment of the process.
    */
   _parseOptionsEnv(): void {
     for (const option of this.options) {
