@@ -1,5 +1,5 @@
 /**
- * docs/security-statements.md against the tests: every statement has its row, every row its tests, every test that carries a
+ * docs/contributing/security-statements.md against the tests: every statement has its row, every row its tests, every test that carries a
  * number stands in that number's row. When this fails after a new test, add its file to the row.
  */
 import { readdirSync, readFileSync } from 'node:fs'
@@ -29,7 +29,7 @@ interface Row {
   readonly columns: number
 }
 
-const rows: readonly Row[] = readFileSync(join(root, 'docs/security-statements.md'), 'utf8')
+const rows: readonly Row[] = readFileSync(join(root, 'docs/contributing/security-statements.md'), 'utf8')
   .split('\n')
   .filter((line) => /^\| S\d/.test(line))
   .map((line) => line.split(' | '))
@@ -42,7 +42,7 @@ const rows: readonly Row[] = readFileSync(join(root, 'docs/security-statements.m
 
 const filesOf = ({ where }: Row): string[] => [...where.matchAll(/`([^`]+\.ts)`/g)].map(([, file]) => file ?? '')
 
-describe('docs/security-statements.md', () => {
+describe('docs/contributing/security-statements.md', () => {
   it('has a row for each statement, and each is tested or says why not', () => {
     expect(rows.map(({ number }) => number)).toEqual(Array.from({ length: LAST }, (_, index) => index + 1))
     expect(rows.filter(({ where, columns }) => where === '' || columns !== 4)).toEqual([])
