@@ -97,7 +97,7 @@ describe('writes to the KV engine', () => {
     const writers = [...TEXTS]
       .filter(([file]) => file.startsWith('src/vault/kv'))
       .flatMap(([, text]) => text.split(/^export (?:async )?function /m).slice(1))
-      .filter((body) => new RegExp(`ask\\(client, ${METHOD}`).test(body))
+      .filter((body) => new RegExp(`requestVault\\(client, ${METHOD}`).test(body))
       .map((body) => /^\w+/.exec(body)[0])
     expect(writers.filter((name) => !WRITERS.includes(name))).toEqual(['kvMount'])
   })

@@ -215,7 +215,7 @@ export interface Hub {
      * the service secret whose `value` field contains the option's value.
      */
     readonly options: ReadonlyMap<string, string>
-    /** Whether the hub has a role and settings for the web UI inside Airflow. Default: false. */
+    /** Whether the hub has a role and settings for the Airflow plugin. Default: false. */
     readonly page?: boolean | undefined
     /** The URL of Plenum's web UI, which the page inside Airflow links to. */
     readonly uiUrl?: string | undefined

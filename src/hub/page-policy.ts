@@ -1,5 +1,5 @@
 /**
- * The policy of the role that the web UI inside Airflow uses to list entries. Pure.
+ * The policy of the role that the Airflow plugin uses to list entries. Pure.
  *
  * Invariant: the policy cannot read any value. This rules out the catalogs, which contain the literals from
  * plenum.yaml. Each index is listed by its full path, because `catalog/+/index` would also match the applied catalog of

@@ -32,7 +32,7 @@ export function expiryHint({ vault: { mount }, name }: Hub): string {
     `turn off expiry on the mount (an entry cannot override it): \`vault write ${mount}/config delete_version_after=0s\``,
     `if an entry has its own setting, turn it off with \`vault kv metadata put -mount=${mount} -delete-version-after=0s PATH\``,
     `existing versions still expire unless you run \`vault kv undelete -mount=${mount} -versions=N PATH\`, which also restores a deleted version`,
-    `the mount's setting also deletes Plenum's records under ${ownFolder({ name })}/; docs/your-own-vault.md has a script for all paths`,
+    `the mount's setting also deletes Plenum's records under ${ownFolder({ name })}/; docs/reference/existing-vault.md#expiring-versions has a script for all paths`,
   ].join('\n')
 }
 

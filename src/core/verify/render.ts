@@ -72,7 +72,7 @@ function isolationTotals(isolation: VerifyReport['isolation']): string[] {
       broken.has(role) ? [] : "the API server's role can read only entries that are shared with all teams",
     ),
     ...rolesOf('page').flatMap((role) =>
-      broken.has(role) ? [] : 'the role for the web UI inside Airflow can list entries but cannot read values',
+      broken.has(role) ? [] : 'the role for the Airflow plugin can list entries but cannot read values',
     ),
     ...(isMoving ? ['the migration to team isolation is in progress: role airflow can still read everything'] : []),
   ]

@@ -1,4 +1,5 @@
 /** `plenum cluster config`, `check`, `up` and `down`: manage the cluster's files and its nodes on this machine. */
+import { plural } from '../../../base/text/plural.ts'
 import { checkClusterFiles } from '../check-files.ts'
 import { planClusterFiles, previewClusterFiles, trustNewCa, writeClusterFiles } from '../configure.ts'
 import { environmentText, requireClusterFolder } from '../../../core/cluster/folder.ts'
@@ -25,7 +26,7 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
     if (!(await confirmOrFail({ question: 'Replace them?' }, options, screen))) return 1
   }
   writeClusterFiles(planned)
-  screen.say(written.length === 0 ? `${where} is up to date` : `wrote ${written.length} of the files in ${where}`)
+  screen.say(written.length === 0 ? `${where} is up to date` : `wrote ${plural(written.length, 'file')} in ${where}`)
   if (cluster.seal.kind === 'static' && written.includes(cluster.seal.keyFile))
     screen.warn(
       `the data and its backups cannot be decrypted without ${where}/${cluster.seal.keyFile}`,
