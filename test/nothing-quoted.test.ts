@@ -1,6 +1,7 @@
 /**
- * Invariant 1 where texts are read: whatever a value holds and however its file is broken inside of it, no note, finding or
- * error repeats a piece of it. Every sign that some format takes for its own stands between pieces that are easy to find.
+ * Tests invariant 1 for the parsers: no note, finding or error may quote any part of a value, whatever the value
+ * contains and however it breaks its file's syntax. The test values place every character that is special in some
+ * format between canary strings that are easy to search for.
  */
 import { describe, expect, it } from 'vitest'
 import { Fernet, parseConnectionJson, parseConnectionUri } from '../src/airflow/index.ts'
@@ -36,7 +37,7 @@ const json = JSON.stringify
 const env: EnvSource = { get: (name) => (name === 'HOME' ? '/home/x' : undefined) }
 const file = (shown: string, text: string): TextFile => ({ shown, path: `/hub/${shown}`, bytes: Buffer.from(text) })
 
-/** The reading, and what the selection says of it. */
+/** Returns the parse result together with what the import selection reports about it. */
 function brought(reading: Reading): unknown {
   const selection = selectEntriesToImport([reading], {
     only: [],
@@ -75,7 +76,7 @@ function hub(text: string, envFile = ''): unknown {
 const field = (text: string): unknown =>
   hub(`projects:\n  a:\n    connections:\n      c:\n        conn_type: http\n        ${text}\n`)
 
-/** Every place where a value may stand, by whoever reads it: with quotes, without, and with one that is never closed. */
+/** Every position where a value can appear, grouped by parser: quoted, unquoted, and after an unclosed quote. */
 const PLACES: Readonly<Record<string, Readonly<Record<string, (value: string) => unknown>>>> = {
   '.env': {
     bare: (value) => dotenv(`A_PASSWORD=${value}`),
@@ -178,25 +179,25 @@ const PLACES: Readonly<Record<string, Readonly<Record<string, (value: string) =>
   },
 }
 
-/** A connection has its fields in clear: only that there is one is told. */
+/** Returns only the type of a parsed connection, because its fields contain the value in plaintext. */
 function shape(read: object): string {
   return typeof read
 }
 
-/** Everything that is said about the value, an error with what it came from included. */
+/** Returns everything that is reported about the value, including any error and its causes. */
 function told(read: () => unknown): string {
   try {
     return json(read())
   } catch (thrown) {
     const said: unknown[] = []
     for (let error = thrown; error instanceof Error; error = error.cause) said.push(error.message, { ...error })
-    // Without a code of ours it is a bug, and not a refusal.
+    // An error without a Plenum error code is a bug, not a deliberate rejection.
     expect(thrown).toHaveProperty('code', expect.stringMatching(/^[a-z]+(?:-[a-z]+)+$/))
     return json(said)
   }
 }
 
-describe('no piece of a value is told', () => {
+describe('no part of a value is quoted', () => {
   it.each(Object.entries(PLACES))(
     '%s',
     (_, places) => {

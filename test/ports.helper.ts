@@ -1,17 +1,15 @@
 /**
- * Ports for servers that start later, or that stop and come back. A server that listens at once and only once takes
- * port 0.
- *
- * The ports lie below those that the system gives to outgoing connections, and below those of `plenum up --port 0`. Test
- * files run side by side, so each holds the UDP port of the same number until its process ends, as a lock.
+ * Allocates ports for servers that start later or that restart. A server that listens immediately and only once should
+ * use port 0 instead. The ports are lower than the system's ephemeral ports and those of `plenum up --port 0`. Test
+ * files run in parallel, so each one locks a port by binding the UDP port with the same number until its process exits.
  */
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { freePorts } from '../src/core/runtime/ports.ts'
 
-/** The first of `count` ports in a row that no other test gets. */
+/** Reserves `count` consecutive ports that no other test will get, and returns the first. */
 export async function freePort(count = 1): Promise<number> {
-  // `fetch` and browsers refuse port 10080.
+  // Start above 10080, because `fetch` and browsers block that port.
   const first = await freePorts(count, randomInt(10_100, 13_900))
   const held = await Promise.all(Array.from({ length: count }, (_, index) => hold(first + index)))
   return held.every(Boolean) ? first : freePort(count)

@@ -1,4 +1,4 @@
-/** Test files share their workers. After each file, this undoes what it may have left for the next one. */
+/** Restores timers, mocks and environment variables after each test file, because test files share workers. */
 import { afterAll, vi } from 'vitest'
 
 afterAll(() => {

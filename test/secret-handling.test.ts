@@ -1,6 +1,6 @@
 /**
- * How the server's sources treat secrets, read as text: where two of them are compared, and where bytes of keys become
- * text. What is allowed stands here with its reason; anything new fails until somebody has thought about it.
+ * Scans the server's source code for lines that compare secrets or convert key bytes to strings. Each allowed use is
+ * listed here with its reason. A new use fails the test until it is reviewed and added.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
@@ -28,16 +28,19 @@ const LINES: readonly Line[] = SOURCES.flatMap((path) =>
 )
 
 const SECRET = String.raw`[\w.#?]*(?:token|secret|secretid|password|otp|share|key|hash|hmac|mac|digest|tag|accessor|nonce)`
-/** Two things of which one is called like a secret; a literal on the other side tells nothing. */
+/**
+ * Matches a comparison in which one operand is named like a secret. Comparisons with a literal reveal nothing and are
+ * ignored.
+ */
 const COMPARISON = new RegExp(
   String.raw`(?:\b${SECRET}(?:\(.*?\))? [!=]== (?!'|undefined\b|null\b|\d)|(?<!typeof [\w.]*) [!=]== (?:${SECRET})\b(?!\()|\.equals\(|\.compare\(|localeCompare)`,
   'i',
 )
 
-/** Folders that know no secrets: their keys and tokens are those of a syntax, ids, or encrypted names. */
+/** Folders that handle no secrets. In them, "key" and "token" refer to syntax elements, IDs or encrypted names. */
 const NO_SECRETS = /^(?:config|json|hcl|identity|storage)\//
 
-/** Comparisons that may be, and why. */
+/** The allowed comparisons, each with its reason. */
 const COMPARED: Readonly<Record<string, string>> = {
   'barrier/unsealed.ts: if (activeTerm(keyring).key !== this.#active.key) activeTerm(keyring).key.fill(0)':
     'whether it is the same Buffer',
@@ -59,11 +62,11 @@ const COMPARED: Readonly<Record<string, string>> = {
   'token/token-store.ts: if (time === undefined || key !== expiryKey(time, id)) stale.push(key)': 'a key of the store',
 }
 
-/** Bytes as text. */
+/** Matches code that converts bytes to a string. */
 const AS_TEXT = /toString\('(?:hex|base64|base64url|latin1|binary)'\)|digest\('/
-/** Folders that have keys that encrypt, or shares of them, in their hands. */
+/** Folders that handle encryption keys or key shares. */
 const HAS_KEYS = /^(?:barrier|seal|core|engines\/system)\//
-/** On how many lines, and what it is. */
+/** The allowed conversions to strings, by file: the number of lines and what they convert. */
 const TEXTS: Readonly<Record<string, readonly [lines: number, what: string]>> = {
   'core/status.ts': [3, 'the shares of a new store, which its answer must carry; a root token for a PGP key'],
   'engines/system/rekey.ts': [3, 'the new shares, which the answer must carry; their backup, encrypted for PGP keys'],
@@ -76,12 +79,12 @@ const TEXTS: Readonly<Record<string, readonly [lines: number, what: string]>> = 
 }
 
 describe('secrets', () => {
-  it('S27: are compared by salted hashes or in constant time, never letter by letter', () => {
+  it('S27: are compared by salted hashes or in constant time, never character by character', () => {
     const found = LINES.filter(({ file, code }) => !NO_SECRETS.test(file) && COMPARISON.test(code))
     expect(found.map(({ file, code }) => `${file}: ${code}`).toSorted()).toEqual(Object.keys(COMPARED).toSorted())
   })
 
-  it('S45: of the keys become text nowhere but where an answer must carry it', () => {
+  it('S45: such as keys are converted to strings only where a response must contain them', () => {
     const found = LINES.filter(({ file, code }) => HAS_KEYS.test(file) && AS_TEXT.test(code))
     const files = [...new Set(found.map(({ file }) => file))]
     const counted = files.map((file) => [file, found.filter((line) => line.file === file).length])

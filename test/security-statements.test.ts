@@ -15,7 +15,7 @@ const tests = ['src', 'test']
   .map((entry) => join(entry.parentPath, entry.name))
   .map((path) => ({ name: relative(root, path), text: readFileSync(path, 'utf8') }))
 
-/** Numbers that stand at the beginning of a name: `'S3, S39: …'`. */
+/** Returns the statement numbers at the start of test titles, such as `'S3, S39: …'`. */
 function numbersIn(text: string): number[] {
   return [...text.matchAll(/['"`](S\d+(?:, S\d+)*)(?::|['"`])/g)].flatMap(([, list = '']) =>
     list.split(', ').map((number) => Number(number.slice(1))),
@@ -43,13 +43,13 @@ const rows: readonly Row[] = readFileSync(join(root, 'docs/contributing/security
 const filesOf = ({ where }: Row): string[] => [...where.matchAll(/`([^`]+\.ts)`/g)].map(([, file]) => file ?? '')
 
 describe('docs/contributing/security-statements.md', () => {
-  it('has a row for each statement, and each is tested or says why not', () => {
+  it('has a row for each statement, which is either tested or explains why not', () => {
     expect(rows.map(({ number }) => number)).toEqual(Array.from({ length: LAST }, (_, index) => index + 1))
     expect(rows.filter(({ where, columns }) => where === '' || columns !== 4)).toEqual([])
     expect(new Set(rows.map(({ state }) => state))).toEqual(new Set(['tested', 'does not apply']))
   })
 
-  it('names every file with a test that carries the number, and no other', () => {
+  it("lists exactly the files that have a test with the statement's number", () => {
     const carrying = (number: number): string[] =>
       tests.filter(({ text }) => numbersIn(text).includes(number)).map(({ name }) => name)
     expect(rows.map((row) => [`S${row.number}`, filesOf(row).toSorted()])).toEqual(
@@ -57,7 +57,7 @@ describe('docs/contributing/security-statements.md', () => {
     )
   })
 
-  it('names a test of that number in the first of the files', () => {
+  it("quotes a test with the statement's number from the first listed file", () => {
     for (const { number, state, where } of rows) {
       if (state !== 'tested') continue
       const [, file = '', title = ''] = /^`([^`]+)` “([^”]+)”/.exec(where) ?? []
@@ -67,7 +67,7 @@ describe('docs/contributing/security-statements.md', () => {
     }
   })
 
-  it('is about the numbers that tests carry', () => {
+  it('covers all statement numbers that tests use', () => {
     const all = tests.flatMap(({ text }) => numbersIn(text))
     expect(all.length).toBeGreaterThan(150)
     expect(all.filter((number) => number < 1 || number > LAST)).toEqual([])

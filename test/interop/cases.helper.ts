@@ -1,10 +1,9 @@
 /**
- * The test cases that each client library must run. A program reports its cases by these names. A case that is not
- * reported fails, and so does one that is not listed here, so that no client is tested less than the others without
- * anybody noticing.
+ * The test cases that each client library must run. Each client's program reports its results under these names. A
+ * missing case fails, and so does an unlisted one, so that no client can silently be tested less than the others.
  */
 
-/** The cases that every client has. */
+/** The cases that every client must run. */
 export const EVERY_CLIENT: readonly string[] = [
   'kv 1: write, read, list, delete',
   'kv 1: what is not there',
@@ -47,10 +46,12 @@ export const EVERY_CLIENT: readonly string[] = [
   'http: a namespace',
 ]
 
-/** Only where the server is the embedded one: another has no listener with a certificate of ours. */
+/**
+ * Cases that run only against the embedded server, because other servers have no listener with the test certificate.
+ */
 export const OVER_TLS: readonly string[] = ['tls: with its authority', 'tls: without its authority']
 
-/** Further cases of each client. */
+/** Additional cases that are specific to one client. */
 export const OWN: Readonly<Record<ClientName, readonly string[]>> = {
   hvac: ['hvac: is_authenticated', 'hvac: a deleted version that is asked for'],
   'node-vault': ['node-vault: lists without the LIST verb', 'node-vault: keeps its token alive'],

@@ -1,6 +1,7 @@
 /**
- * A clean-up may remove only what has a new reader. After `plenum import folder` and `--finish`, docker compose's own
- * library must give each service the same environment as before, except for Airflow's connections and variables.
+ * Tests that a clean-up removes only values that their client now reads from Vault. After `plenum import folder` and
+ * `--finish`, docker compose's own library must give each service the same environment as before, except for Airflow's
+ * connections and variables.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -39,10 +40,13 @@ async function plenum(folder: string, ...args: readonly string[]): Promise<strin
   return stdout
 }
 
-/** A DAG of the example reads AIRFLOW_CONN_QUOTES from its environment, so that one stays. */
+/**
+ * Checks whether the clean-up should remove an environment variable. AIRFLOW_CONN_QUOTES stays, because a DAG in the
+ * example reads it directly from the environment.
+ */
 const isForAirflow = (name: string): boolean => /^AIRFLOW_(?:CONN|VAR)_(?!QUOTES$)/.test(name)
 
-/** The environment of each service without connections and variables, which Airflow asks Vault for. */
+/** Returns each service's environment without the connections and variables, which Airflow reads from Vault. */
 function withoutObjects(services: Services): Services {
   return Object.fromEntries(
     Object.entries(services).map(([service, variables]) => [
@@ -52,7 +56,10 @@ function withoutObjects(services: Services): Services {
   )
 }
 
-/** A hub of Celery workers with a database, a broker, an image that sets itself up, and a key under a name of its own. */
+/**
+ * The files of a hub with Celery workers, a database, a broker, a self-initializing image, and a key under a custom
+ * name.
+ */
 const QUICK_START = {
   'docker-compose.yaml': `x-airflow-common: &airflow-common
   image: \${AIRFLOW_IMAGE_NAME:-apache/airflow:3.3.2}
@@ -107,7 +114,7 @@ PARTNER_API_KEY=partner-example-8
 `,
 }
 
-describe('after a clean-up every service has what its program needs', () => {
+describe('after a clean-up, every service still has the variables that it needs', () => {
   it.for(['before-plenum', 'celery'])('%s', async (name, context) => {
     if (compose.kind === 'unavailable') return context.skip(compose.reason)
     const folder = join(work, name)
@@ -116,7 +123,7 @@ describe('after a clean-up every service has what its program needs', () => {
       for (const [file, text] of Object.entries(QUICK_START)) writeFileSync(join(folder, file), text)
     } else {
       cpSync(join(root, 'examples', name), folder, { recursive: true })
-      // Airflow reads the hub's Vault, not the dev server.
+      // Point Airflow at the hub's Vault instead of the dev server.
       const file = join(folder, 'docker-compose.yml')
       writeFileSync(file, readFileSync(file, 'utf8').replace('http://vault:8200', 'https://host.docker.internal:8200'))
     }

@@ -1,6 +1,6 @@
 /**
- * Plenum must read the same compose files of a folder as docker compose does: its own library says which values they
- * give.
+ * Tests that Plenum reads the same compose files in a folder as docker compose does. The expected values come from
+ * docker compose's own library.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -22,7 +22,9 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
-/** A service with a variable that says which file it is from, and which value X has in `.env`. */
+/**
+ * Returns a compose file with one service, whose variable FROM contains the file's name and the value of X from `.env`.
+ */
 const fileOf = (name: string): string => `services: { a: { image: x, environment: { FROM: '${name} $\{X:-}' } } }`
 
 it.for([
@@ -50,7 +52,7 @@ it.for([
   expect({ a: Object.fromEntries(found.map(({ id, data }) => [id, data.reveal()['value']])) }).toEqual(JSON.parse(out))
 })
 
-it('what Plenum prints for a service is what docker compose reads', async (context) => {
+it('docker compose reads the service settings that Plenum prints unchanged', async (context) => {
   if (compose.kind === 'unavailable') return context.skip(compose.reason)
   const folder = mkdtempSync(join(work, 'hub-'))
   const mounted = join(folder, 'a $HOME "b"')

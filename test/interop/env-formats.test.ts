@@ -1,4 +1,4 @@
-/** The real readers of `plenum env` get every value back exactly: shells, and the libraries of compose and systemd. */
+/** Tests that real shells and the libraries of compose and systemd read back every value from `plenum env` exactly. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/reference/library.md, exactly as the page has them, against the example hub. */
+/** Runs the examples in docs/reference/library.md, unmodified, against the example hub. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,9 +11,9 @@ const reference = readFileSync(join(import.meta.dirname, '../../docs/reference/l
 const page = reference.split(/^## /m).find((section) => section.startsWith('Third-party clients')) ?? ''
 
 interface Example {
-  /** The language that the code block of the page is marked with. */
+  /** The language tag of the example's code block. */
   readonly language: string
-  /** File name, as its language wants it. */
+  /** The name of the file to save the example in, as its language requires. */
   readonly file: string
   readonly prepare: (program: string) => Promise<Prepared>
   readonly prints: RegExp
@@ -31,7 +31,7 @@ let server: TestServer
 let folder: string
 let home: string
 beforeAll(async () => {
-  // Below the project: Node looks for node-vault from where the program lies.
+  // The folder must be inside the project, because Node resolves node-vault relative to the program's location.
   mkdirSync(CACHE, { recursive: true })
   folder = mkdtempSync(join(CACHE, 'examples-'))
   home = mkdtempSync(join(tmpdir(), 'plenum-examples-'))
@@ -43,7 +43,7 @@ afterAll(async () => {
 })
 
 describe('docs/reference/library.md', () => {
-  it.for(EXAMPLES)('the example in $language', { timeout: 400_000 }, async (example, context) => {
+  it.for(EXAMPLES)('has a working example in $language', { timeout: 400_000 }, async (example, context) => {
     const blocks = [...page.matchAll(new RegExp(`^\`\`\`${example.language}\n([^]*?)^\`\`\`$`, 'gm'))]
     expect(blocks).toHaveLength(1)
     const program = join(folder, example.file)

@@ -1,7 +1,7 @@
 /**
- * Tests client libraries that other people wrote, as their registries have them, against a Vault: the embedded server,
- * or any other by PLENUM_TEST_VAULT_ADDR and PLENUM_TEST_VAULT_TOKEN. A program for each client runs the cases and
- * reports them. Here each report becomes a test.
+ * Tests third-party client libraries, as published in their registries, against the embedded server or the Vault set by
+ * PLENUM_TEST_VAULT_ADDR and PLENUM_TEST_VAULT_TOKEN. Each client has a program that runs the cases and reports the
+ * results. This file turns each result into a test.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -13,11 +13,11 @@ import { CLIENT_NAMES, EVERY_CLIENT, OVER_TLS, OWN } from './cases.helper.ts'
 import { PREPARE, type Prepared } from './programs.helper.ts'
 import { type SecureServer, startSecureServer } from './tls.helper.ts'
 
-/** A line of a program's output. */
+/** The result of one case, parsed from a line of a client program's output. */
 interface Report {
   readonly name: string
   readonly ok: boolean
-  /** What went wrong. */
+  /** The reason for a failure. */
   readonly detail: string
 }
 
@@ -59,7 +59,10 @@ describe.each(CLIENT_NAMES)('%s', (client) => {
   })
 })
 
-/** Runs a program to its end. It gets its settings by standard input, because there are tokens in them. */
+/**
+ * Runs a client program and returns its results by case name. The settings are passed on stdin because they contain
+ * tokens.
+ */
 async function perform({ command, args }: Extract<Prepared, { kind: 'ready' }>): Promise<ReadonlyMap<string, Report>> {
   const settings = {
     address: target.address,

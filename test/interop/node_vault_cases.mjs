@@ -1,7 +1,7 @@
 /**
- * Runs the test cases with node-vault against a Vault: reads its settings from standard input, and reports each case as
- * a line of JSON. The cases check what users of node-vault see: the bodies that the client returns, and its own errors.
- * The file is long because it is a list: each case stands by itself.
+ * Runs the test cases with node-vault against a Vault. Reads its settings from stdin and reports each case as a line of
+ * JSON. The cases check what node-vault users see: the bodies that the client returns and the errors that it throws.
+ * The file is long because it is a list of independent cases.
  */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -17,7 +17,7 @@ const connect = (as, more = {}) => vaultClient({ endpoint: address, token: as, .
 const vault = connect(token)
 const name = (what) => `nv-${what}-${run}`
 
-/** Checks that an error of the client has the server's status and first message. */
+/** Returns a validator that checks that a client error has the server's status and first error message. */
 const refused = (status, message) => (error) => {
   assert.equal(error.response?.statusCode, status, error.message)
   if (message instanceof RegExp) assert.match(error.message, message)
@@ -38,13 +38,13 @@ await vault.mount({ mount_point: kv2, type: 'kv', options: { version: '2' } })
 await vault.enableAuth({ mount_point: approle, type: 'approle' })
 await vault.enableAuth({ mount_point: userpass, type: 'userpass' })
 await vault.addPolicy({ name: reader, policy: `path "${kv2}/data/open" { capabilities = ["read"] }` })
-// Another server upgrades a new mount in the background, and refuses writes for a moment.
+// Vault and OpenBao upgrade a new mount in the background, and reject writes until that is done.
 if (!embedded) await pause(1000)
 await put('open', { word: 'open to the reader' })
 
 /**
- * Makes a token with the reader's policy. Another client than `vault` does it, because node-vault would replace that
- * one's token.
+ * Creates a token with the `reader` policy. Uses a separate client, because node-vault would replace the token of
+ * `vault` with the new one.
  */
 const child = async (options = {}) => {
   const { auth } = await connect(token).tokenCreate({ policies: [reader], ttl: '1h', ...options })
@@ -229,7 +229,7 @@ const cases = {
     const { auth } = await robot.approleLogin({ mount_point: approle, role_id, secret_id: data.secret_id })
     assert.deepEqual(auth.metadata, { role_name: 'robot', made: 'here' })
     assert.equal(auth.lease_duration, 3600)
-    // The client uses the new token by itself.
+    // The client switches to the new token automatically.
     assert.equal((await robot.read(`${kv2}/data/open`)).data.data.word, 'open to the reader')
     const again = connect(undefined).approleLogin({ mount_point: approle, role_id, secret_id: data.secret_id })
     await assert.rejects(again, refused(400, 'invalid role or secret ID'))
@@ -349,7 +349,7 @@ const cases = {
     const client = connect(undefined)
     await client.userpassLogin({ mount_point: userpass, username: 'gone', password: name('password') })
     await client.tokenLookupSelf()
-    // The client uses an older path for this, which OpenBao does not have.
+    // The client's `revokePrefix` uses a legacy path that OpenBao does not support.
     if (embedded) await vault.revokePrefix({ path_prefix: `auth/${userpass}/login/gone` })
     else await vault.write(`sys/leases/revoke-prefix/auth/${userpass}/login/gone`, {})
     await assert.rejects(client.tokenLookupSelf(), refused(403))
@@ -426,7 +426,7 @@ const cases = {
     const client = connect(auth.client_token)
     const renewed = once(client, 'token:renewed')
     await client.startTokenRenewal({ ttl: 1, increment: 600 })
-    // The client's own timer does not keep a process alive.
+    // The client's renewal timer does not keep the process alive, but this timeout does.
     const patience = setTimeout(() => client.emit('error', new Error('the token was not renewed')), 20_000)
     const [answer] = await renewed
     clearTimeout(patience)

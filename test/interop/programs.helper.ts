@@ -1,7 +1,7 @@
 /**
- * Builds the test program of each client library and says how to start it. When the machine lacks something for it
- * (Python with hvac, a Go that is new enough, Go's modules), the reason names it with its version, and the client's
- * cases are skipped. A program that does not build is a failure.
+ * Builds the test program of each client library and returns the command that starts it. If a prerequisite is missing
+ * (Python with hvac, a recent enough Go, the Go modules), the client's cases are skipped with a reason that includes
+ * the prerequisite and its version. A build error is a test failure.
  */
 import { randomUUID } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs'
@@ -11,7 +11,7 @@ import type { ClientName } from './cases.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const environments = join(root, '.cache')
-/** Where programs are built. */
+/** The folder in which the programs are built. */
 export const CACHE: string = join(root, '.cache', 'interop')
 const CLIENTS = join(import.meta.dirname, 'go')
 
@@ -20,9 +20,9 @@ export type Prepared =
   | { readonly kind: 'unavailable'; readonly reason: string }
 
 /**
- * `program`: another program in the client's language. Default: the one with the client's test cases.
- *
- * @throws Error when everything for it is there and it cannot be built.
+ * Prepares a client's program. `program` defaults to the one with the client's test cases, and can be any program in
+ * the same language.
+ * @throws Error if all prerequisites are installed but the build fails.
  */
 type Prepare = (program?: string) => Promise<Prepared>
 
@@ -33,7 +33,7 @@ export const PREPARE: Readonly<Record<ClientName, Prepare>> = {
   'openbao/api': (program) => prepareGo('openbao', 'openbao', program),
 }
 
-/** Runs a command of the machine. `undefined` when there is no such command. */
+/** Runs an installed command. Returns `undefined` if the command is not found. */
 async function ask(command: string, args: readonly string[], options: RunOptions = {}): Promise<Ran | undefined> {
   try {
     return await run(command, args, options)
@@ -46,7 +46,10 @@ async function ask(command: string, args: readonly string[], options: RunOptions
 const ready = (command: string, ...args: readonly string[]): Prepared => ({ kind: 'ready', command, args })
 const unavailable = (reason: string): Prepared => ({ kind: 'unavailable', reason })
 
-/** The Python environment of the Airflow suite: hvac is the client that Airflow's provider uses. */
+/**
+ * Prepares the hvac program in the Airflow suite's Python environment, which has hvac because Airflow's provider uses
+ * it.
+ */
 async function prepareHvac(program = join(import.meta.dirname, 'hvac_cases.py')): Promise<Prepared> {
   const python = join(environments, 'airflow-3.3', 'bin', 'python')
   if (!existsSync(python))
@@ -56,22 +59,21 @@ async function prepareHvac(program = join(import.meta.dirname, 'hvac_cases.py'))
   return ready(python, program)
 }
 
-/** A shell script, which needs curl. */
+/** Prepares a shell script that needs curl. */
 export async function shell(program: string): Promise<Prepared> {
   const curl = await ask('curl', ['--version'])
   return curl?.status === 0 ? ready('sh', program) : unavailable('needs curl')
 }
 
-/** A program that uses Docker compose's own library to print the environment that each service gets. */
+/** Builds a program that prints each service's environment using docker compose's own library. */
 export function prepareCompose(): Promise<Prepared> {
   return prepareGo('go', 'compose', '.', join(import.meta.dirname, 'compose'))
 }
 
 /**
- * Builds a Go program. One source serves two clients: `go.mod` names Vault's, `openbao.mod` OpenBao's, each with its
- * own oldest Go.
- *
- * `mod`: the name of the module file. `tag`: the build tag that picks the client.
+ * Builds a Go program. Two clients share one source: `go.mod` requires Vault's client and `openbao.mod` requires
+ * OpenBao's, each with its own minimum Go version. `mod` is the name of the module file, and `tag` is the build tag
+ * that selects the client.
  */
 async function prepareGo(mod: string, tag: string, source = '.', sources = CLIENTS): Promise<Prepared> {
   const env = { ...environment(), GOFLAGS: '-mod=readonly', GOTOOLCHAIN: 'local' }
@@ -94,10 +96,11 @@ async function prepareGo(mod: string, tag: string, source = '.', sources = CLIEN
   }
   mkdirSync(CACHE, { recursive: true })
   const program = join(CACHE, source === '.' ? `${tag}-cases` : `${tag}-${basename(source, '.go')}`)
-  // Another test file may be running the program. Go leaves a copy that is up to date as it is.
+  // Build into a copy, because another test file may be running the program. Go does not rebuild the copy if it is up
+  // to date.
   const draft = `${program}.${randomUUID()}`
   if (existsSync(program)) copyFileSync(program, draft)
-  // Optimising and debugging information take longer to compile than these programs run.
+  // Skip optimization and debug information, which take longer to compile than these programs take to run.
   const quick = ['-gcflags=all=-N -l -dwarf=false', '-ldflags=-s -w']
   const flags = ['-trimpath', '-buildvcs=false', ...quick, '-tags', tag, modfile]
   const built = await go(['build', ...flags, '-o', draft, source], 380_000)
@@ -107,8 +110,8 @@ async function prepareGo(mod: string, tag: string, source = '.', sources = CLIEN
 }
 
 /**
- * Go finds its caches and its proxy through the environment, and needs a home for them. The programs are built without
- * a C compiler.
+ * Returns the environment for Go, which needs a HOME and reads its cache and proxy settings from environment variables.
+ * cgo is disabled, so no C compiler is needed.
  */
 function environment(): Record<string, string> {
   const all = Object.entries(process.env).filter((entry): entry is [string, string] => entry[1] !== undefined)

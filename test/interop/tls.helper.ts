@@ -1,4 +1,4 @@
-/** Starts an embedded server whose TLS certificate comes from an authority that is made for the test. */
+/** Starts an embedded server whose TLS certificate is issued by a CA created for the test. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,12 +7,12 @@ import { startServer } from '../../src/server/index.ts'
 export interface SecureServer {
   readonly address: string
   readonly token: string
-  /** Path of the authority's certificate, PEM. */
+  /** The path of the CA certificate, in PEM format. */
   readonly authority: string
   close(): Promise<void>
 }
 
-/** `folder`: a private one, for keys and certificates. */
+/** Starts the server. Keys and certificates are written to `folder`, which must be private. */
 export async function startSecureServer(folder: string): Promise<SecureServer> {
   const at = (name: string): string => join(folder, name)
   const openssl = (...args: readonly string[]): void => {

@@ -1,4 +1,4 @@
-/** `plenum adopt` on chart values, against a real Vault. guide.test.ts installs the result in a cluster. */
+/** Tests `plenum adopt` on Helm chart values, against a real Vault. guide.test.ts installs the result in a cluster. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -21,7 +21,7 @@ beforeAll(async () => {
   const post = (path: string, body: object) =>
     fetch(`${address}/v1/${path}`, { method: 'POST', headers: { 'x-vault-token': token }, body: JSON.stringify(body) })
   await post('sys/auth/kubernetes', { type: 'kubernetes' })
-  // Nobody logs in, so nothing connects to this address.
+  // No test logs in with this auth method, so nothing connects to `kubernetes_host`.
   const ca = certify(work, 'cluster').certificate.toString()
   await post('auth/kubernetes/config', {
     kubernetes_host: 'https://127.0.0.1:1',
@@ -105,7 +105,7 @@ it('gives AppRole credentials to pods through Secrets, and shows no copied value
   expect(said + read('chart/values.yaml')).not.toContain(JSON.parse(readFileSync(kwargs, 'utf8')).secret_id)
 })
 
-it('keeps a team out of the central pattern, and does not call a lookup that would fail adopted', async () => {
+it('excludes a team from the central pattern, and does not report success if a lookup would fail', async () => {
   const login = '{ kubernetes: { service_accounts: ["airflow-*"], namespaces: [airflow] } }'
   const vault = `{ address: "${address}", airflow_address: "http://vault:8200", airflow_auth: ${login} }`
   const { cwd, read, adopt } = repository('pattern', {
@@ -123,7 +123,7 @@ it('keeps a team out of the central pattern, and does not call a lookup that wou
   expect(parse(read('values.yaml')).workers.celery.sets[0].serviceAccount.name).toBe('team-cranes')
 })
 
-it('keeps environments apart, and follows a hub that gains a team', async () => {
+it('keeps environments separate, and picks up a team that is added to the hub', async () => {
   const values = `${HEAD}${env('region')}workers: { env: [{ name: A, value: a }] }\n`
   const { cwd, read, adopt } = repository('growing', {
     'values.yaml': values,
@@ -157,7 +157,7 @@ it('keeps environments apart, and follows a hub that gains a team', async () => 
   expect((await adopt()).said).toContain("The teams' workers do not get the same A")
 })
 
-it("does not give another environment's release this Vault", async () => {
+it("does not point another environment's release at this Vault", async () => {
   const other = 'staging: { vault: { address: "https://127.0.0.1:1" } }'
   const environments = `environments: { prod: { vault: { address: "${address}" } }, ${other} }`
   const kwargs = '{"url":"https://127.0.0.1:1","kubernetes_jwt_path":"/var/run/plenum/token"}'
@@ -173,7 +173,7 @@ it("does not give another environment's release this Vault", async () => {
   expect(read('values.yaml')).toBe(values)
 })
 
-it('prints the script that a Vault lacks, and changes nothing', async () => {
+it('prints the setup script if Vault lacks the auth method, and changes nothing', async () => {
   const login = '{ kubernetes: { mount: absent, service_accounts: ["airflow-*"], namespaces: [airflow] } }'
   const environments = `environments: { prod: { vault: { address: "${address}", airflow_auth: ${login} } } }`
   const values = HEAD + env('unready')
@@ -189,7 +189,7 @@ it('prints the script that a Vault lacks, and changes nothing', async () => {
   expect(read('values.yaml')).toBe(values)
 })
 
-it('keeps the wiring that release 8d26a88 wrote', async () => {
+it('keeps the backend settings that release 8d26a88 wrote', async () => {
   const values = `${HEAD}config:\n  secrets:\n    backend: airflow.providers.hashicorp.secrets.vault.VaultBackend\nsecret: [{ envName: AIRFLOW__SECRETS__BACKEND_KWARGS, secretName: plenum-airflow, secretKey: backend_kwargs.json }]\n`
   const environments = `environments: { prod: { vault: { address: "${address}", airflow_address: "http://vault:8200" } } }`
   const { read, adopt } = repository('old', {
@@ -219,7 +219,7 @@ it.for([
   ['an old chart', `# helm install af a/airflow --version 1.8.0 -f values.yaml\n${HEAD}`, 'require 1.9.0'],
   ['another chart', 'executor: CeleryExecutor\nworker: { replicaCount: 1 }\n', 'plenum airflow config patch'],
   ['an unknown image', `${HEAD}defaultAirflowRepository: ours/etl\n`, '--provider VERSION'],
-] as const)('leaves the values as they are with %s', async ([name, head, message]) => {
+] as const)('leaves the values unchanged with %s', async ([name, head, message]) => {
   const folder = name.replaceAll(' ', '_')
   const values = head + env(folder)
   const { read, adopt } = repository(folder, { 'values.yaml': values, 'dags/a.py': dag(folder) })
@@ -227,7 +227,7 @@ it.for([
   expect(read('values.yaml')).toBe(values)
 })
 
-it('writes nothing for a call that does not fit', async () => {
+it('writes nothing if the options or the values file are invalid', async () => {
   const { cwd, adopt } = repository('wrong', { 'values.yaml': 'executor: CeleryExecutor\n', 'dags/a.py': dag('a') })
   expect(await adopt(...NEW)).toMatchObject({ status: 2, said: expect.stringContaining('--airflow-version') })
   expect((await adopt(...NEW, '--airflow-version', '3.3', '--release', 'a b')).status).toBe(2)
@@ -241,7 +241,7 @@ it('writes nothing for a call that does not fit', async () => {
   expect(readdirSync(cwd)).toEqual(['dags', 'values.yaml'])
 })
 
-it('does not call a Vault on loopback adopted, and moves no value that components disagree about', async () => {
+it('fails for a Vault on loopback, and moves no value that differs between components', async () => {
   const scheduler = 'scheduler:\n  env: [{ name: AIRFLOW_VAR_TWICE, value: other }]\n'
   const { read, adopt } = repository('loopback', { 'values.yaml': HEAD + env('twice') + scheduler })
   const { status, said } = await adopt('--vault-address', address)

@@ -1,8 +1,7 @@
 /**
- * A Kubernetes API server with etcd, on loopback and with a kubeconfig of its own. No controller and no kubelet runs, so
- * objects are validated and stored, tokens are issued and reviewed, and no container starts.
- *
- * `PLENUM_TEST_CHART` names a copy of Airflow's official chart, without its dependencies, in place of `chart`.
+ * Starts a Kubernetes API server with etcd, on loopback and with its own kubeconfig. No controller or kubelet runs, so
+ * objects are validated and stored and tokens are issued and reviewed, but no container starts. Set `PLENUM_TEST_CHART`
+ * to a copy of Airflow's official chart, without its dependencies, to use it instead of `chart`.
  */
 import { execFile } from 'node:child_process'
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
@@ -14,7 +13,7 @@ import { findProgram, makeServerFolder, startServer } from '../support/database-
 import { GO_SETTINGS, type RealServer } from '../support/real-server.helper.ts'
 
 const lacking = ['etcd', 'kube-apiserver', 'kubectl', 'helm'].filter((name) => findProgram(name) === undefined)
-/** For `skip(NO_CLUSTER !== undefined, NO_CLUSTER)`. */
+/** The reason why no cluster can start, if any. Use it as `skip(NO_CLUSTER !== undefined, NO_CLUSTER)`. */
 export const NO_CLUSTER = lacking.length === 0 ? undefined : `${lacking.join(', ')} not on PATH`
 
 export const CHART = process.env['PLENUM_TEST_CHART'] ?? join(import.meta.dirname, 'chart')
@@ -88,14 +87,14 @@ export async function startCluster() {
       'current-context': 'test',
     }),
   )
-  /** For every program that is to use this cluster, and no other. */
+  /** The environment that points a program at this cluster and no other. */
   const env = { KUBECONFIG: kubeconfig, PATH: process.env['PATH'] ?? '' }
   const call = (program: string, args: readonly string[], input = ''): Promise<string> =>
     new Promise((resolve, reject) => {
       const options = { env: { ...env, ...GO_SETTINGS, HOME: folder.path }, maxBuffer: 2 ** 26 }
       execFile(program, args, options, (error, stdout) => (error ? reject(error) : resolve(stdout))).stdin?.end(input)
     })
-  /** Much cheaper than starting kubectl. */
+  /** Sends a request directly to the API server, which is much faster than starting kubectl. */
   const request = async (method: string, path: string, body?: object): Promise<Manifest> => {
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
     const answer = await fetch(address + path, { method, dispatcher, headers, body: JSON.stringify(body) })
@@ -110,7 +109,7 @@ export async function startCluster() {
     publicKey: publicKey.export({ type: 'spki', format: 'pem' }).toString(),
     kubectl: (args: readonly string[], input?: string) => call('kubectl', args, input),
     helm: (args: readonly string[]) => call('helm', args),
-    /** A controller would add the account `default`. */
+    /** Creates a namespace and its `default` service account, which a controller would normally add. */
     async createNamespace(name: string, labels: object = {}): Promise<void> {
       await request('POST', '/api/v1/namespaces', { metadata: { name, labels } })
       await request('POST', `/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: 'default' } })
@@ -120,7 +119,7 @@ export async function startCluster() {
       return (await request('POST', `/api/v1/namespaces/${namespace}/serviceaccounts/${account}/token`, { spec }))
         .status.token
     },
-    /** Lets that Vault review this cluster's tokens at `auth/kubernetes`. */
+    /** Sets up `auth/kubernetes` in the given Vault so that it can review this cluster's tokens. */
     async prepare(vault: Pick<RealServer, 'address' | 'token'>): Promise<void> {
       const config = {
         kubernetes_host: address,

@@ -1,4 +1,6 @@
-/** Runs the pods that Plenum writes for itself, with a real API server and a real Vault on raft with TLS. */
+/**
+ * Runs the pods that Plenum generates for its own commands, with a real API server and a real Vault on raft with TLS.
+ */
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { rootCertificates } from 'node:tls'
@@ -63,7 +65,9 @@ beforeAll(async () => {
 
 afterAll(() => Promise.all([cluster?.stop(), c?.stop()]))
 
-/** Creates the objects of a job's files, and then its pod: only a pod is refused for its security level. */
+/**
+ * Creates the objects in a job's files and then the job's pod, because the pod security level is enforced only on pods.
+ */
 async function install(stdout: string): Promise<Manifest> {
   const objects = JSON.parse(stdout).files.flatMap((file: string) => manifests(readFileSync(file, 'utf8')))
   for (const one of objects) {
@@ -99,9 +103,9 @@ describe('a CronJob with its own service account', () => {
     for (const text of [c.at('.'), 'canary-value', 'PRIVATE KEY'])
       expect(readFileSync(c.at(`schedule/${BACKUP}.yaml`), 'utf8')).not.toContain(text)
 
-    // An apply must leave the role alone, although plenum.yaml does not declare it.
+    // `apply` must not change the role, although plenum.yaml does not declare it.
     expect(await plenum('apply --yes')).toMatchObject({ status: 0, stderr: expect.not.stringContaining('outdated') })
-    // So must a command with a typo in the namespace.
+    // A command with a typo in the namespace must not change the role either.
     const typo = await plenum(`backup ${flags} ${JOB}s`)
     expect([typo.status, typo.stderr]).toEqual([
       1,
@@ -128,7 +132,7 @@ describe('a CronJob with its own service account', () => {
     expect(distrusting.stderr).toContain("this CronJob has its own copy of Vault's CA")
   })
 
-  it("rotates with the rules of a project's own file, and has no secret ID", async ({ skip }) => {
+  it("rotates with the rules in a project's own file, and uses no secret ID", async ({ skip }) => {
     skip(NO_CLUSTER !== undefined, NO_CLUSTER)
     const written = await plenum(`rotate --due --after 0s ${JOB} --json`)
     expect(written).toMatchObject({ status: 0 })
@@ -177,7 +181,8 @@ it("serves a lookup from the sidecar of the chart's worker", async ({ skip }) =>
   await cluster.request('POST', '/api/v1/namespaces/airflow/configmaps', named('plenum-ca', 'ConfigMap'))
   const { spec } = named('airflow-worker', 'Deployment', 'StatefulSet').spec.template
   const agent = spec.initContainers.at(-1)
-  // The chart's own containers are not restricted by default, so the pod has a second copy of the agent's in their place.
+  // The chart's own containers do not meet the restricted security level by default, so replace them with a second copy
+  // of the agent's container.
   const { restartPolicy, ...main } = agent
   await cluster.request('POST', '/api/v1/namespaces/airflow/pods', {
     metadata: { name: 'worker' },
@@ -194,6 +199,6 @@ it("serves a lookup from the sidecar of the chart's worker", async ({ skip }) =>
   const { url, token, mount_point: mount, variables_path: path } = JSON.parse(variable.value)
   const answer = await fetch(`${url}/v1/${mount}/data/${path}/shop_key`, { headers: { 'X-Vault-Token': token } })
   expect(await answer.json()).toMatchObject({ data: { data: { value: 'canary-value' } } })
-  // The init containers start before the agent.
+  // The init containers start before the agent, so the backend settings must log in to Vault directly.
   expect(JSON.parse(parse(stdout).config.secrets.backend_kwargs).auth_type).toBe('kubernetes')
 })

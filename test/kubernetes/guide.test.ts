@@ -1,6 +1,6 @@
 /**
- * Runs the commands of docs/operate/kubernetes.md on a repository with two teams, a real API server and a Vault with TLS.
- * Then real Airflow processes run with the variables, files and token of each workload that the release has.
+ * Runs the commands in docs/operate/kubernetes.md on a repository with two teams, a real API server and a Vault with
+ * TLS. Then runs real Airflow processes with the variables, files and token of each workload in the release.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -46,7 +46,10 @@ function write(path: string, text: string): void {
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8')
 
-/** No controller runs hooks, and the official chart makes some Secrets and ConfigMaps with them. */
+/**
+ * Upgrades the release and applies the Secrets and ConfigMaps that the official chart creates in hooks, because hooks
+ * do not run in this cluster.
+ */
 async function upgrade(): Promise<void> {
   await shell(UPGRADE)
   const hooks = await cluster.helm(['get', 'hooks', 'airflow', '-n', 'airflow'])
@@ -82,7 +85,7 @@ async function python(args: readonly string[], env: Record<string, string>): Pro
   return out.trim().split('\n').at(-1) ?? ''
 }
 
-/** What the backends of a process find. */
+/** Returns the values that Airflow's secrets backend finds in a process with the given environment. */
 async function lookups(env: Record<string, string>): Promise<unknown> {
   const code = `import json
 from airflow.configuration import conf, get_custom_secret_backend
@@ -116,7 +119,7 @@ beforeAll(async () => {
   stops.push(cluster.stop)
   await cluster.prepare(vault)
   await cluster.createNamespace('airflow')
-  // A controller would add it, and each pod mounts it.
+  // Every pod mounts this ConfigMap, which a controller would normally create.
   await cluster.request('POST', '/api/v1/namespaces/airflow/configmaps', {
     metadata: { name: 'kube-root-ca.crt' },
     data: { 'ca.crt': cluster.ca },
@@ -180,7 +183,7 @@ afterAll(async () => {
 })
 
 describe.sequential('docs/operate/kubernetes.md', () => {
-  it('gets from values to a release with adopt and helm upgrade', async ({ skip }) => {
+  it('turns chart values into a release with adopt and helm upgrade', async ({ skip }) => {
     skip(missing !== undefined, missing)
     expect(UNTESTED).toEqual([])
     const said = await shell(ADOPT)
@@ -194,7 +197,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     expect(await shell(VERIFY)).toMatch(/workloads, 0 errors/)
   })
 
-  it("lets each team's Celery worker read its own connection, and the triggerer only what is shared", async ({
+  it("lets each team's Celery worker read its own connection, and the triggerer only shared entries", async ({
     skip,
   }) => {
     skip(missing !== undefined, missing)
@@ -232,7 +235,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     ])
   }, 900_000)
 
-  it("switches the chart's Fernet key off only when Vault has the same", async ({ skip }) => {
+  it("disables the chart's Fernet key only when Vault has the same key", async ({ skip }) => {
     skip(missing !== undefined, missing)
     const hub = parse(read('plenum.yaml'))
     hub.airflow.options = { 'core.fernet_key': 'platform/fernet' }
@@ -249,7 +252,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     )
   })
 
-  it("gives a task of the KubernetesExecutor a valid pod with its team's account", async ({ skip }) => {
+  it("gives a KubernetesExecutor task a valid pod with its team's service account", async ({ skip }) => {
     skip(missing !== undefined, missing)
     write('deploy/values.yaml', read('deploy/values.yaml').replace('CeleryExecutor', 'KubernetesExecutor'))
     await shell('plenum adopt -e prod')
@@ -262,7 +265,8 @@ describe.sequential('docs/operate/kubernetes.md', () => {
       join(work, 'template.yaml'),
     ]
     const { env, at } = await workload('dag-processor')
-    // The policy's paths were moved into the processor's folder.
+    // The paths in the cluster policy were rewritten to the DAG processor's local folder, so convert them back to
+    // container paths.
     const made = JSON.parse((await python(script, { ...env, AIRFLOW_VAR_REGION: 'north' })).replaceAll(at(''), ''))
     expect(made.spec.serviceAccountName).toBe('airflow-worker-cranes')
     const pod = await startOf(await cluster.request('POST', '/api/v1/namespaces/airflow/pods', made))

@@ -1,6 +1,6 @@
 /**
- * Does a kubelet's part for one container, without starting it: resolves its variables, and writes its volumes below a
- * folder. Paths of mounts are replaced by their place in that folder, in variables and in files.
+ * Simulates a kubelet for one container without starting it: resolves its variables and writes its volumes under a
+ * local folder. Mount paths in variables and files are replaced with the corresponding paths in that folder.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -9,11 +9,11 @@ import type { Cluster, Manifest } from './cluster.helper.ts'
 export interface PreparedContainer {
   readonly env: Record<string, string>
   readonly args: string[]
-  /** The path on this machine of a path in the container. */
+  /** Maps a path in the container to the path on this machine. */
   readonly at: (path: string) => string
 }
 
-/** `pod` is a pod or a pod template. Without `name`, it is the first container. */
+/** Prepares the container `name` (by default the first one) of a pod or pod template. */
 export async function prepareContainer(
   cluster: Cluster,
   namespace: string,

@@ -1,4 +1,7 @@
-/** From a Vault without an auth method to a verified release, on a laptop. Each test builds on those before it. */
+/**
+ * Tests the steps that an operator runs from a laptop to get from a Vault without an auth method to a verified release.
+ * Each test depends on the previous ones.
+ */
 import { execFile } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -36,7 +39,7 @@ beforeAll(async () => {
   if (NO_CLUSTER !== undefined) return
   ;[vault, cluster] = await Promise.all([openTarget(), startCluster()])
   await cluster.createNamespace('airflow')
-  // The official chart makes these in hooks, which are not run here.
+  // The official chart creates these Secrets in hooks, which do not run here.
   for (const [name, key] of Object.entries({ 'airflow-broker-url': 'connection', 'airflow-fernet-key': 'fernet-key' }))
     await cluster.request('POST', '/api/v1/namespaces/airflow/secrets', {
       metadata: { name },
@@ -47,7 +50,7 @@ beforeAll(async () => {
 beforeEach(({ skip }) => skip(NO_CLUSTER !== undefined, NO_CLUSTER))
 afterAll(() => Promise.all([vault?.close(), cluster?.stop()]))
 
-/** Its methods are at `<prefix>-kubernetes` and `<prefix>-jwt`. */
+/** Writes a plenum.yaml whose auth methods are mounted at `<prefix>-kubernetes` and `<prefix>-jwt`. */
 function declare(prefix: string, central = CENTRAL.map((name) => `airflow-${name}`)): void {
   const common = `mount: ${prefix}-kubernetes, namespaces: [airflow], audience: vault`
   const subject = 'system:serviceaccount:airflow:airflow-worker-docks'
@@ -85,7 +88,7 @@ const HELM = ['airflow', 'config', 'helm']
 const configOf = async (mount: string): Promise<unknown> =>
   field(await vault.request('GET', `auth/${mount}/config`), 'data')
 
-/** Does the part of Kubernetes' token controller, once the reviewer's Secret exists. */
+/** Waits for the reviewer's Secret and fills it in, as Kubernetes' token controller would. */
 async function fillReviewerSecret(): Promise<void> {
   const secret = await waitUntil({ waitMs: 60_000, intervalMs: 100 }, () =>
     cluster.request('GET', REVIEWER).catch(() => undefined),
@@ -158,7 +161,7 @@ it('changes neither Vault nor the cluster in a dry run of --setup', async () => 
   await expect(cluster.request('GET', '/api/v1/namespaces/plenum-vault-auth')).rejects.toThrow('404')
 })
 
-it('prints a script that sets the methods up, and leaves them alone the second time', async () => {
+it('prints a script that sets up the auth methods and changes nothing on a second run', async () => {
   declare('admin')
   const { stderr, stdout, status } = await run(HELM, { VAULT_TOKEN: '' })
   expect([status, stdout.includes('vault auth')]).toEqual([0, false])
@@ -170,7 +173,7 @@ it('prints a script that sets the methods up, and leaves them alone the second t
   expect((await runScript(script)).stdout.match(/was left unchanged/g)).toHaveLength(2)
 })
 
-it('takes no reviewer to a Vault that is said to run in the cluster', async () => {
+it('sets up no token reviewer with --vault-runs inside', async () => {
   declare('inside')
   const patch = ['airflow', 'config', 'patch', '--vault-runs', 'inside']
   const { stderr } = await run(patch)
@@ -178,7 +181,7 @@ it('takes no reviewer to a Vault that is said to run in the cluster', async () =
   expect(stderr).not.toContain('reviewer')
 })
 
-it('sets the methods up with --setup, and never overwrites a configuration', async () => {
+it('sets up the auth methods with --setup, and never overwrites a configuration', async () => {
   declare('own')
   const first = await run([...HELM, '--setup', '--kube-context', 'test'])
   expect(first.status, first.said).toBe(0)
@@ -220,7 +223,7 @@ async function install(values: string, ...sets: readonly string[]): Promise<void
   await cluster.helm(['upgrade', 'airflow', CHART, ...flags, ...sets.map((one) => `--set=${one}`)])
 }
 
-it('says what keeps it from the cluster, and runs no kubectl without the flag', async () => {
+it('reports why it cannot reach the cluster, and does not run kubectl without the flag', async () => {
   const up = await run(['up', '--yes'])
   expect(up.status, up.said).toBe(0)
   expect(up.said).toContain('only their own and shared entries (2 not tested)')
@@ -256,7 +259,7 @@ it('passes the upgraded release, with every role, and leaves no token on disk', 
   await install((await run(HELM)).stdout, ...switches)
   const { stdout, said, status } = await run(['verify', '--kubectl', '--json'])
   const { ok, release, lookups } = JSON.parse(stdout)
-  // Only the official chart has the account of create-user-job.
+  // Ignore the finding about the create-user-job service account, which only the official chart has.
   const findings = release.findings.filter(({ text }) => !text.endsWith('exist: airflow/airflow-create-user-job'))
   expect(findings).toMatchObject([{ severity: 'warning', name: 'airflow-triggerer' }])
   expect(release.workloads).toContainEqual({
@@ -289,7 +292,7 @@ it('empties the source of an import once the role itself has read the entry', as
   expect(readFileSync(source, 'utf8')).not.toContain(PASSWORD)
 })
 
-it('fails for a hidden option, a wrong role, an account that is not admitted, and a role that admits too many', async () => {
+it('fails for a hidden option, a wrong role, an unbound account, and a role that binds too many', async () => {
   const values = (await run(HELM)).stdout.replaceAll('plenum-quay-team-cranes', 'plenum-quay-airflow-shared')
   await install(
     values,

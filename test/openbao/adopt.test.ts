@@ -1,4 +1,7 @@
-/** The service that `plenum adopt` puts into a compose file, on the real OpenBao, filled by the commands that adopt names. */
+/**
+ * Tests the service that `plenum adopt` adds to a compose file, using the real OpenBao and the commands that adopt
+ * prints to populate it.
+ */
 import { chmodSync, existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -15,7 +18,7 @@ useProjects()
 
 const problem = NO_COMPOSE ?? (existsSync(pythonOf('3.3')) ? undefined : 'Airflow 3.3 is not installed')
 
-/** Adopts the project, and runs the commands that adopt prints. Returns a way to run more. */
+/** Adopts the project and runs the commands that adopt prints. Returns a function that runs more commands. */
 async function adoptAndStart(folder: string): Promise<(line: string, input?: string) => Promise<void>> {
   const [listen] = await freeNodes(1)
   const { next } = await adopt(folder, { ...YES, listen, skip: ['proof'] })
@@ -32,7 +35,9 @@ async function adoptAndStart(folder: string): Promise<(line: string, input?: str
   return succeed
 }
 
-it('serves what is added to a hub whose dev server it has replaced', { timeout: 360_000 }, async ({ skip }) => {
+it("replaces a hub's dev server and serves the entries that are added later", { timeout: 360_000 }, async ({
+  skip,
+}) => {
   skip(problem !== undefined, problem)
   const inside = Object.entries(HUB).map(([path, text]) => [`hub/${path}`, text])
   const folder = join(project({ ...Object.fromEntries(inside), 'elsewhere/.env': '' }), 'hub')
@@ -53,11 +58,11 @@ it('serves what is added to a hub whose dev server it has replaced', { timeout: 
   expect([again.adopted, again.files, again.next.filter((line) => line.includes('promote'))]).toEqual([true, [], []])
 })
 
-it('becomes healthy, takes the values, and serves them to the scheduler', { timeout: 360_000 }, async ({ skip }) => {
+it('becomes healthy, stores the values, and serves them to the scheduler', { timeout: 360_000 }, async ({ skip }) => {
   skip(problem !== undefined, problem)
   const folder = project()
   const plenum = await adoptAndStart(folder)
-  // That one is only a default, which the shell can replace.
+  // Exclude risk_limits, because its value is only a default that the shell can override.
   await plenum('plenum import folder . --check -e compose --except risk_limits')
 
   const compose = await composeServices(folder)

@@ -1,4 +1,4 @@
-/** Backups of real OpenBao nodes: their proof, one entry out of them, and everything into new nodes. */
+/** Tests backups of real OpenBao nodes: restore tests, restoring a single entry, and a full restore to new nodes. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -66,7 +66,7 @@ async function production(seal: 'static' | 'shamir') {
 }
 
 it(
-  'proves with nobody there, and brings one entry back after every credential has changed',
+  'runs an unattended restore test, and restores one entry after every credential has changed',
   async () => {
     const { hub, how, root, endpoint, warnings, temporary, preview, identity, recipient } = await production('static')
     expect(await preview('setup')).toContain(`would create policy ${ROLE}`)
@@ -104,7 +104,8 @@ it(
     expect(await preview(`restore ${from} --overwrite --recipient ${recipient}`)).toContain('would replace ALL data')
     expect(await state()).toEqual(before)
 
-    // The login in the backup is worthless here, and the role can neither write, nor restore, nor multiply.
+    // The login stored in the backup does not work on the live cluster, and the backup role cannot write, restore or
+    // create secret IDs.
     const { login = timer, snapshot } = await openBackup(hub, await findBackup(hub, how), how)
     await expect(vault.lookupSelf(connect(hub, { as: 'backup', endpoint, issued: login }))).rejects.toThrow(
       'invalid role or secret',
@@ -135,14 +136,15 @@ it(
 )
 
 it(
-  'needs shares for a proof and a restore, and finishes a restore that wrong ones have stopped',
+  'needs shares for a restore test and a restore, and resumes a restore that wrong shares stopped',
   async () => {
     const { hub, how, root, rootToken, keys, warnings, loseNodes, preview, identity } = await production('shamir')
     expect((await takeBackup(hub, how)).backup.proof).toBeUndefined()
     expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-unproven' }))
     await expect(proveBackup(hub, { ...how, shares: keys.slice(2) })).rejects.toThrow('needs 2 of its unseal shares')
 
-    // The snapshot does not know this token, so the shares also have to make the one that reads the scratch server.
+    // This token is not in the snapshot, so the shares are also needed to generate a token for reading the scratch
+    // server.
     vi.stubEnv('VAULT_TOKEN', (await vault.createChildToken(root, {})).reveal())
     const typed = [...keys]
     const observer = { ...how.observer, person: { askSecret: async () => typed.pop() ?? sensitive('') } }
@@ -161,7 +163,7 @@ it(
     expect((await vault.sealStatus(root)).initialized).toBe(false)
     const wrong = ['01', '02'].map((byte) => sensitive(byte.repeat(33)))
     await expect(restoreBackup(hub, { ...how, shares: wrong })).rejects.toMatchObject({ code: 'backup-locked' })
-    // The restored nodes do not know the token, so the revocation has to wait for another login.
+    // The restored nodes do not recognize the token, so the revocation must wait for another login.
     expect(await restoreBackup(hub, { ...how, shares: keys })).toMatchObject({
       outcome: 'restored',
       unfinished: expect.any(String),

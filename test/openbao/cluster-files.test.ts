@@ -1,4 +1,6 @@
-/** What `plenum cluster config` writes, on the real OpenBao; and the renewal of its certificates. */
+/**
+ * Tests the files that `plenum cluster config` writes against the real OpenBao, and the renewal of their certificates.
+ */
 import { spawn, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -26,20 +28,24 @@ const bao = (cwd: string, args: readonly string[], env = {}) =>
   spawnSync(PROGRAMS.openbao, args, { cwd, env: { HOME: base, ...env }, encoding: 'utf8' })
 
 describe('the files of a cluster', () => {
-  it.each(['static', 'shamir'] as const)('with the %s seal show diagnose nothing but its own faults', async (seal) => {
-    writeClusterFiles(await planClusterFiles({ ...at(seal), seal, node: await freeNodes(3) }))
-    const home = join(base, seal, 'bao-1')
-    expect(bao(home, ['operator', 'validate-config', '-config=server.hcl']).status).toBe(0)
-    // In 2.7.2 this check crashes, and a telemetry block is taken for one of Stackdriver.
-    const skip = seal === 'static' ? ['-skip=Check Autounseal Encryption'] : []
-    const said = stripVTControlCharacters(bao(home, ['operator', 'diagnose', '-config=server.hcl', ...skip]).stdout)
-    expect(said).toContain('[ success ] Check Listener TLS')
-    expect(said.match(/(?<= \[ failure \] ).*/g)).toEqual([
-      'Check Telemetry: incomplete Stackdriver telemetry configuration, missing stackdriver_project_id',
-    ])
-  })
+  it.each(['static', 'shamir'] as const)(
+    'with the %s seal pass `bao operator diagnose`, apart from its own known bugs',
+    async (seal) => {
+      writeClusterFiles(await planClusterFiles({ ...at(seal), seal, node: await freeNodes(3) }))
+      const home = join(base, seal, 'bao-1')
+      expect(bao(home, ['operator', 'validate-config', '-config=server.hcl']).status).toBe(0)
+      // In OpenBao 2.7.2 the auto-unseal check crashes, and a telemetry block is mistaken for a Stackdriver
+      // configuration.
+      const skip = seal === 'static' ? ['-skip=Check Autounseal Encryption'] : []
+      const said = stripVTControlCharacters(bao(home, ['operator', 'diagnose', '-config=server.hcl', ...skip]).stdout)
+      expect(said).toContain('[ success ] Check Listener TLS')
+      expect(said.match(/(?<= \[ failure \] ).*/g)).toEqual([
+        'Check Telemetry: incomplete Stackdriver telemetry configuration, missing stackdriver_project_id',
+      ])
+    },
+  )
 
-  it('make a compose service that initialises and unseals itself, and can be the transit seal of a cluster', async () => {
+  it("define a compose service that initialises and unseals itself and can be a cluster's transit seal", async () => {
     const node = await freeNodes(1)
     const planned = await planComposeService({ ...at('compose'), node }, base)
     writeClusterFiles(planned)
@@ -85,7 +91,7 @@ describe('the files of a cluster', () => {
   })
 })
 
-describe('a rehearsal', () => {
+describe('a local test cluster', () => {
   it('is not configured, downloaded or started by a dry run', async () => {
     const home = mkdtempSync(join(base, 'preview-'))
     const preview = (words: string, env = {}) =>
@@ -100,7 +106,7 @@ describe('a rehearsal', () => {
     expect(await preview('config')).toBe('')
   })
 
-  it('says why a node does not come up, starts it once, and stops no other process', async () => {
+  it('reports why a node fails to start, starts it only once, and stops no other process', async () => {
     const node = await freeNodes(1)
     const other = await startNodes(1, { node })
     const own = at('taken')
@@ -117,7 +123,7 @@ describe('a rehearsal', () => {
 })
 
 describe('renewing certificates', () => {
-  it('takes those that are due, stops at a node that fails, and goes past one that is down', async () => {
+  it('renews those that are due, stops at a node that fails, and skips a node that is down', async () => {
     const nodes = await startNodes(3)
     onTestFinished(() => nodes.stop())
     const { folder } = nodes

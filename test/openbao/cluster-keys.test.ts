@@ -1,4 +1,4 @@
-/** One real node from `init` to the way back. The tests of each group follow one another. */
+/** Tests one real node from `init` to recovering lost access. The tests in each group depend on the previous ones. */
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -58,7 +58,7 @@ const as = (role: string) =>
     now: Date.now,
   })
 
-/** Calls `then` after each write that Vault has done, before the caller hears of it. */
+/** Calls `then` after each write that Vault completes, before the caller receives the response. */
 function afterWrites(then: (path: string) => void): void {
   const request = Reflect.get(VaultClient.prototype, 'request')
   vi.spyOn(VaultClient.prototype, 'request').mockImplementation(async function (
@@ -95,7 +95,7 @@ describe('a node with Shamir shares', () => {
     expect(await failureOf(unsealCluster(c.hub, c.how()))).toMatch(/^cluster-uninitialised/)
   })
 
-  it('is refused with a certificate that has ended or names another host', async () => {
+  it('is rejected if its certificate has expired or is for another host', async () => {
     const good = read('cluster/prod/bao-1/node.pem')
     const authority = { certificate: read('cluster/prod/ca.pem'), key: read('cluster/prod/ca.key') }
     const order = {
@@ -127,7 +127,7 @@ describe('a node with Shamir shares', () => {
     expect((await c.run('unseal --identity a.key --dry-run')).stderr).toContain('[cluster-uninitialised]')
   })
 
-  it('is initialised once, and each holder opens one share', async () => {
+  it('is initialised once, and each holder can decrypt one share', async () => {
     expect(await c.run('init --holder a.pub --holder b.pub --holder c.pub')).toMatchObject({ status: 0 })
     expect(await failureOf(initCluster(c.hub, c.how()))).toMatch(/^cluster-initialised/)
     for (const name of ['a', 'b', 'c'])
@@ -137,7 +137,7 @@ describe('a node with Shamir shares', () => {
     )
   })
 
-  it('takes its shares from one holder after the other, and refuses wrong ones', async () => {
+  it('accepts shares from one holder at a time, and rejects wrong ones', async () => {
     await c.restart('bao-1')
     expect(await preview('unseal --identity b.key --identity c.key')).toMatch(/submit 2 key shares .* needs 2 more/)
     const first = () => failureOf(unsealCluster(c.hub, { ...c.how(), shares: c.identities('a') }))
@@ -148,7 +148,7 @@ describe('a node with Shamir shares', () => {
     expect(await c.run('unseal --shares cluster/prod/keys/share-3.pgp --identity c.key')).toMatchObject({ status: 0 })
   })
 
-  it('is not hardened without a yes, or with a short password', async () => {
+  it('is not hardened without confirmation, or with a short password', async () => {
     const writes: string[] = []
     afterWrites((path) => writes.push(path))
     expect(await hardenCluster(c.hub, { ...c.how(), approve: async () => false })).toMatchObject({
@@ -172,7 +172,7 @@ describe('a node with Shamir shares', () => {
     expect(await preview('unseal')).toBe('')
   })
 
-  it('is hardened by repeated runs that break after each write, and gets no value', async () => {
+  it('is hardened by repeated runs that are interrupted after each write, and stores no value', async () => {
     const seen = new Set<string>()
     afterWrites((path) => {
       if (seen.size < seen.add(path).size) throw new Error('cut off')
@@ -187,7 +187,7 @@ describe('a node with Shamir shares', () => {
     expect(await c.ask(readRateLimit)).toMatchObject({ rate: 5000 })
   })
 
-  it("lets the administrator go on, and apply leaves the timers' roles alone", async () => {
+  it("lets the administrator continue, and apply does not change the timers' roles", async () => {
     vi.stubEnv('SHOP_KEY', 'canary-value')
     expect((await applyHub(c.hub, { ...c.how(), approve: async () => true })).plan).toMatchObject({
       changes: [{ kind: 'variable' }],
@@ -201,7 +201,7 @@ describe('a node with Shamir shares', () => {
     )
   })
 
-  it('renews what ends with nobody signed in, by a role that reads no secret', async () => {
+  it('renews expiring credentials unattended, with a role that cannot read secrets', async () => {
     const { token } = await signIn(c.hub, c.how())
     await logOut(c.hub, c.how())
     expect(await failureOf(c.ask(lookupSelf, staticToken(token)))).toMatch(/^vault-denied/)
@@ -227,12 +227,12 @@ describe('a node with Shamir shares', () => {
     expect([...(await c.ask((client) => capabilitiesSelf(client, closed), as('renew'))).values()]).toEqual(
       closed.map(() => ['deny']),
     )
-    // It reads its policy to see whether it is revoked, and cannot widen it.
+    // The role can read its own policy to check whether it is revoked, but cannot change it.
     const own = await c.ask((client) => capabilitiesSelf(client, ['sys/policies/acl/plenum-keys-renew']), as('renew'))
     expect([...own.values()]).toEqual([['read']])
   })
 
-  it("leaves Airflow's dead credentials to the administrator, whose renewal reaches its settings", async () => {
+  it("needs the administrator to renew Airflow's invalid credentials, which updates its settings", async () => {
     writeFileSync(c.at('.plenum/credentials/prod/airflow/secret_id'), 'unknown')
     expect((await clusterStatus(c.hub, c.how())).errors).toMatchObject([{ code: 'credentials-ending' }])
     expect((await renewCredentials(c.hub, c.how())).denied).toEqual(['airflow'])
@@ -255,7 +255,7 @@ describe('a node with Shamir shares', () => {
     expect(await clusterStatus(c.hub, c.how())).toMatchObject({ rootTokens: 0, errors: [] })
   })
 
-  it('makes a root token for a quorum, and keeps it while the administrator is too weak', async () => {
+  it("creates a root token from a quorum, and keeps it while the administrator's policy is too weak", async () => {
     expect(await failureOf(newRootToken(c.hub, { ...c.how(), shares: c.identities('a') }))).toMatch(
       /^unseal-shares: 2 different/,
     )
@@ -269,7 +269,7 @@ describe('a node with Shamir shares', () => {
     expect((await hardenCluster(c.hub, c.how())).rootEnded).toBe(true)
   })
 
-  it('has a way back when the password is lost', async () => {
+  it('can be recovered when the password is lost', async () => {
     await logOut(c.hub, c.how())
     expect(await preview('harden --password-file -', PASSWORD)).toContain('if they are out of date')
     const generate = await c.run('root-token --generate --identity a.key --identity c.key --dry-run')
@@ -286,7 +286,7 @@ describe('a node with Shamir shares', () => {
     expect(await failureOf(signIn(c.hub, c.how()))).toMatch(/^cluster-sign-in/)
   })
 
-  it('has left no share, first root token or password in a file or in the output', async () => {
+  it('leaks no share, initial root token or password to a file or the output', async () => {
     const open = (kind: 'share' | 'root-token') =>
       openKeyFiles(c.at('cluster/prod/keys'), kind, c.identities('a', 'b', 'c'))
     const secrets = [...(await open('share')), ...(await open('root-token'))].map((one) => one.reveal())
@@ -297,7 +297,7 @@ describe('a node with Shamir shares', () => {
 describe('a node that unseals itself', () => {
   afterEach(() => c.stop())
 
-  it('hands back a share that it cannot write, and is not hardened without audit', async () => {
+  it('returns a share that cannot be written to its file, and is not hardened without an audit device', async () => {
     c = await keyedCluster(1)
     await c.restart('bao-1', (text) => text.replaceAll(/^audit [^]*?^}/gm, ''))
     afterWrites(() => mkdirSync(c.at('cluster/prod/keys/share-2.age')))
@@ -311,7 +311,7 @@ describe('a node that unseals itself', () => {
     expect(await failureOf(hardenCluster(c.hub, c.how()))).toMatch(/^cluster-audit-devices/)
   })
 
-  it('gets recovery keys after it initialised itself, and OIDC for its people', async () => {
+  it('gets recovery keys after it initialises itself, and OIDC for its users', async () => {
     c = await keyedCluster(1)
     const { folder } = c.nodes
     const [compose = ''] = folder.nodes.map((node) => serverConfig({ ...folder, platform: 'compose' }, node))

@@ -12,7 +12,7 @@ import { freeNodes } from '../support/nodes.helper.ts'
 
 const root = resolve(import.meta.dirname, '../..')
 
-it('a cluster is upgraded as the page says, and keeps its data', { timeout: 400_000 }, async () => {
+it('a cluster keeps its data when it is upgraded as documented', { timeout: 400_000 }, async () => {
   const hub = mkdtempSync(join(tmpdir(), 'plenum-upgrade-'))
   onTestFinished(async () => {
     await stopRehearsal({ hub, environment: 'rehearsal' })

@@ -1,8 +1,8 @@
 /**
- * Starts three OpenBao nodes on raft, on loopback, which unseal themselves, and a balancer in front of them that gives
- * each connection to the next node that accepts it, so that most clients reach a standby. All of it ends with the
- * process that started it. The nodes speak plain HTTP, unlike those of `nodes.helper.ts`, so that a balancer can change
- * their answers.
+ * Starts three self-unsealing OpenBao nodes on raft, on loopback, behind a load balancer. The balancer sends each
+ * connection to the next node that accepts it, so most clients reach a standby. Everything stops when the parent
+ * process exits. Unlike the nodes of `nodes.helper.ts`, these use plain HTTP, so that a balancer can modify their
+ * responses.
  */
 import { randomBytes } from 'node:crypto'
 import { connect, createServer, type Socket } from 'node:net'
@@ -15,18 +15,18 @@ export interface Cluster {
   /** Address of the balancer. */
   readonly address: string
   /**
-   * Address of a second balancer, which makes the nodes answer as OpenBao 2.6 does: standbys are behind, and do not say
-   * so.
+   * Address of a second balancer, which makes the nodes respond like OpenBao 2.6: standbys lag behind without
+   * indicating it.
    */
   readonly olderAddress: string
   /** Address of each node. */
   readonly nodes: readonly string[]
-  /** A token that may do everything. */
+  /** A token with full permissions. */
   readonly token: string
-  /** Kills the active node once clients have sent this many more pieces of data, and resolves then. */
+  /** Kills the active node after clients have sent this many more chunks of data, and then resolves. */
   killLeaderAfter(pieces: number): Promise<void>
   killLeader(): Promise<void>
-  /** Starts the nodes that were killed, and resolves when the cluster can lose a node again. */
+  /** Restarts the killed nodes, and resolves when the cluster can tolerate the loss of a node again. */
   heal(): Promise<void>
   stop(): Promise<void>
 }
@@ -34,7 +34,7 @@ export interface Cluster {
 interface Node {
   readonly port: number
   readonly folder: string
-  /** Ends the node. Undefined while it does not run. */
+  /** Stops the node. Undefined while the node is not running. */
   end: (() => Promise<void>) | undefined
 }
 
@@ -122,7 +122,7 @@ async function run(node: Node): Promise<void> {
   node.end = () => started.kill()
 }
 
-/** Throws unless all nodes vote and the cluster can lose one. */
+/** Throws unless all nodes are voters and the cluster can tolerate the loss of one. */
 async function isWhole(port: number | undefined, token: string): Promise<void> {
   const { data } = await ask(port, 'GET', 'sys/storage/raft/autopilot/state', { token })
   const {
@@ -181,16 +181,14 @@ async function until(done: () => Promise<unknown>): Promise<void> {
 
 interface Balancer {
   readonly port: number
-  /**
-   * Resolves when clients have sent this many more pieces of data. With plain HTTP these are about as many requests.
-   */
+  /** Resolves when clients have sent this many more chunks of data. With plain HTTP, a chunk is roughly one request. */
   pieces(count: number): Promise<void>
   close(): void
 }
 
 /**
- * Makes a piece of an answer look like one of OpenBao 2.6, which sends no index. The piece keeps its length, so that
- * the Content-Length of the answer stays true.
+ * Rewrites a response chunk to look like it came from OpenBao 2.6, which sends no X-Vault-Index header. The chunk's
+ * length is unchanged, so the Content-Length stays correct.
  */
 function aged(piece: Buffer): Buffer {
   const text = piece.toString('latin1')
@@ -215,7 +213,8 @@ async function startBalancer(nodes: readonly number[], older: boolean): Promise<
     let isOpen = false
     node.once('connect', () => {
       isOpen = true
-      // Only here: data that came before there is a pipe would be lost.
+      // Add the listener only now, because it starts the flow of data, and data that arrived before the pipe exists
+      // would be lost.
       client.on('data', onPiece)
       client.pipe(node)
       node.on('data', (piece: Buffer) => void client.write(older ? aged(piece) : piece))

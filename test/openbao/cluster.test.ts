@@ -1,6 +1,6 @@
 /**
- * Runs commands through a balancer over all nodes of a cluster, most of which are standbys. The commands must read what
- * was just written. When the active node is killed, they must wait for the next one and end as if nothing had happened.
+ * Runs commands through a load balancer over all nodes of a cluster, most of which are standbys. The commands must be
+ * able to read their own writes. When the active node is killed, they must wait for the new leader and finish normally.
  */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ afterAll(async () => {
   await cluster?.stop()
 })
 
-/** Declares this many variables. `vault` says how the hub reaches the cluster. */
+/** Writes a plenum.yaml with `count` variables. `vault` contains the hub's settings for connecting to the cluster. */
 function declare(count: number, vault: object = { address: cluster.address }): void {
   const variables = Array.from({ length: count }, (_, index) => `      project_p_v${index}: "${index}"\n`)
   writeFileSync(
@@ -52,7 +52,7 @@ async function run(...args: string[]): Promise<string> {
 
 const sync = (): Promise<string> => run('sync', ...airflow.options, '--once')
 
-it('the first up and the first sync read what they have just written', async () => {
+it('the first up and the first sync read their own writes', async () => {
   await run('up', '--yes')
   await airflow.setVariable('x', 'planted')
   await sync()
@@ -80,7 +80,7 @@ it.each([
       return run('import', 'env-file', '.env', '--yes')
     },
   ],
-] as const)('%s goes on while the active node is killed', async (_, pieces, command) => {
+] as const)('%s continues when the active node is killed', async (_, pieces, command) => {
   try {
     const [said] = await Promise.all([command(), cluster.killLeaderAfter(pieces)])
     expect(said).not.toContain('planted')
@@ -90,7 +90,7 @@ it.each([
   expect(await run('plan')).toMatch(/no changes|nothing/i)
 })
 
-it('a hub that names the nodes goes on with another one when the active node is killed', async () => {
+it('a hub that lists the nodes fails over when the active node is killed', async () => {
   const [address, ...others] = cluster.nodes
   const airflow_address = cluster.address
   declare(800, { address, other_addresses: others, airflow_address })
@@ -103,15 +103,15 @@ it('a hub that names the nodes goes on with another one when the active node is 
   expect(await run('plan')).toMatch(/no changes|nothing/i)
 })
 
-it('says that Airflow would be given the address of one node', async () => {
+it('warns if Airflow would connect to a single node', async () => {
   declare(800, { address: cluster.nodes[1] })
   expect(await run('up', '--yes')).toContain(`Airflow connects to a single node, ${cluster.nodes[1]},`)
 })
 
-it('reads what it has just written from standbys that are behind and do not say so', async () => {
+it('reads its own writes from standbys that lag without indicating it', async () => {
   declare(20, { address: cluster.olderAddress })
   const text = readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')
-  // Both at once, because these commands mostly wait.
+  // Run both hubs concurrently, because these commands spend most of their time waiting.
   await Promise.all(
     ['older-a', 'older-b'].map(async (hub) => {
       const own = newPlace().hub
@@ -123,7 +123,7 @@ it('reads what it has just written from standbys that are behind and do not say 
   )
 })
 
-it('verify gives up on a cluster that is gone, in seconds and by one message', async () => {
+it('verify fails within seconds and with a single error when the cluster is down', async () => {
   await cluster.stop()
   const began = performance.now()
   const { status, stdout, stderr } = await plenum(place, ['verify'], asRoot())

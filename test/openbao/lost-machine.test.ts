@@ -23,7 +23,7 @@ async function onOldLaptop(work: () => Promise<unknown>): Promise<void> {
   }
 }
 
-it('leaves nothing on the lost machine that works, and keeps Airflow signed in meanwhile', async () => {
+it('invalidates all credentials on the lost machine while Airflow stays logged in', async () => {
   const c = await keyedCluster(1)
   onTestFinished(() => c.stop())
   await initCluster(c.hub, c.how())
@@ -76,7 +76,7 @@ it('leaves nothing on the lost machine that works, and keeps Airflow signed in m
   expect([await signsIn('carol', carol), await signsIn('dave', SECOND)]).toEqual([true, true])
   expect(await run('revoke admin', 1)).toContain('[administrator-last]')
   expect(await stolen()).toEqual([true, true, true, true])
-  // A new clone has none of these.
+  // Delete the files that a fresh clone would not have.
   for (const path of [
     '.plenum',
     'config',
@@ -96,7 +96,7 @@ it('leaves nothing on the lost machine that works, and keeps Airflow signed in m
     if (call.startsWith('cluster config'))
       copyFileSync(c.at('cluster/prod/bao-1/seal.key'), c.at('cluster/prod/seal.key'))
     if (call.startsWith('cluster status')) await c.restart('bao-1')
-    // People take more than a second for the steps before it.
+    // Shorten the delay, because the test runs the preceding steps faster than a user, who takes more than a second.
     said[call] = await run(call.replace('--older-than 1s', '--older-than 100ms'))
   }
 
@@ -124,7 +124,7 @@ it('leaves nothing on the lost machine that works, and keeps Airflow signed in m
   ])
   expect(await run('credentials')).not.toMatch(/person:admin|token:root/)
 
-  // A cluster that an older release hardened.
+  // Simulate a cluster that an older release hardened.
   const lockout = { user_lockout_config: { lockout_disable: false } }
   await c.ask((client) => client.request('POST', 'sys/auth/approle/tune', { body: lockout }))
   for (let tries = 0; tries < 5; tries += 1) await works('auth/approle/login', lost.airflow)
@@ -146,7 +146,7 @@ it('leaves nothing on the lost machine that works, and keeps Airflow signed in m
   await run('cluster status --wait 1m')
   expect(c.hasLeaked(SECOND)).toBe(false)
 
-  // The node and its folder are lost too, and the new key was saved without its number.
+  // Simulate losing the node and its folder too, with the new seal key saved under a file name that lacks its number.
   await run('backup --to backups --recipient a.pub')
   const key = read('cluster/prod/seal-2.key')
   await c.nodes.kill('bao-1')
@@ -170,17 +170,18 @@ it('leaves nothing on the lost machine that works, and keeps Airflow signed in m
   expect(await works('auth/approle/login', airflow())).toBe(true)
 })
 
-it('shows the leader and the nodes that are left while the CA is replaced, and sends them no token', async () => {
+it('shows the leader and the nodes still on the old CA during a replacement, and sends them no token', async () => {
   const c = await keyedCluster(3)
   onTestFinished(() => c.stop())
-  // These nodes run in the folders that `config` writes, and would load the new certificates at a time of their own.
+  // Disable automatic TLS reloading. These nodes run in the folders that `config` writes, so they would load the new
+  // certificates at an unpredictable time.
   await Promise.all(
     c.nodes.folder.nodes.map(({ name }) => c.restart(name, (text) => text.replace(/tls_auto_reload.*/, ''))),
   )
   await initCluster(c.hub, c.how())
   await hardenCluster(c.hub, c.how())
   const read = (path: string) => readFileSync(c.at(`cluster/prod/${path}`), 'utf8')
-  // Idle standbys serve no request, and their logs still cover a review.
+  // The logs of idle standbys must still cover the review period, although those nodes serve no requests.
   const review = () => reviewAccess(c.hub, { ...c.how(), since: Date.now() - 1, maxSilence: 3_600_000 })
   await expect.poll(async () => (await review()).gaps, { timeout: 60_000 }).toEqual([])
   const look = async () => {
@@ -210,13 +211,13 @@ it('shows the leader and the nodes that are left while the CA is replaced, and s
     stdout: expect.stringMatching(/active, .*signed by the old CA/),
   })
 
-  // A client that trusts both CAs refuses no node.
+  // A client that trusts both CAs accepts every node.
   writeFileSync(c.at('both.pem'), read('ca.pem.before') + read('ca.pem'))
   vi.stubEnv('VAULT_CACERT', c.at('both.pem'))
   await expect.poll(look, settled).toEqual(left('active old', 'standby', 'standby'))
   vi.stubEnv('VAULT_CACERT', undefined)
 
-  // Another clone has no ca.pem.before.
+  // Simulate another clone, which has no ca.pem.before.
   rmSync(c.at('cluster/prod/ca.pem.before'))
   expect(await look()).toEqual({ nodes: ['unreachable', 'standby', 'standby'], errors: ['cluster-node-certificate'] })
   expect(audited()).toBe(before)

@@ -1,6 +1,7 @@
 /**
- * Brings about the fault of each alert on a hardened cluster, which the monitor watches with its own login. The tests follow
- * one another. The last gives the metrics of each scene to promtool, where the rules must fire as `--once` did.
+ * Triggers the condition of each alert on a hardened cluster, which the monitor watches with its own login. Each test
+ * depends on the previous ones. The last test passes the metrics of each scenario to promtool, where the rules must
+ * fire the same alerts as `--once` did.
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -103,7 +104,7 @@ afterAll(async () => {
   await server.close()
 })
 
-it('misses the first backup and review, and is silent after them', async () => {
+it('alerts until the first backup and access review are done', async () => {
   expect(await look(watch())).toEqual(['BackupOld', 'BackupUnproven', 'AccessReviewDue'])
   const notOk = async () =>
     (await readStatus(hub, c.how())).flatMap(({ name, state }) => (state === 'ok' ? [] : `${name} ${state}`))
@@ -116,7 +117,7 @@ it('misses the first backup and review, and is silent after them', async () => {
   expect(await look(watch())).toEqual([])
 })
 
-it("has a login that reads no secret, and its verification is no reader's use", async () => {
+it("has a login that cannot read secrets, and its checks do not count as a client's use", async () => {
   const closed = [
     `secret/data/${KEY}`,
     'secret/data/plenum/keys/rotation/values/variable/signing',
@@ -138,7 +139,7 @@ it("has a login that reads no secret, and its verification is no reader's use", 
   expect(await uses('monitor')).not.toEqual(own)
 })
 
-it('sees what ends as the days pass', async () => {
+it('detects expiries as the days pass', async () => {
   const start = Date.now()
   const onDay = (day: number) => {
     vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true }).setSystemTime(start + day * DAY)
@@ -156,7 +157,7 @@ it('sees what ends as the days pass', async () => {
   expect(await onDay(360)).toEqual(expect.arrayContaining(['CertificateEnding server', 'AccessReviewDue']))
 })
 
-it('sees a rotation that stopped, and a login that is untested or stale', async () => {
+it('detects a stopped rotation, and a login that is untested or stale', async () => {
   const monitor = () => watch({ skip: CHECKS.filter((name) => name !== 'rotations') })
   const failAt = (stage: string) => writeFileSync(c.at('provider.sh'), `test "$1" != ${stage}`)
   const rotate = () => plenum.rotateEntry(hub, 'tide', { ...c.how(), afterMs: 0 })
@@ -180,7 +181,8 @@ it('sees a rotation that stopped, and a login that is untested or stale', async 
   failAt('test')
   await plenum.checkRotations(hub, c.how())
   expect(await look(monitor())).toEqual(['LoginStale shop variable:tide'])
-  // Only a database reports an expiry. test/features/rotate/databases.test.ts shows that it leads to this mark.
+  // Record the expiring state directly, because only a database reports an expiry.
+  // test/features/rotate/databases.test.ts tests that an expiry leads to this state.
   await inSession(hub, c.how(), 'change', async (session) =>
     recordLogin(session, await findEntry(session, 'tide'), 'expiring'),
   )
@@ -190,7 +192,7 @@ it('sees a rotation that stopped, and a login that is untested or stale', async 
   expect(await look(monitor())).toEqual([])
 })
 
-it('does not lock Airflow out with a secret-id that has ended', async () => {
+it('does not lock Airflow out by logging in with an expired secret ID', async () => {
   const good = readFileSync(held('airflow/secret_id'), 'utf8')
   const putBack = () => writeFileSync(held('airflow/secret_id'), good)
   onTestFinished(putBack)
@@ -201,7 +203,7 @@ it('does not lock Airflow out with a secret-id that has ended', async () => {
   expect(await lookUp(KEY)).toMatchObject({ kind: 'found' })
 })
 
-it('sees a changed value, and look-ups that miss, are denied or cannot log in', async () => {
+it('detects a changed value, and lookups that miss, are denied or cannot log in', async () => {
   await c.ask((client) => vault.writeSecret(client, 'secret', KEY, sensitive({ value: `${CANARY}!` }), 1))
   expect(await look()).toEqual(['Drift shop'])
   await c.ask((client) => vault.deleteSecretVersion(client, 'secret', KEY, 2))
@@ -223,7 +225,7 @@ it('sees a changed value, and look-ups that miss, are denied or cannot log in', 
   ])
 })
 
-it('sees an entry that Vault will delete', async () => {
+it('detects an entry that Vault will delete', async () => {
   const expire = async (after: string) => {
     const body = { delete_version_after: after }
     await c.ask((client) => client.request('POST', `secret/metadata/${KEY}`, { body }))
@@ -236,7 +238,7 @@ it('sees an entry that Vault will delete', async () => {
   expect(await look()).toEqual([])
 })
 
-it('sees a sync that is away', async () => {
+it('detects that sync is unavailable', async () => {
   await synced.apply()
   tables = await sqliteTables(c.at('.'))
   syncPort = await freePort()
@@ -246,12 +248,10 @@ it('sees a sync that is away', async () => {
   await expect.poll(() => look(monitor), PATIENT).toEqual([])
 })
 
-it('is scraped by Prometheus, which fires an alert, fills every panel, and misses it when it ends', async ({
-  skip,
-}) => {
+it('is scraped by Prometheus, which fires an alert, fills every panel, and notices when it stops', async ({ skip }) => {
   skip(lacks('prometheus') || lacks('promtool'), 'prometheus is not installed')
   const [target, prometheus] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`]
-  // The waiting times take minutes, so only promtool gets them.
+  // Remove the rules' `for` durations, which take minutes. Only the promtool test uses them.
   writeFileSync(c.at('at-once.yml'), readFileSync(c.at(RULES), 'utf8').replaceAll(/for: \d+m/g, 'for: 0m'))
   const config = {
     global: { scrape_interval: '1s', evaluation_interval: '200ms' },
@@ -298,7 +298,7 @@ it('is scraped by Prometheus, which fires an alert, fills every panel, and misse
   await expect.poll(down, PATIENT).toBe(1)
 })
 
-it('sees a sync that cannot write, and keeps that alert when the sync ends', async () => {
+it('detects that sync cannot write, and keeps that alert after sync stops', async () => {
   const monitor = watchSync()
   await server.client.request('PUT', 'sys/seal')
   await tables.setVariable('x', 'one')
@@ -308,13 +308,13 @@ it('sees a sync that cannot write, and keeps that alert when the sync ends', asy
   expect(await look(monitor)).toContain('SyncFailing')
 })
 
-it('sees a restore that has not shut out what was revoked', async () => {
+it('detects a restore that has not reapplied the revocations', async () => {
   writeUnfinishedRestore(hub, { name: 'backup', isInstalled: true, events: [], revoked: ['role:ci'] })
   onTestFinished(() => removeUnfinishedRestore(hub))
   expect(await look()).toEqual(['RestoreUnfinished'])
 })
 
-it('sees a proof that fails, and keeps that alert while the node is sealed or gone', async () => {
+it('detects a failed restore test, and keeps that alert while the node is sealed or down', async () => {
   vi.stubEnv('PLENUM_OPENBAO', c.at('plenum.yaml'))
   await expect(plenum.proveBackup(hub, backups())).rejects.toThrow('failed to start')
   const monitor = watch({ skip: ['audit'] })
@@ -328,7 +328,7 @@ it('sees a proof that fails, and keeps that alert while the node is sealed or go
   expect(await look(monitor)).toContain(`Sealed ${c.nodes.folder.nodes[0]?.address}`)
 })
 
-it('has fired every alert, and shown no secret', () => {
+it('has fired every alert without showing a secret', () => {
   expect(new Set(scenes.flatMap(({ firing }) => firing.map(({ name }) => name)))).toEqual(
     new Set(ALERTS.map(({ name }) => name)),
   )
@@ -336,7 +336,7 @@ it('has fired every alert, and shown no secret', () => {
     expect(JSON.stringify(scenes)).not.toContain(secret)
 })
 
-it('has rules that fire on an hour of the same metrics, and on no others', ({ skip }) => {
+it('has Prometheus rules that fire exactly the same alerts on an hour of the same metrics', ({ skip }) => {
   skip(lacks('promtool'), 'promtool is not installed')
   const gone = { metrics: '', firing: [{ name: 'PlenumMonitorDown', severity: 'critical', labels: {} }] }
   const tests = [...scenes, gone].map(({ metrics, firing }) => ({

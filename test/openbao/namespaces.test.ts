@@ -1,4 +1,4 @@
-/** A hub in a namespace, whose Vault writes one audit log for all namespaces. */
+/** Tests a hub in a namespace of a Vault that writes one audit log for all namespaces. */
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { liftRevocation, reviewAccess, revoke } from '../../src/index.ts'
@@ -9,7 +9,7 @@ import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 
 useTeamsTarget()
 
-it('revokes, reviews and watches in its own namespace alone', async () => {
+it('revokes, reviews and monitors only in its own namespace', async () => {
   const hub = new TeamsHub().declare({ teams: 'together' })
   const log = join(hub.folder, 'audit.log')
   await enableAuditDevice(hub.target.client, { name: 'file', type: 'file', options: { file_path: log } })

@@ -1,8 +1,8 @@
 /**
- * Follows docs/operate/cluster.md, and the scripts of docs/reference/servers.md, with the example hub.
- * The operator, three nodes, the balancer and a real Airflow each have a machine that shares no folder with the others.
- * Between the steps the leader is killed in the middle of a command, while Airflow reads.
- * `npm run soak -- production` kills it in more places, and also runs HashiCorp Vault.
+ * Follows docs/operate/cluster.md and the scripts in docs/reference/servers.md with the example hub. The operator, the
+ * three nodes, the balancer and a real Airflow each run on a machine that shares no folder with the others. Between
+ * steps, the leader is killed in the middle of a command while Airflow is reading. `npm run soak -- production` kills
+ * it at more points, and also runs HashiCorp Vault.
  */
 import {
   cpSync,
@@ -43,7 +43,7 @@ const problem = machinesProblem(['age-keygen', 'haproxy', 'rrsync', 'logrotate',
 const SHARES =
   SERVER === 'vault' ? ` --identity ${home}/plenum-safe/platform.key --identity ${home}/plenum-safe/security.key` : ''
 
-/** Makes the changes that the page lists for HashiCorp Vault. */
+/** Adapts the commands for HashiCorp Vault, as the docs describe. Returns them unchanged for OpenBao. */
 function forServer(commands: string): string {
   if (SERVER === 'openbao') return commands
   return commands
@@ -79,7 +79,7 @@ let token: string
 let agent: Agent | undefined
 let airflow: Backend | undefined
 let tables: AirflowTables
-/** The values of the variables that a command has reported as written. */
+/** The values of the variables that a command has reported as written, by ID. */
 const acknowledged = new Map<string, string>()
 
 beforeEach(({ skip }) => skip(problem !== undefined, problem))
@@ -116,7 +116,7 @@ afterAll(async () => {
 
 const read = (name: string) => readFileSync(join(hub, name), 'utf8')
 
-/** Runs commands on the operator's machine, and returns all that they print. */
+/** Runs commands on the operator's machine and returns their stdout and stderr. */
 async function shell(script = 'false', expected = 0): Promise<string> {
   const { status, out, errors } = await operator.run(`cd hub\n${variables}${script}`)
   expect(out + errors).not.toContain('canary')
@@ -130,7 +130,7 @@ async function on(machine: Machine | undefined, script: string): Promise<string 
   return ran?.out
 }
 
-/** For the commands that are not from the page. It is faster than `shell`, and has the operator's files too. */
+/** Runs a Plenum command that is not from the docs. This is faster than `shell` and uses the same operator files. */
 async function plenum(words: string): Promise<void> {
   const { status, stdout, stderr } = await runPlenum(words.split(' '), { cwd: hub, env })
   expect(stdout + stderr).not.toContain('canary')
@@ -143,7 +143,7 @@ function declare(path: string[], value: unknown): void {
   writeFileSync(join(hub, 'plenum.yaml'), String(document))
 }
 
-/** Asks through the balancer, and with another client than Plenum's. */
+/** Reads a path through the balancer, using a plain HTTP client instead of Plenum's. */
 function get(path: string): Promise<Record<string, never>> {
   const dispatcher = (agent ??= new Agent({ connect: { ca: read('cluster/prod/ca.pem') }, connections: 4 }))
   return vi.waitFor(async () => {
@@ -190,7 +190,7 @@ it('takes the example hub from config to a hardened cluster, with all its versio
   expect(await ask()).toEqual({ str: 'canary-3' })
 })
 
-it('shows no machine the files of another', async () => {
+it("isolates each machine's files from the other machines", async () => {
   for (const machine of machines) {
     const elsewhere = machines.filter((other) => other !== machine).flatMap((other) => [other.home, other.opt])
     const tried = [machine.home, ...elsewhere].join(' ')
@@ -212,14 +212,14 @@ it('backs up, renews certificates, reviews access and monitors without an alert'
   expect(read('schedule/plenum-monitor-example-hub-prod.service')).toContain('plenum-audit-logs')
 })
 
-it('lets the key of the audit logs read them, and nothing else', async () => {
+it('restricts the SSH key for the audit logs to reading them', async () => {
   const rsync = "rsync -r -e 'ssh -i ../.ssh/audit-logs -o IdentitiesOnly=yes'"
   expect(await shell(`! ${rsync} root@$NODE_1:../node.key .`)).toContain('rrsync error')
   expect(await shell(`! ${rsync} plenum.yaml root@$NODE_1:/`)).toContain('rrsync error')
   expect(await shell('! ssh -i ../.ssh/audit-logs -o IdentitiesOnly=yes root@$NODE_1 id')).toContain('rrsync error')
 })
 
-it('keeps the copies whole through log rotation, and reports one that could not be fetched', async () => {
+it('keeps the log copies complete through rotation, and reports a log that could not be fetched', async () => {
   for (const node of nodes)
     for (const _ of ['renames', 'compresses']) await on(node, `logrotate -f -s /run/rotated /etc/logrotate.d/${SERVER}`)
   await shell(`${fetchLogs}\n${shortReview}`)
@@ -235,7 +235,7 @@ it('keeps the copies whole through log rotation, and reports one that could not 
   expect(report).toContain('project_market_feed_token')
 
   await on(nodes[2], 'mv .ssh/authorized_keys.before .ssh/authorized_keys')
-  // Without its own key, ssh tries the operator's.
+  // Without the audit log key, ssh falls back to the operator's key.
   expect(await shell(`HOME=/nowhere ${fetchLogs}`, 1)).toContain('not restricted to the audit logs')
   await shell(`${fetchLogs}\n${monitor}`)
 })
@@ -251,7 +251,7 @@ function declareFresh(): void {
   for (const [id, value] of fresh()) declare(['projects', 'trading', 'variables', id], value)
 }
 
-/** Each makes work for its command, and returns the command. */
+/** Each function prepares work for its command and returns the command line. */
 const COMMANDS = {
   apply: async () => (declareFresh(), 'apply -e prod --yes'),
   async promote() {
@@ -272,13 +272,13 @@ const COMMANDS = {
   backup: async () => 'backup -e prod --to ../plenum-backups --recipient backup.pub --prove' + SHARES,
 }
 
-/** A request in an audit log. */
+/** Returns a pattern that matches a request in an audit log. */
 const request = (operation: string, path: string) => new RegExp(`"operation":"(?:${operation})".*"path":"${path}`)
 const DATA = 'secret/data/airflow/variables/bulk'
 const MARKS = 'secret/metadata/airflow/variables/bulk'
 const WRITE = 'create|update|patch'
 
-/** The node's server, by its number outside of the machine. */
+/** Returns the PID of a node's server process, as seen from outside its machine. */
 function serverOf({ opt }: Machine): number {
   const { dev, ino } = statSync(join(opt, SERVER))
   const runsThere = (pid: string): boolean => {
@@ -286,7 +286,7 @@ function serverOf({ opt }: Machine): number {
       const folder = statSync(`/proc/${pid}/cwd`)
       return folder.dev === dev && folder.ino === ino
     } catch {
-      // It has ended, or is no process.
+      // The process has exited, or this entry of /proc is not a process.
       return false
     }
   }
@@ -324,7 +324,7 @@ it.each(SOAK === undefined ? MOMENTS.slice(0, 3) : MOMENTS)(
       process.kill(pid, 'SIGKILL')
     }
     const reading = async () => {
-      // During an election a look-up may fail, but it must never give another value, or none.
+      // A lookup may fail during an election, but it must never return a wrong value or no value.
       for (; state.isRunning; await sleep(200))
         expect(await ask()).toBeOneOf([{ str: 'canary-3' }, { error: expect.any(String) }])
     }
@@ -344,7 +344,7 @@ it('reviews access and monitors without an alert after those failovers', async (
   expect(await shell([fetchLogs, shortReview, monitor].join('\n'))).toContain('no alerts')
 })
 
-it('restores a proven backup after all nodes are lost, and Airflow goes on', async () => {
+it('restores a verified backup after all nodes are lost, and Airflow keeps working', async () => {
   await shell(backups?.split('\n').find((line) => line.includes('--prove')))
   await shell(destroy)
   await shell(restore)

@@ -1,6 +1,6 @@
 /**
- * Installs Plenum in each of the ways of docs/install.md, from a clone or a git URL to a value that a project reads
- * from its hub. Folders have a space in their names. Packages come from this machine's npm cache, if it has them.
+ * Tests each installation method in docs/install.md, from a clone or a git URL through to a project reading a value
+ * from its hub. The folder names contain a space. Packages come from this machine's npm cache where possible.
  */
 import { execFile, execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -18,12 +18,12 @@ const VALUE = 'planted-exchange-key'
 
 interface Machine {
   readonly folder: string
-  /** Clones the repository and gives the clone's folder. */
+  /** Clones the repository and returns the clone's folder. */
   clone(): string
   npm(cwd: string, ...args: readonly string[]): Promise<unknown>
 }
 
-/** The ways to install Plenum. Each returns the path of the program. */
+/** The installation methods. Each `install` returns the path of the installed program. */
 const WAYS: readonly { readonly way: string; readonly install: (machine: Machine) => Promise<string> }[] = [
   {
     way: 'npm link in a clone',
@@ -36,7 +36,8 @@ const WAYS: readonly { readonly way: string; readonly install: (machine: Machine
     way: 'the tarball that npm pack makes in a clone, installed globally',
     install: async ({ folder, clone, npm }) => {
       const cloned = clone()
-      // A clone installs its own dependencies with the same script as for `npm link`, which tests that.
+      // Reuse the installed dependencies. A clone would install them with the same script as for `npm link`, which that
+      // case already tests.
       symlinkSync(join(root, 'node_modules'), join(cloned, 'node_modules'))
       await npm(cloned, 'pack', '--pack-destination', folder)
       await npm(folder, 'install', '--global', './plenum-0.1.0.tgz')
@@ -54,7 +55,7 @@ const WAYS: readonly { readonly way: string; readonly install: (machine: Machine
 ]
 
 beforeAll(() => {
-  // Commits the project as it is on the disk, with changes that are not committed there.
+  // Commit the working tree, including uncommitted changes, to a temporary repository.
   const git = (...args: readonly string[]): unknown =>
     execFileSync('git', [`--git-dir=${repository}`, `--work-tree=${root}`, ...args], { cwd: root, stdio: 'pipe' })
   execFileSync('git', ['init', '--quiet', '--bare', repository])
@@ -79,31 +80,27 @@ function newMachine(name: string): Machine {
   }
 }
 
-describe('an empty machine', () => {
-  it.each(WAYS)(
-    '$way: a hub comes up, and its project reads a value',
-    { timeout: 900_000 },
-    async ({ way, install }) => {
-      const machine = newMachine(way)
-      const program = await install(machine)
-      const hub = join(machine.folder, 'hub')
-      mkdirSync(hub)
-      writeFileSync(join(hub, '.env'), `EXCHANGE_KEY=${VALUE}\n`)
-      const env = { PATH: process.env['PATH'], HOME: join(machine.folder, 'home') }
-      const plenum = (...args: readonly string[]): Promise<{ stderr: string }> =>
-        promisify(execFile)(program, args, { cwd: hub, env })
+describe('a clean machine', () => {
+  it.each(WAYS)('$way: a hub starts, and its project reads a value', { timeout: 900_000 }, async ({ way, install }) => {
+    const machine = newMachine(way)
+    const program = await install(machine)
+    const hub = join(machine.folder, 'hub')
+    mkdirSync(hub)
+    writeFileSync(join(hub, '.env'), `EXCHANGE_KEY=${VALUE}\n`)
+    const env = { PATH: process.env['PATH'], HOME: join(machine.folder, 'home') }
+    const plenum = (...args: readonly string[]): Promise<{ stderr: string }> =>
+      promisify(execFile)(program, args, { cwd: hub, env })
 
-      await plenum('import', 'env-file', '.env', '--project', 'trading', '--port', '0', '--yes')
-      await plenum('up', '--detach', '--port', '0')
-      try {
-        expect(await readAsProject(hub)).toEqual({ EXCHANGE_KEY: VALUE })
-      } finally {
-        // Tried again, because on a very busy machine a server that does not answer in time counts as not running.
-        await vi.waitFor(async () => expect((await plenum('down')).stderr).toContain('stopped'), { timeout: 60_000 })
-      }
-      rmSync(machine.folder, { recursive: true })
-    },
-  )
+    await plenum('import', 'env-file', '.env', '--project', 'trading', '--port', '0', '--yes')
+    await plenum('up', '--detach', '--port', '0')
+    try {
+      expect(await readAsProject(hub)).toEqual({ EXCHANGE_KEY: VALUE })
+    } finally {
+      // Retry, because on a very busy machine a server that responds too slowly is reported as not running.
+      await vi.waitFor(async () => expect((await plenum('down')).stderr).toContain('stopped'), { timeout: 60_000 })
+    }
+    rmSync(machine.folder, { recursive: true })
+  })
 })
 
 async function readAsProject(hub: string): Promise<unknown> {

@@ -1,4 +1,6 @@
-/** Plenum's operations as a program calls them: without a terminal or arguments, and with nothing printed. */
+/**
+ * Tests Plenum's operations as library calls: without a terminal or command-line arguments, and with nothing printed.
+ */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -54,7 +56,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-it('each operation reports, asks and returns without a terminal', async () => {
+it('each operation reports events, requests approval and returns a result without a terminal', async () => {
   const written = [vi.spyOn(process.stdout, 'write'), vi.spyOn(process.stderr, 'write')]
   const events: OperationEvent[] = []
   const observer = { tell: (event: OperationEvent) => void events.push(event) }
@@ -134,7 +136,7 @@ it('each operation reports, asks and returns without a terminal', async () => {
   for (const one of written) one.mockRestore()
 })
 
-it('examples/library runs as it is, also a second time', () => {
+it('examples/library runs unmodified, twice in a row', () => {
   const place = join(work, 'example')
   mkdirSync(join(place, 'my-hub'), { recursive: true })
   mkdirSync(join(place, 'node_modules'))

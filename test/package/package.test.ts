@@ -22,7 +22,7 @@ beforeAll(() => {
   })
   const [tarball = ''] = readdirSync(work).filter((name) => name.endsWith('.tgz'))
   writeFileSync(join(project, 'package.json'), '{"name":"someone","version":"1.0.0","type":"module"}')
-  // npm gets this machine's environment, for the settings of its registry. The package itself gets `env` alone.
+  // npm gets this machine's environment because it needs the registry settings. The package itself gets only `env`.
   const npm = { ...process.env, npm_config_audit: 'false', npm_config_fund: 'false' }
   execFileSync('npm', ['install', '--ignore-scripts', '--prefer-offline', '--loglevel=error', join(work, tarball)], {
     cwd: project,
@@ -36,7 +36,7 @@ const plenum = (args: readonly string[], cwd = project): { status: number | null
   spawnSync(join(project, 'node_modules/.bin/plenum'), [...args], { cwd, env, encoding: 'utf8' })
 
 describe('the package', () => {
-  it('has nothing wrong in its manifest, by publint', () => {
+  it('has a manifest that passes publint', () => {
     const ran = spawnSync(process.execPath, [join(root, 'node_modules/publint/src/cli.js'), '--strict'], {
       cwd: root,
       encoding: 'utf8',
@@ -53,7 +53,7 @@ describe('the package', () => {
     expect(nowhere.stderr).toContain('plenum.yaml')
   })
 
-  it('brings the packed example up, and each command works on it', () => {
+  it('starts the packaged example hub, and each command works on it', () => {
     const hub = join(project, 'node_modules/plenum/examples/hub')
     const up = plenum(['up', '--detach', '--port', '0', '--hub', hub])
     expect(up.status, up.stderr).toBe(0)
@@ -86,7 +86,7 @@ describe('the package', () => {
     expect(ran.stdout.trim(), ran.stderr).toBe('["function",true,"object",true]')
   })
 
-  it('runs the example of docs/reference/library.md as plain JavaScript, and it has types', async () => {
+  it('runs the example in docs/reference/library.md as plain JavaScript, and type-checks it', async () => {
     const page = readFileSync(join(root, 'docs/reference/library.md'), 'utf8')
     const example = /^```js plenum\n([^]*?)^```$/m.exec(page)?.[1] ?? ''
     const folder = join(project, 'client')
@@ -107,7 +107,7 @@ describe('the package', () => {
     expect(secret.kind === 'found' && secret.data.reveal()).toEqual(JSON.parse(stdout))
   })
 
-  it('runs the test server examples in the docs, and they have its types', () => {
+  it('runs and type-checks the test server examples in the docs', () => {
     const pages = ['docs/guides/testing.md', 'docs/reference/library.md']
     const page = pages.map((name) => readFileSync(join(root, name), 'utf8')).join('\n')
     const examples = [...page.matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code = '']) => code)

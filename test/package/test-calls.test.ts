@@ -1,4 +1,6 @@
-/** The calls of `plenum server test`. test/python uses the rest of them through the pytest plugin. */
+/**
+ * Tests some of the calls that `plenum server test` accepts. test/python covers the others through the pytest plugin.
+ */
 import { expect, it } from 'vitest'
 import { Calls } from '../../src/testing/calls.ts'
 
@@ -10,14 +12,14 @@ projects:
   shop: { variables: { region: { value: north, shared: true } } }
 `
 
-it('responds to bad calls without quoting them, and goes on', async () => {
+it('responds to invalid calls without quoting them, and continues', async () => {
   const calls = new Calls(() => HUB)
   expect(await calls.respond('{"password": hunter2')).toEqual({ error: 'the call is not valid JSON' })
   expect(await calls.respond('{"call": "hunter2"}')).toEqual({ error: expect.not.stringContaining('hunter2') })
   expect(await calls.respond('{"call": "env"}')).toEqual({ error: 'no server is running: call `start` first' })
 })
 
-it('puts a value into the copies that other teams read too', async () => {
+it('also writes a value to the copies that other teams read', async () => {
   const calls = new Calls(() => HUB)
   const call = async (name: string, argument?: unknown) =>
     ((await calls.respond(JSON.stringify({ call: name, argument }))) as { result: never }).result

@@ -1,6 +1,6 @@
 /**
- * `plenum/testing` as the tests of its users have it: a server with a hub, the hub's roles, a clock that tests can
- * move, outages on purpose, and a record of who read what.
+ * Tests `plenum/testing` the way users' tests use it: a server with a hub, the hub's roles, an adjustable clock,
+ * simulated outages, and a record of who read what.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
@@ -45,7 +45,9 @@ async function data(client: VaultClient, mount: string, path: string): Promise<u
 
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 5))
 
-/** The status of a plain HTTP request, as a program in any language makes it; 0 when there is no answer. */
+/**
+ * Sends a plain HTTP request, as a program in any language would, and returns the status, or 0 if there is no response.
+ */
 async function statusOf({ address }: TestServer, path: string, token = ''): Promise<number> {
   try {
     const answer = await fetch(`${address}/v1/${path}`, { headers: token === '' ? {} : { 'X-Vault-Token': token } })
@@ -57,7 +59,7 @@ async function statusOf({ address }: TestServer, path: string, token = ''): Prom
 }
 
 describe('a hub in a test server', () => {
-  it('verifies with nothing but its file, given as path, folder, URL, text or object', async () => {
+  it('verifies with only its plenum.yaml, passed as a path, folder, URL, string or object', async () => {
     const file = join(scratch, 'plenum.yaml')
     writeFileSync(file, HUB)
     const object = {
@@ -73,7 +75,7 @@ describe('a hub in a test server', () => {
     }
   })
 
-  it('reads nothing of the machine: what is not given is a placeholder that names its source', async () => {
+  it('reads nothing from the machine, and fills missing values with placeholders named after the source', async () => {
     writeFileSync(join(scratch, '.env'), 'BROKER_HOST=planted.example.com\nTOKEN=planted\n')
     process.env['EXCHANGE_KEY'] = 'planted'
     try {
@@ -104,7 +106,7 @@ describe('a hub in a test server', () => {
     }
   })
 
-  it('takes values for references and whole entries, in place of placeholders', async () => {
+  it('accepts values for references and whole entries instead of placeholders', async () => {
     await using server = await startTestServer({
       hub: HUB,
       env: { BROKER_HOST: 'broker.example.com', BROKER_PORT: '8443', TOKEN: sensitive('a token') },
@@ -138,7 +140,7 @@ describe('a hub in a test server', () => {
     expect(await data(client, 'hub', 'airflow/connections/theirs')).toMatchObject({ host: 't.example.com' })
     expect(await data(client, 'hub', 'airflow/variables/limit')).toEqual({ value: '{"most":7}' })
     expect(await data(client, 'hub', 'projects/trading/exchange')).toEqual({ key: 'from .env' })
-    // Declared entries have Plenum's marks, in their first version. Others have none.
+    // Declared entries are at version 1 and have Plenum's metadata. Undeclared entries have no metadata.
     expect(await readMetadata(client, 'hub', 'airflow/connections/made')).toMatchObject({
       currentVersion: 1,
       customMetadata: { 'managed-by': 'plenum' },
@@ -147,7 +149,7 @@ describe('a hub in a test server', () => {
     expect((await server.verify()).ok).toBe(true)
   })
 
-  it('refuses to start and names everything that is missing, where placeholders are not wanted', async () => {
+  it('fails to start and lists all missing values if placeholders are disabled', async () => {
     const env = { BROKER_HOST: 'x', BROKER_PORT: '1', TOKEN: 'x', EXCHANGE_KEY: 'x' }
     const refusal: unknown = await startTestServer({ hub: HUB, missing: 'error' }).catch((error: unknown) => error)
     expect(refusal).toMatchObject({ code: 'hub-unresolved' })
@@ -172,7 +174,7 @@ describe('a hub in a test server', () => {
     })
   })
 
-  it('names everything that is wrong with a hub, and where a hub was looked for', async () => {
+  it('lists all errors in an invalid hub, and the search location for a missing one', async () => {
     await expect(startTestServer({ hub: 'version: 1\nhub: x\nprojects: {}\nodd: 1\n' })).rejects.toMatchObject({
       code: 'testing-hub',
       message: expect.stringMatching(/airflow[^]*unknown key|unknown key[^]*airflow/),
@@ -183,7 +185,7 @@ describe('a hub in a test server', () => {
     })
   })
 
-  it('knows its roles by their short names, and secrets without a hub have the role of Airflow', async () => {
+  it("accepts short role names, and provides Airflow's role for secrets without a hub", async () => {
     await using server = await startTestServer({
       secrets: { connections: { warehouse: 'postgres://w.example.com/' }, configs: { conn_value: 'sqlite://' } },
     })
@@ -200,7 +202,7 @@ describe('a hub in a test server', () => {
     await expect(bare.verify()).rejects.toMatchObject({ code: 'testing-role' })
   })
 
-  it('gives each role its credentials and the environment of its programs', async () => {
+  it("provides each role's credentials and the environment variables for its programs", async () => {
     await using server = await startTestServer({ hub: HUB })
     const { roleId, secretId } = await server.credentials('airflow')
     expect(await server.credentials('airflow')).toEqual({ roleId, secretId })
@@ -223,7 +225,7 @@ describe('a hub in a test server', () => {
 })
 
 describe('the clock of a test server', () => {
-  it('ends tokens at once, and a client logs in again', async () => {
+  it('expires tokens immediately, and a client logs in again', async () => {
     await using server = await startTestServer({ hub: HUB })
     const { VAULT_TOKEN: token = '' } = await server.env('project-trading')
     const client = await server.clientFor('project-trading')
@@ -236,7 +238,7 @@ describe('the clock of a test server', () => {
     expect(server.auditEntries({ path: 'auth/approle/login', type: 'response' })).toHaveLength(2)
   })
 
-  it('ends secret-ids, leases, wrapped answers and lockouts, deletes versions and turns keys', async () => {
+  it('expires secret IDs, leases, wrapped responses and lockouts, deletes versions and rotates keys', async () => {
     await using server = await startTestServer({ hub: HUB })
     const { client, clock, rootToken } = server
     const root = { 'X-Vault-Token': rootToken.reveal() }
@@ -293,7 +295,7 @@ describe('the clock of a test server', () => {
     await clock.advance('24h')
     expect((await ask('GET', 'sys/key-status'))['term']).toBe(termBefore + 1)
     expect(await ciLogin()).toBe(200)
-    // A mount that is not tuned would cut the 90 days of this secret_id to 32.
+    // An untuned mount would cap this secret ID's TTL of 90 days at 32 days.
     await clock.advance('85d')
     expect(await ciLogin()).toBe(200)
     await clock.advance('5d')
@@ -313,11 +315,11 @@ describe('the clock of a test server', () => {
   })
 })
 
-describe('outages on purpose', () => {
+describe('simulated outages', () => {
   const path = 'secret/data/airflow/variables/x'
   const withVariable = () => startTestServer({ secrets: { variables: { x: '1' } } })
 
-  it('answer, break and delay the next requests that fit, and no others', async () => {
+  it('fail, disconnect or delay the next matching requests, and no others', async () => {
     await using server = await withVariable()
     const token = server.rootToken.reveal()
     const failing = server.failNext({ path: 'secret/data/*', status: 503, errors: ['down'], times: 2 })
@@ -335,11 +337,11 @@ describe('outages on purpose', () => {
     const started = performance.now()
     expect(await statusOf(server, path, token)).toBe(200)
     expect(performance.now() - started).toBeGreaterThan(140)
-    // Requests that failed on purpose never came to the server.
+    // Requests with a simulated failure never reach the server.
     expect(server.auditEntries({ path, type: 'response' })).toHaveLength(3)
   })
 
-  it('also meet writes with a body and LIST, on connections that stay open', async () => {
+  it('also affect writes with a body and LIST, on keep-alive connections', async () => {
     await using server = await withVariable()
     const { client } = server
     const cases: FailureOptions[] = [
@@ -371,7 +373,7 @@ describe('outages on purpose', () => {
     expect([await verb(), await verb(), await verb()]).toEqual([0, 500, 200])
   })
 
-  it('include a seal', async () => {
+  it('include sealing the server', async () => {
     await using server = await withVariable()
     const token = server.rootToken.reveal()
     await server.seal()
@@ -383,8 +385,8 @@ describe('outages on purpose', () => {
   })
 })
 
-describe('who read what', () => {
-  it('is in the audit entries, by role, without what the test server does itself', async () => {
+describe('the audit entries', () => {
+  it("show which role read what, and omit the test server's own requests", async () => {
     await using server = await startTestServer({ hub: HUB })
     expect(server.auditEntries()).toEqual([])
     const airflow = await server.clientFor('airflow')
@@ -398,7 +400,7 @@ describe('who read what', () => {
     expect(server.auditEntries()).toEqual([])
   })
 
-  it('is not kept where it is not wanted', async () => {
+  it('are not recorded with `audit: false`', async () => {
     await using server = await startTestServer({ audit: false })
     expect(() => server.auditEntries()).toThrow(expect.objectContaining({ code: 'testing-audit' }))
     expect((await server.client.request('GET', 'sys/audit')).body).toMatchObject({ data: {} })
@@ -424,7 +426,7 @@ describe('test servers', () => {
     }
   })
 
-  it('close twice, with clients open and a request under way', async () => {
+  it('can be closed twice, with open clients and a request in progress', async () => {
     const server = await startTestServer({ hub: HUB })
     const client = await server.clientFor('airflow')
     await readSecret(client, 'hub', 'airflow/variables/token')
@@ -437,7 +439,7 @@ describe('test servers', () => {
     expect(await statusOf(server, 'sys/health')).toBe(0)
   })
 
-  it('that cannot be set up leave nothing that listens', async () => {
+  it('release their port if setup fails', async () => {
     const port = await freePort()
     await expect(startTestServer({ port, secrets: { connections: { broken: 'no uri' } } })).rejects.toThrow('broken')
     await using server = await startTestServer({ port })

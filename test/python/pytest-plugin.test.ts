@@ -18,7 +18,7 @@ const work = mkdtempSync(join(tmpdir(), 'plenum-python-'))
 const site = join(work, 'site')
 let postgres: RunningDatabase | undefined
 
-/** Returns the output of a Python module that has to succeed. */
+/** Runs a Python module, expects it to succeed, and returns its output. */
 async function succeed(python: string, args: readonly string[], { env, cwd }: RunOptions = {}): Promise<string> {
   const lib = join(tools, 'lib')
   const { status, out, errors } = await run(python, ['-m', ...args], {
@@ -65,7 +65,10 @@ it('passes its own tests', async () => {
 })
 
 describe.each(AIRFLOW_LINES)('with Airflow %s', (line) => {
-  /** Runs pytest for a developer who has a Vault and variables. Returns its output, and the paths read in that Vault. */
+  /**
+   * Runs pytest like a developer who has their own Vault and environment variables. Returns the output and the paths
+   * that were read from that Vault.
+   */
   async function pytest(cwd: string, env: Record<string, string> = {}) {
     await using own = await startTestServer({ secrets: { variables: { in_vault: 'developer' } } })
     const output = await succeed(pythonOf(line), ['pytest'], {
@@ -99,7 +102,7 @@ describe.each(AIRFLOW_LINES)('with Airflow %s', (line) => {
     expect(read.filter((path) => /orders|region|watermark/.test(path))).toEqual([])
   })
 
-  it("runs examples/testing, where plenum_always keeps all of the session from the developer's Vault", async () => {
+  it("runs examples/testing, where plenum_always isolates the whole session from the developer's Vault", async () => {
     const folder = mkdtempSync(join(work, 'example-'))
     cpSync(join(root, 'examples/testing'), join(folder, 'testing'), { recursive: true })
     cpSync(join(root, 'examples/hub/plenum.yaml'), join(folder, 'hub/plenum.yaml'))

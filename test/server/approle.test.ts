@@ -1,13 +1,13 @@
 /**
- * The auth method `approle`, endpoint by endpoint, on the embedded server, OpenBao or Vault (see target.helper.ts).
- * Logins and their limits are in vault-api.test.ts too.
+ * Tests each endpoint of the `approle` auth method on the embedded server, OpenBao or Vault (see target.helper.ts).
+ * vault-api.test.ts also covers logins and their limits.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 /**
- * Whether the server is the embedded one. OpenBao does some things in its own way: docs/server-api.md has each with its
- * reason.
+ * Whether the tests run against the embedded server. OpenBao behaves differently in some cases, which
+ * docs/server-api.md lists with the reasons.
  */
 const EMBEDDED = process.env['PLENUM_TEST_VAULT_ADDR'] === undefined
 
@@ -31,7 +31,7 @@ const post = (path: string, body: object = {}): Promise<RawAnswer> =>
   vault.request('POST', `auth/${mount}/${path}`, { body })
 const remove = (path: string): Promise<RawAnswer> => vault.request('DELETE', `auth/${mount}/${path}`)
 
-/** Makes a role for one test, and returns its path: `role/r1`. */
+/** Creates a role for one test and returns its path, such as `role/r1`. */
 async function newRole(settings: object = {}): Promise<string> {
   names += 1
   const path = `role/r${names}`
@@ -53,7 +53,7 @@ async function login(role: string, secretId: string): Promise<RawAnswer> {
 }
 
 describe('a role', () => {
-  it('is shown with every setting, and without the deprecated ones that nobody used', async () => {
+  it('is returned with every setting except unused deprecated ones', async () => {
     const role = await newRole()
     const data = field(await get(role), 'data') as Record<string, unknown>
     expect(data).toMatchObject({
@@ -93,7 +93,7 @@ describe('a role', () => {
     expect(told(await get('role/mixed'))).toEqual([404, { errors: [] }])
   })
 
-  it('keeps the settings that a later write does not name', async () => {
+  it('keeps the settings that a later write omits', async () => {
     const role = await newRole({ token_ttl: 60, token_policies: 'a' })
     expect((await post(role, { token_policies: ['b'] })).status).toBe(204)
     expect(field(await get(role), 'data')).toMatchObject({ token_ttl: 60, token_policies: ['b'] })
@@ -108,7 +108,7 @@ describe('a role', () => {
     [{ token_type: 'batch', token_period: 60 }, 400, 'periodic tokens'],
     [{ token_bound_cidrs: ['no network'] }, 400, ''],
     [{ token_ttl: [] }, 400, 'token_ttl'],
-  ])('is refused: %j', async (settings, status, text) => {
+  ])('is rejected with %j', async (settings, status, text) => {
     names += 1
     const role = `role/refused${names}`
     const answer = await post(role, settings)
@@ -117,7 +117,7 @@ describe('a role', () => {
   })
 
   embeddedOnly(() => {
-    it('refuses a period beyond the maximum (OpenBao takes it, and caps the tokens)', async () => {
+    it('rejects a period above the maximum TTL (OpenBao accepts it and caps the tokens)', async () => {
       const answer = await post('role/period', { token_period: '9000h' })
       expect([answer.status, String(field(answer, 'errors'))]).toEqual([
         400,
@@ -126,7 +126,7 @@ describe('a role', () => {
     })
   })
 
-  it('has a role_id that can be read and chosen, once', async () => {
+  it('has a role_id that can be read and set, and must be unique', async () => {
     const role = await newRole()
     expect(await roleIdOf(role)).toMatch(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/)
     const chosen = vault.unique('chosen')
@@ -139,7 +139,7 @@ describe('a role', () => {
     expect(told(await post(`${role}/role-id`))).toEqual([400, { errors: ['missing role_id'] }])
   })
 
-  it('local_secret_ids is decided when the role is made', async () => {
+  it('accepts local_secret_ids only at creation', async () => {
     const role = await newRole({ local_secret_ids: true })
     expect(field(await get(`${role}/local-secret-ids`), 'data')).toEqual({ local_secret_ids: true })
     for (const change of [
@@ -154,12 +154,12 @@ describe('a role', () => {
     ])
   })
 
-  it('names are words: a slash, a space or a dot at the end is another path', async () => {
+  it('is not found under a name with a space, an @, a leading hyphen or a trailing dot', async () => {
     for (const name of ['a%20b', 'a.', '-a', 'a@b']) expect((await post(`role/${name}`)).status).toBe(404)
   })
 })
 
-describe('settings with a path of their own', () => {
+describe('role settings with their own endpoint', () => {
   const NETWORKS = ['127.0.0.0/8']
   it.each([
     ['token-ttl', { token_ttl: 60 }, { token_ttl: 60 }, { token_ttl: 0 }],
@@ -183,7 +183,7 @@ describe('settings with a path of their own', () => {
     expect([200, 204]).toContain((await remove(`${role}/${path}`)).status)
     const after = field(await get(`${role}/${path}`), 'data') as Record<string, unknown>
     const [[key, value]] = Object.entries(reset) as [[string, unknown]]
-    // A server gives an empty setting as an empty list or as null.
+    // A server may return an empty setting as an empty list or as null.
     expect(after[key] ?? []).toEqual(value ?? [])
     const empty = await post(`${role}/${path}`)
     if (!EMBEDDED && path.endsWith('-bound-cidrs')) return expect(empty.status).toBe(204)
@@ -202,7 +202,7 @@ describe('settings with a path of their own', () => {
     })
   })
 
-  it('bind-secret-id: a role without needs a network, and then a role_id is enough', async ({ skip }) => {
+  it('bind-secret-id: disabling it requires bound CIDRs, and then a role_id is enough to log in', async ({ skip }) => {
     skip(vault.server === 'openbao', 'OpenBao 2.7 has no such path: the role itself is written')
     const role = await newRole({ token_bound_cidrs: NETWORKS })
     expect((await post(`${role}/bind-secret-id`, { bind_secret_id: false })).status).toBe(204)
@@ -219,13 +219,13 @@ describe('settings with a path of their own', () => {
     ])
   })
 
-  it('are 404 for a role that does not exist', async () => {
+  it('return 404 for a role that does not exist', async () => {
     for (const path of ['role-id', 'token-ttl', 'policies', 'bind-secret-id'])
       expect((await get(`role/nobody/${path}`)).status).toBe(404)
   })
 })
 
-describe('secret-ids', () => {
+describe('secret IDs', () => {
   it('are looked up with all settings that they were issued with', async () => {
     const role = await newRole({ secret_id_ttl: '2h', secret_id_num_uses: 5 })
     const { id, accessor } = await issue(role, {
@@ -252,7 +252,7 @@ describe('secret-ids', () => {
     expect(field(await vault.request('LIST', `auth/${mount}/${role}/secret-id`), 'data', 'keys')).toEqual([accessor])
   })
 
-  it('give their metadata to the token, but not another role_name', async () => {
+  it('pass their metadata to the token, but cannot override role_name', async () => {
     const role = await newRole()
     const { id } = await issue(role, { metadata: '{"team":"etl","role_name":"admin"}' })
     const answer = await login(role, id)
@@ -279,13 +279,13 @@ describe('secret-ids', () => {
     [{ ttl: '3h' }, "ttl cannot be longer than the role's secret_id_ttl"],
     [{ metadata: 'no json' }, 'metadata'],
     [{ num_uses: -1 }, 'num_uses cannot be negative'],
-  ])('are refused beyond what the role allows: %j', async (settings, text) => {
+  ])('are rejected if they exceed what the role allows: %j', async (settings, text) => {
     const role = await newRole({ secret_id_num_uses: 5, secret_id_ttl: '2h' })
     const answer = await post(`${role}/secret-id`, settings)
     expect([answer.status, String(field(answer, 'errors'))]).toEqual([400, expect.stringContaining(text)])
   })
 
-  it('may not come from networks that the role does not allow', async () => {
+  it('cannot be used from networks that the role does not allow', async () => {
     const role = await newRole({ secret_id_bound_cidrs: ['10.0.0.0/8'] })
     expect((await post(`${role}/secret-id`, { cidr_list: ['192.168.0.0/16'] })).status).toBeGreaterThanOrEqual(400)
     const { id } = await issue(role, { cidr_list: ['10.1.0.0/16'] })
@@ -296,7 +296,7 @@ describe('secret-ids', () => {
     ])
   })
 
-  it('the networks of the role are checked after those of the secret-id', async () => {
+  it("are checked against the role's CIDRs after their own", async () => {
     const role = await newRole({ secret_id_bound_cidrs: ['10.0.0.0/8'] })
     const { id } = await issue(role)
     const answer = await login(role, id)
@@ -306,16 +306,16 @@ describe('secret-ids', () => {
     ])
   })
 
-  it('a login from outside the networks of the token is 403', async () => {
+  it("get 403 when used from outside the token's bound CIDRs", async () => {
     const role = await newRole({ token_bound_cidrs: ['10.0.0.0/8'] })
     const answer = await login(role, (await issue(role)).id)
     if (EMBEDDED) return expect(answer.status).toBe(403)
-    // OpenBao makes the token, which nobody can use from here.
+    // OpenBao issues the token, but it cannot be used from this address.
     const token = String(field(answer, 'auth', 'client_token'))
     expect((await vault.request('GET', 'auth/token/lookup-self', { token })).status).toBe(403)
   })
 
-  it('end after their uses, and are gone then', async () => {
+  it('are deleted after their last use', async () => {
     const role = await newRole({ secret_id_num_uses: 2 })
     const { id } = await issue(role)
     expect((await login(role, id)).status).toBe(200)
@@ -335,7 +335,7 @@ describe('secret-ids', () => {
     const role = await newRole()
     const { id, accessor } = await issue(role)
     const fields = by === 'secret-id' ? { secret_id: id } : { secret_id_accessor: accessor }
-    // A DELETE has no body: what it says is in the query.
+    // A DELETE request has no body, so its parameters go in the query string.
     const [query, body] = method === 'DELETE' ? [`?${new URLSearchParams(fields as never)}`, undefined] : ['', fields]
     const path = `auth/${mount}/${role}/${by}/destroy${query}`
     expect((await vault.request(method, path, body === undefined ? {} : { body })).status).toBe(204)
@@ -343,7 +343,7 @@ describe('secret-ids', () => {
     expect((await vault.request('LIST', `auth/${mount}/${role}/secret-id`)).status).toBe(404)
   })
 
-  it('destroying an unknown one succeeds; an unknown accessor fails, and that of another role is refused', async () => {
+  it("can be destroyed if unknown, but not by an unknown accessor or another role's accessor", async () => {
     const [role, other] = [await newRole(), await newRole()]
     expect((await post(`${role}/secret-id/destroy`, { secret_id: 'unknown' })).status).toBe(204)
     const unknown = await post(`${role}/secret-id-accessor/lookup`, { secret_id_accessor: 'unknown' })
@@ -364,7 +364,7 @@ describe('secret-ids', () => {
     expect((await post('role/nobody/secret-id/lookup', { secret_id: 'x' })).status).toBe(500)
   })
 
-  it('come wrapped when that is asked for', async () => {
+  it('are wrapped on request', async () => {
     const role = await newRole()
     const headers = { 'X-Vault-Wrap-TTL': '60s' }
     const wrapped = await vault.request('POST', `auth/${mount}/${role}/secret-id`, { body: {}, headers })
@@ -380,7 +380,7 @@ describe('secret-ids', () => {
 })
 
 describe('tokens of a role', () => {
-  it('are renewed by the current settings of the role, and not once it is gone', async () => {
+  it("are renewed with the role's current settings, and not after the role is deleted", async () => {
     const role = await newRole({ token_ttl: '10m', token_max_ttl: '1h' })
     const answer = await login(role, (await issue(role)).id)
     const token = String(field(answer, 'auth', 'client_token'))
@@ -396,7 +396,7 @@ describe('tokens of a role', () => {
     expect((await vault.request('GET', 'auth/token/lookup-self', { token })).status).toBe(200)
   })
 
-  it('carry the name of the method and the path of the login', async () => {
+  it("record the auth method's name and the login path", async () => {
     const role = await newRole({ token_num_uses: 3, token_no_default_policy: true, token_policies: ['x'] })
     const token = String(field(await login(role, (await issue(role)).id), 'auth', 'client_token'))
     const looked = await vault.request('POST', 'auth/token/lookup', { body: { token } })
@@ -426,7 +426,7 @@ describe('a login without credentials', () => {
     [{ role_id: 'unknown', secret_id: 'unknown' }, 'invalid role or secret ID'],
   ])('%j', async (body, text) => {
     const answer = await vault.request('POST', `auth/${mount}/login`, { token: '', body })
-    // Real servers answer the missing role_id with 500, and HashiCorp Vault has another text for it.
+    // Vault and OpenBao respond to a missing role_id with 500, and HashiCorp Vault uses a different message.
     expect(vault.embedded ? [400] : [400, 500]).toContain(answer.status)
     expect(String(field(answer, 'errors'))).toContain(
       vault.server === 'vault' && text.startsWith('missing') ? 'alias name' : text,

@@ -1,6 +1,6 @@
 /**
- * Audit devices over the wire, on any server. Another server must let devices be made over the API (OpenBao:
- * `unsafe_allow_api_audit_creation = true`) and see this machine's files and ports.
+ * Tests audit devices over HTTP, on any server. An external server must allow creating devices through the API
+ * (OpenBao: `unsafe_allow_api_audit_creation = true`) and must have access to this machine's files and ports.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -88,7 +88,7 @@ async function collector(port = 0): Promise<Collector> {
 }
 
 describe('sys/audit', () => {
-  it('enables, lists and disables a device, and answers the same hash as its log has', async () => {
+  it('enables, lists and disables a device, and returns the same hash as in its log', async () => {
     const name = target.unique('file')
     const { path, body } = file()
     expect((await enable(name, { ...body, description: 'first' })).status).toBe(204)
@@ -118,17 +118,17 @@ describe('sys/audit', () => {
     [{ type: 'syslog', options: { facility: 'NOPE' } }, /facility/],
     [{ type: 'file', options: { file_path: join(folder, 'x.log'), format: 'yaml' } }, /format|json/],
     [{ type: 'file', options: { file_path: join(folder, 'x.log'), hmac_accessor: 'maybe' } }, /./],
-    // A port that nobody listens on.
+    // Nothing listens on this port.
     [{ type: 'socket', options: { address: '127.0.0.1:1' } }, /refused/i],
     [{ type: 'file', options: { file_path: join(folder, 'no/such/folder\0/x.log') } }, /./],
-  ])('refuses %j', async (body, text) => {
+  ])('rejects %j', async (body, text) => {
     const name = target.unique('refused')
     const { status, json } = await enable(name, body)
     expect([status, String(json['errors'])]).toEqual([400, expect.stringMatching(text)])
     expect((await target.request('GET', 'sys/audit')).text).not.toContain(`${name}/`)
   })
 
-  it('refuses a path that is in use, and hashes only for what is there', async () => {
+  it('rejects a path that is in use, and a hash request for an unknown device or empty input', async () => {
     const name = target.unique('twice')
     await enable(name, file().body)
     const again = await enable(name, file().body)
@@ -139,7 +139,7 @@ describe('sys/audit', () => {
     expect([empty.status, empty.json]).toEqual([400, { errors: ['the "input" parameter is empty'] }])
   })
 
-  it('needs sudo, but for the hash', async () => {
+  it('requires sudo, except for audit-hash', async () => {
     const name = target.unique('sudo')
     await enable(name, file().body)
     const policy = target.unique('audit-plain')
@@ -156,7 +156,7 @@ describe('sys/audit', () => {
     await target.request('DELETE', `sys/policies/acl/${policy}`)
   })
 
-  it('logs only the length of lists, and accessors in clear, where its options say so', async () => {
+  it('logs only the length of lists, and accessors in plaintext, if configured to', async () => {
     const { path, body } = file({ elide_list_responses: true, hmac_accessor: false })
     await enable(target.unique('elided'), body)
     await write('listed', 'x')
@@ -170,7 +170,7 @@ describe('sys/audit', () => {
     expect([log.includes(accessor), log.includes(target.token)]).toEqual([true, false])
   })
 
-  it('writes in clear with log_raw', async () => {
+  it('logs plaintext with log_raw', async () => {
     const { path, body } = file({ log_raw: true })
     const { status } = await enable(target.unique('raw'), body)
     expect([200, 204]).toContain(status)
@@ -178,7 +178,7 @@ describe('sys/audit', () => {
     expect(readFileSync(path, 'utf8')).toContain('planted-in-clear')
   })
 
-  it('accepts every entry and keeps none as `discard`', async () => {
+  it('accepts and drops every entry with file_path=discard', async () => {
     expect((await enable(target.unique('discard'), { type: 'file', options: { file_path: 'discard' } })).status).toBe(
       204,
     )
@@ -187,7 +187,7 @@ describe('sys/audit', () => {
 })
 
 describe('several devices', () => {
-  it('get every entry, each with hashes of its own salt', async () => {
+  it('each receive every entry, hashed with their own salt', async () => {
     const there = await collector()
     const { path, body } = file()
     await enable(target.unique('one'), body)
@@ -204,7 +204,7 @@ describe('several devices', () => {
     await there.close()
   })
 
-  it('S44: one that fails is tolerated while another one writes; when all fail nothing is done', async () => {
+  it('S44: tolerate one failing device while another works, and block requests when all fail', async () => {
     const there = await collector(await freePort())
     const [kept, lost] = [target.unique('kept'), target.unique('lost')]
     const { path, body } = file()
@@ -214,7 +214,7 @@ describe('several devices', () => {
       options: { address: `127.0.0.1:${there.port}`, write_timeout: '1s' },
     })
     await there.close()
-    // A first write may still go into a connection whose end is not known yet.
+    // The first write may still go to the connection before the server notices that it is closed.
     expect((await write('tolerated', 'x')).status).toBe(200)
     expect((await write('tolerated', 'x')).status).toBe(200)
     expect(kinds(readFileSync(path, 'utf8'), `${mount}/data/tolerated`)).toHaveLength(4)
@@ -230,8 +230,8 @@ describe('several devices', () => {
     await back.close()
   })
 
-  it('S44: an answer whose entry nobody takes stays inside, also when what was asked for is done', async () => {
-    // Takes the entry of the request, and is gone before that of the answer.
+  it('S44: withhold a response that no device can log, even if the request was executed', async () => {
+    // This collector accepts the request's audit entry and disconnects before the response's entry.
     const sockets = new Set<Socket>()
     const collecting = createServer((socket) => {
       sockets.add(socket)
@@ -247,7 +247,8 @@ describe('several devices', () => {
     const { port } = collecting.address() as AddressInfo
     await enable(name, { type: 'socket', options: { address: `127.0.0.1:${port}`, write_timeout: '1s' } })
     const create = () => target.request('POST', 'auth/token/create', { body: { policies: ['default'], ttl: '1m' } })
-    // What is written before the end of the connection is known counts as taken: the first answers may still go out.
+    // An entry written before the server notices the disconnect counts as logged, so the first responses may still be
+    // sent.
     const answers: Awaited<ReturnType<typeof create>>[] = []
     for (let round = 0; round < 10 && answers.every(({ status }) => status !== 500); round += 1) {
       answers.push(...(await Promise.all(Array.from({ length: 5 }, create))))

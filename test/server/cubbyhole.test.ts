@@ -1,4 +1,4 @@
-/** The cubbyhole, as clients see it: on the embedded server, Vault and OpenBao alike. */
+/** Tests the cubbyhole API on the embedded server, Vault or OpenBao. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
@@ -36,7 +36,7 @@ describe('the cubbyhole', () => {
     }
   })
 
-  it('keeps what a token with the default policy writes', async () => {
+  it('stores what a token with the default policy writes', async () => {
     const token = await newToken()
     const text = '{"a":1.10,"n":12345678901234567890}'
     expect((await ask(token, 'POST', 'dir/a', text)).status).toBe(204)
@@ -52,19 +52,19 @@ describe('the cubbyhole', () => {
     expect((await ask(token, 'LIST', '')).status).toBe(404)
   })
 
-  it('is out of reach for every other token, also root’s and the parent’s', async () => {
+  it('is inaccessible to every other token, including the root token and the parent', async () => {
     const token = await newToken()
     await ask(token, 'POST', 'mine', { k: 'v' })
     for (const other of [vault.token, await newToken()]) {
       expect((await ask(other, 'GET', 'mine')).status).toBe(404)
-      // On a server that other suites use at the same time, root's own may hold something.
+      // The root token's cubbyhole may not be empty if other suites use the server at the same time.
       expect((await ask(other, 'LIST', '')).text).not.toContain('"mine"')
       expect((await ask(other, 'DELETE', 'mine')).status).toBe(204)
     }
     expect((await ask(token, 'GET', 'mine')).json['data']).toEqual({ k: 'v' })
   })
 
-  it('S40: is gone with its token: one of the same text finds nothing', async () => {
+  it('S40: is deleted with its token, so a new token with the same ID finds nothing', async () => {
     const id = vault.unique('chosen')
     const first = await newToken({ id })
     await ask(first, 'POST', 'mine', { k: 'v' })
@@ -76,7 +76,7 @@ describe('the cubbyhole', () => {
     await vault.request('POST', 'auth/token/revoke', { body: { token: second } })
   })
 
-  it('S38: refuses batch tokens', async () => {
+  it('S38: rejects batch tokens', async () => {
     const token = await newToken({ type: 'batch' })
     for (const [method, body] of [['GET'], ['POST', { k: 'v' }], ['LIST'], ['DELETE']] as const) {
       const { status, text } = await ask(token, method, 'x', body)
@@ -84,7 +84,7 @@ describe('the cubbyhole', () => {
     }
   })
 
-  it('serves the last use of a token', async () => {
+  it('works on the last use of a token', async () => {
     const token = await newToken({ num_uses: 2 })
     expect((await ask(token, 'POST', 'x', { k: 'v' })).status).toBe(204)
     expect((await ask(token, 'GET', 'x')).json['data']).toEqual({ k: 'v' })

@@ -1,11 +1,10 @@
 /**
- * Fuzz test of S47: whatever the verbs and lengths of a stream of requests, and wherever it is cut into pieces, it must
- * be answered as the same requests are one by one, and the server must see no request that was not sent.
- *
- * There are two ways to send: all at once, as a pipelining client does, and each after the answer to the one before.
- * When all are sent at once, a LIST may be refused, because its answer could overtake another; then nothing behind it
- * is answered either. Runs against the embedded server or any other (see target.helper.ts). PLENUM_FUZZ_RUNS and
- * PLENUM_FUZZ_SEED make it longer, or choose other inputs.
+ * Fuzz test for S47. A stream of requests must get the same responses as the same requests sent individually,
+ * regardless of their verbs and lengths and of where the stream is split. The server must see no request that was not
+ * sent. Requests are sent either all at once (pipelined) or each after the previous response. A pipelined LIST may be
+ * rejected, because its response could overtake another, and the requests after it then get no response. Runs against
+ * the embedded server or any other (see target.helper.ts). PLENUM_FUZZ_RUNS sets the number of runs, and
+ * PLENUM_FUZZ_SEED selects other inputs.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -38,15 +37,15 @@ afterAll(async () => {
   rmSync(folder, { recursive: true })
 })
 
-/** One request: its bytes, and how the audit log shows it. */
+/** A request's bytes and how it appears in the audit log. */
 interface Sent {
   readonly kind: 'plain' | 'list' | 'broken'
   readonly bytes: string
-  /** `undefined` for a request that is refused before it is logged. */
+  /** `undefined` for a request that is rejected before it is logged. */
   readonly logged: string | undefined
 }
 
-/** A request inside of a body or a header, which nobody sent: the server must not carry it out. */
+/** Returns a request to smuggle inside a body or header. The server must not execute it. */
 const smuggled = (): string =>
   message({ method: 'POST', target: `/v1/${mount}/smuggled`, token: vault.token, body: '{"value":"smuggled"}' })
 
@@ -57,7 +56,7 @@ const chunked = (text: string, size: number): string => {
   return `${pieces.map((piece) => `${piece.length.toString(16)}\r\n${piece}\r\n`).join('')}0\r\n\r\n`
 }
 
-/** Bodies are ASCII: their length is that of the text. */
+/** Generates request bodies. They are ASCII, so their string length equals their byte length. */
 const bodies = (): fc.Arbitrary<string> =>
   fc.constantFrom('{"value":"x"}', `{"value":${JSON.stringify(smuggled())}}`, `{"value":"${'y'.repeat(5000)}"}`)
 
@@ -102,7 +101,8 @@ function requests(): fc.Arbitrary<Sent> {
       ),
     },
     {
-      // Servers in Go accept some of these, for what they may have meant.
+      // Send these malformed requests only to the embedded server, because Go servers accept some of them and guess
+      // their meaning.
       weight: vault.embedded ? 1 : 0,
       arbitrary: fc.constantFrom(
         post(['Content-Length: 4', 'Transfer-Encoding: chunked'], `0\r\n\r\n${smuggled()}`),
@@ -124,8 +124,8 @@ function requests(): fc.Arbitrary<Sent> {
 }
 
 /**
- * Cuts the bytes at these places, in thousandths of the whole. Never inside of a verb such as LIST, which Node does not
- * know without help.
+ * Splits the bytes at the given positions, in thousandths of the total length. Never splits inside a verb such as LIST,
+ * which Node does not support natively.
  */
 function cut(bytes: string, places: readonly number[]): string[] {
   const at = [...new Set(places.map((place) => Math.floor((place * bytes.length) / 1000)))].toSorted((a, b) => a - b)
@@ -135,10 +135,10 @@ function cut(bytes: string, places: readonly number[]): string[] {
   return [0, ...allowed].map((start, index) => bytes.slice(start, allowed[index])).filter((piece) => piece !== '')
 }
 
-/** An answer without what is different in each, such as its id. */
+/** Formats a response without the parts that always differ, such as the request ID. */
 const shown = ({ status, body }: WireAnswer): string => `${status} ${body.replace(/"request_id":"[^"]*"/, '')}`
 
-/** How each is answered on a connection of its own. */
+/** The response that each request gets on its own connection, keyed by the request's bytes. */
 const alone = new Map<string, string>()
 async function expectedOf(sent: Sent): Promise<string> {
   const [answer] = await exchange(vault.address, [sent.bytes])
@@ -148,7 +148,7 @@ async function expectedOf(sent: Sent): Promise<string> {
   return text
 }
 
-/** The requests that the server has logged since the last call. */
+/** Returns the requests that the server has logged since the last call. */
 function newlySeen(): string[] {
   if (!vault.embedded) return []
   const bytes = readFileSync(log)
@@ -169,7 +169,7 @@ const streams = (): fc.Arbitrary<readonly [Sent[], number[]]> =>
   )
 
 it(
-  `S47, S34: a stream is answered as its requests are one by one, wherever it is cut (seed ${seed})`,
+  `S47, S34: a stream gets the same responses as its individual requests, wherever it is split (seed ${seed})`,
   async () => {
     await fc.assert(
       fc.asyncProperty(streams(), async ([sent, places]) => {
@@ -179,7 +179,7 @@ it(
         const answers = (
           await exchange(vault.address, cut(sent.map(({ bytes }) => bytes).join(''), places), { answers: sent.length })
         ).map(shown)
-        // In order, and after a refusal of the framing nothing.
+        // Responses must arrive in order, and none may follow a framing error.
         const last = answers.length - 1
         for (const [index, answer] of answers.entries()) {
           const refusedList = sent[index]?.kind === 'list' && index === last && answer.startsWith('400 ')
@@ -202,7 +202,7 @@ it(
 )
 
 it(
-  `S47, S34: on one connection, each after the answer to the one before, all are answered, LIST too (seed ${seed})`,
+  `S47, S34: sequential requests on one connection all get a response, including LIST (seed ${seed})`,
   async () => {
     await fc.assert(
       fc.asyncProperty(streams(), async ([all, places]) => {

@@ -1,6 +1,6 @@
 /**
- * The HTTP front of the embedded server, byte for byte where clients look: answers, LIST and other verbs that Node does
- * not know, framing, paths, bodies and headers (S7, S8, S9, S47, S55, S56).
+ * Tests the embedded server's HTTP layer, byte for byte where clients depend on it: responses, LIST and other verbs
+ * that Node does not support, framing, paths, bodies and headers (S7, S8, S9, S47, S55, S56).
  */
 import { connect, type Socket } from 'node:net'
 import { Duplex } from 'node:stream'
@@ -32,8 +32,8 @@ async function send(method: string, path: string, body?: unknown, headers: Recor
 }
 
 /**
- * Sends bytes as they are, in the given pieces. Returns what comes back until there are `answers` status lines, or the
- * peer closes.
+ * Sends raw bytes in the given pieces. Returns the data received until it contains `answers` status lines or the server
+ * closes the connection.
  */
 function raw(pieces: readonly (string | Buffer)[], answers = 1): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -71,8 +71,8 @@ const statuses = (text: string): string[] => [...text.matchAll(/HTTP\/1\.1 (\d{3
 const head = (line: string, more = ''): string =>
   `${line} HTTP/1.1\r\nHost: x\r\nX-Vault-Token: ${token}\r\n${more}\r\n`
 
-describe('answers', () => {
-  it('carry exactly application/json and no-store', async () => {
+describe('responses', () => {
+  it('have exactly the headers application/json and no-store', async () => {
     const found = await send('GET', '/v1/secret/data/a/b')
     expect([found.status, found.headers.get('content-type'), found.headers.get('cache-control')]).toEqual([
       200,
@@ -97,7 +97,7 @@ describe('answers', () => {
     expect(statuses(await raw([head('OPTIONS /v1/sys/health')]))).toEqual(['405'])
   })
 
-  it('keep the text of numbers', async () => {
+  it('preserve the exact notation of numbers', async () => {
     await send('POST', '/v1/secret/data/n', '{"data":{"big":12345678901234567890,"dec":1.10,"exp":1e3}}')
     expect((await send('GET', '/v1/secret/data/n')).text).toContain('{"big":12345678901234567890,"dec":1.10,"exp":1e3}')
   })
@@ -106,7 +106,7 @@ describe('answers', () => {
 describe('LIST, SCAN and HELP', () => {
   const lists = /"keys":\["a\/"/
 
-  it('works, also twice on one connection and between other requests', async () => {
+  it('LIST works, even twice on one connection and between other requests', async () => {
     const text = await raw(
       [
         head('GET /v1/secret/data/a/b'),
@@ -120,12 +120,12 @@ describe('LIST, SCAN and HELP', () => {
     expect(text.match(lists)).not.toBeNull()
   })
 
-  it('works with the head in two packets after the verb', async () => {
+  it('LIST works when the request head is split into two packets after the verb', async () => {
     const request = head('LIST /v1/secret/metadata')
     expect(await raw([request.slice(0, 9), request.slice(9)])).toMatch(lists)
   })
 
-  it('S47: pipelined behind requests that are still being answered, it waits for its turn', async () => {
+  it('S47: a pipelined LIST waits for the responses to earlier requests', async () => {
     const get = head('GET /v1/secret/data/a/b')
     const list = head('LIST /v1/secret/metadata')
     const post = `${head('POST /v1/secret/data/p', 'Content-Length: 18\r\n')}{"data":{"p":"1"}}`
@@ -137,7 +137,7 @@ describe('LIST, SCAN and HELP', () => {
     )
   })
 
-  it('S47: behind a request that closes the connection, it is not answered', async () => {
+  it('S47: a LIST after a request that closes the connection gets no response', async () => {
     const text = await raw(
       [head('GET /v1/secret/data/a/b', 'Connection: close\r\n') + head('LIST /v1/secret/metadata')],
       2,
@@ -146,7 +146,7 @@ describe('LIST, SCAN and HELP', () => {
     expect(text).not.toMatch(lists)
   })
 
-  it('S47: a body that ends in letters of the verb does not make one', async () => {
+  it('S47: the last letters of a body are not read as the start of LIST', async () => {
     const body = '{"data":{"x":"LIS'
     const text = await raw(
       [
@@ -162,13 +162,13 @@ describe('LIST, SCAN and HELP', () => {
     ).not.toContain('404')
   })
 
-  it('S47: both length headers are refused', async () => {
+  it('S47: a LIST with both length headers is rejected', async () => {
     const both = 'Content-Length: 5\r\nTransfer-Encoding: chunked\r\n'
     const text = await raw([`${head('LIST /v1/secret/metadata', both)}0\r\n\r\n${head('GET /v1/secret/data/a/b')}`], 2)
     expect(statuses(text)).toEqual(['400'])
   })
 
-  it('S47: a chunked body and one that is waited for stay its own', async () => {
+  it('S47: a LIST body that is chunked or sent after 100-continue is not read as a request', async () => {
     const inside = head('GET /v1/secret/data/a/b')
     const chunked = `${head('LIST /v1/secret/metadata', 'Transfer-Encoding: chunked\r\n')}${inside.length.toString(16)}\r\n${inside}\r\n0\r\n\r\n`
     const text = await raw([chunked + head('DELETE /v1/secret/data/none')], 2)
@@ -181,7 +181,7 @@ describe('LIST, SCAN and HELP', () => {
     ])
   })
 
-  it('S47: its letters in two packets are refused, or arrive as one', async () => {
+  it('S47: a LIST verb split across two packets is rejected, unless they arrive together', async () => {
     const request = head('LIST /v1/secret/metadata')
     for (const cut of [1, 2, 3, 4]) {
       const seen = statuses(await raw([request.slice(0, cut), request.slice(cut)]))
@@ -190,15 +190,15 @@ describe('LIST, SCAN and HELP', () => {
     }
   })
 
-  it('the verb that stands in for LIST inside of the server is refused from clients', async () => {
+  it('the verbs that the server substitutes internally are rejected from clients', async () => {
     for (const verb of ['SEARCH', 'SOURCE', 'REPORT'])
       expect(statuses(await raw([head(`${verb} /v1/secret/metadata`)]))).toEqual(['405'])
-    // Also on a connection that began with a LIST.
+    // The substitute verb is also rejected on a connection that began with a LIST.
     const text = await raw([head('LIST /v1/secret/metadata') + head('SEARCH /v1/secret/metadata')], 2)
     expect(statuses(text)).toEqual(['200', '405'])
   })
 
-  it('SCAN and HELP are verbs alike, in any order on one connection', async () => {
+  it('SCAN and HELP work as verbs too, in any order on one connection', async () => {
     const text = await raw(
       [
         head('SCAN /v1/secret/metadata') +
@@ -212,21 +212,21 @@ describe('LIST, SCAN and HELP', () => {
     expect(text).toContain('"keys":["a/b"')
     expect(text).toMatch(lists)
     expect(text.match(/"see_also":null/g)).toHaveLength(2)
-    // S50: help needs a token with the verb as with the parameter.
+    // S50: the HELP verb requires a token, just like the `help` query parameter.
     expect(statuses(await raw(['HELP /v1/sys/mounts HTTP/1.1\r\nHost: x\r\n\r\n']))).toEqual(['403'])
     expect(statuses(await raw(['SCAN /v1/secret/metadata HTTP/1.1\r\nHost: x\r\n\r\n']))).toEqual(['403'])
   })
 })
 
 describe('framing', () => {
-  it('S47: both length headers are refused and the connection ends', async () => {
+  it('S47: a request with both length headers is rejected and the connection is closed', async () => {
     const text = await raw([
       `${head('POST /v1/secret/data/x', 'Content-Length: 5\r\nTransfer-Encoding: chunked\r\n')}0\r\n\r\nGET /v1/secret/data/a/b HTTP/1.1\r\nHost: x\r\n\r\n`,
     ])
     expect(statuses(text)).toEqual(['400'])
   })
 
-  it('S47: requests of a pipelining client are carried out one after the other, and answered in that order', async () => {
+  it('S47: pipelined requests are executed one at a time, and their responses are sent in order', async () => {
     const body = (value: number): string => `{"data":{"v":"of ${value}"}}`
     const write = (value: number): string =>
       `${head('POST /v1/secret/data/turns', `Content-Length: ${body(value).length}\r\n`)}${body(value)}`
@@ -235,14 +235,14 @@ describe('framing', () => {
     expect([...text.matchAll(/"v":"(of \d)"/g)].map(([, value]) => value)).toEqual(['of 1', 'of 2'])
   })
 
-  it('S47: a refusal comes after the answers to what was whole before it', async () => {
+  it('S47: a framing error is sent after the responses to the complete requests before it', async () => {
     const text = await raw([`${head('GET /v1/secret/data/a/b')}NONSENSE\r\n\r\n${head('GET /v1/secret/data/a/b')}`], 3)
     expect(statuses(text)).toEqual(['200', '400'])
     const broken = head('POST /v1/secret/data/x', 'Transfer-Encoding: chunked\r\n')
     expect(statuses(await raw([`${head('GET /v1/secret/data/a/b')}${broken}zz\r\n`], 3))).toEqual(['200', '400'])
   })
 
-  it('S34: a client that goes away in the middle is no error of the server', async () => {
+  it('S34: a client that disconnects mid-request is not a server error', async () => {
     const bugs: unknown[] = []
     const own = await startServer({
       storage: { kind: 'memory' },
@@ -260,7 +260,7 @@ describe('framing', () => {
     expect(bugs).toEqual([])
   })
 
-  it('many LISTs on one connection leave nothing of the earlier ones in memory', async () => {
+  it('many LISTs on one connection do not leak memory', async () => {
     const socket = connect(port, '127.0.0.1')
     const ask = (): Promise<unknown> =>
       new Promise((resolve) => {
@@ -271,12 +271,12 @@ describe('framing', () => {
     await ask()
     const before = streams()
     for (let count = 0; count < 200; count += 1) await ask()
-    // Streams of other tests may end meanwhile.
+    // The count is not exact, because streams of other tests may close in the meantime.
     expect(streams()).toBeLessThan(before + 20)
     socket.destroy()
   })
 
-  it('S47: a body behind LIST stays that request’s body', async () => {
+  it('S47: the body of a LIST is not read as another request', async () => {
     const smuggled = head('GET /v1/secret/data/a/b')
     const text = await raw(
       [`${head('LIST /v1/secret/metadata', `Content-Length: ${smuggled.length}\r\n`)}${smuggled}`],
@@ -293,7 +293,7 @@ describe('framing', () => {
     expect(statuses(text)).toEqual(['200'])
   })
 
-  it('garbage is 400 with JSON', async () => {
+  it('a malformed request gets 400 with a JSON body', async () => {
     const text = await raw(['NONSENSE\r\n\r\n'])
     expect(statuses(text)).toEqual(['400'])
     expect(text).toContain('{"errors":[]}')
@@ -307,13 +307,13 @@ describe('paths', () => {
     '/v1/secret/.%2e/sys/mounts',
     '/v1/secret/..%2fsys/mounts',
     '/v1/secret/data/a/./b',
-  ])('S7: %s is refused', async (path) => {
+  ])('S7: %s is rejected', async (path) => {
     const text = await raw([head(`GET ${path}`)])
     expect(statuses(text)).toEqual(['400'])
     expect(text).toContain('relative paths not supported')
   })
 
-  it('S8: doubled slashes and %2F are one path with the plain one', async () => {
+  it('S8: doubled slashes and %2F resolve to the same path as single slashes', async () => {
     for (const path of [
       '/v1/secret//data/a/b',
       '/v1//secret/data/a//b',
@@ -324,24 +324,24 @@ describe('paths', () => {
     }
   })
 
-  it('S8: a NUL, a control character and a broken escape are refused', async () => {
+  it('S8: a NUL, a control character and an invalid escape are rejected', async () => {
     for (const path of ['/v1/secret/data/a%00', '/v1/secret/data/a%07', '/v1/secret/data/a%zz'])
       expect(statuses(await raw([head(`GET ${path}`)]))).toEqual(['400'])
   })
 
-  it('S8: case and a trailing slash make another path', async () => {
+  it('S8: case and a trailing slash are significant', async () => {
     expect((await send('GET', '/v1/secret/data/A/b')).status).toBe(404)
     expect((await send('GET', '/v1/secret/data/a/b/')).status).toBe(404)
   })
 
-  it('letters of every script are ordinary', async () => {
+  it('non-ASCII characters are accepted', async () => {
     const path = `/v1/secret/data/${encodeURIComponent('日本/é😀')}`
     expect((await send('POST', path, { data: { x: '1' } })).status).toBe(200)
     expect((await send('GET', path)).status).toBe(200)
   })
 
-  it('reads a long path with odd dots in one pass', async () => {
-    // A pattern that backtracks would take ages for these.
+  it('a long path with unusual dots is parsed in a single pass', async () => {
+    // A backtracking regular expression would be extremely slow on these paths.
     for (const tail of ['..', '...', './', '..x', '%20']) {
       const { status } = await send('GET', `/v1/secret/data/${'a'.repeat(1500)}${tail}`)
       expect([200, 400, 404]).toContain(status)
@@ -349,13 +349,13 @@ describe('paths', () => {
     expect((await send('POST', `/v1/secret/data/${'ab.'.repeat(60)}.x`, { data: { dotted: '1' } })).status).toBe(200)
   })
 
-  it('refuses a path that is too long', async () => {
+  it('a path that is too long is rejected', async () => {
     expect((await send('GET', `/v1/secret/data/${'x'.repeat(3000)}`)).status).toBe(414)
   })
 })
 
 describe('bodies and headers', () => {
-  it('S9: depth, members and size are refused', async () => {
+  it('S9: a body that is too deep, has too many members or is too large is rejected', async () => {
     expect((await send('POST', '/v1/secret/data/x', `{"data":${'['.repeat(400)}${']'.repeat(400)}}`)).status).toBe(400)
     const many = `{"data":{${Array.from({ length: 20_000 }, (_, index) => `"k${index}":1`).join(',')}}}`
     expect((await send('POST', '/v1/secret/data/x', many)).status).toBe(400)
@@ -364,9 +364,12 @@ describe('bodies and headers', () => {
     ])
   })
 
-  it.each(['[1]', '"x"', '1', '{', '{"a":}', '\u0000'])('a body that is no object is 400: %j', async (body) => {
-    expect((await send('POST', '/v1/secret/data/x', body)).status).toBe(400)
-  })
+  it.each(['[1]', '"x"', '1', '{', '{"a":}', '\u0000'])(
+    'a body that is not a JSON object gets 400: %j',
+    async (body) => {
+      expect((await send('POST', '/v1/secret/data/x', body)).status).toBe(400)
+    },
+  )
 
   it('S55: __proto__ is a key like any other', async () => {
     await send('POST', '/v1/secret/data/proto', '{"data":{"__proto__":{"polluted":true},"constructor":"c"}}')
@@ -375,18 +378,18 @@ describe('bodies and headers', () => {
     expect(({} as Record<string, unknown>)['polluted']).toBeUndefined()
   })
 
-  it('S56: an oversized token is 400', async () => {
+  it('S56: an oversized token gets 400', async () => {
     expect((await send('GET', '/v1/secret/data/a/b', undefined, { 'X-Vault-Token': 'x'.repeat(40_000) })).status).toBe(
       400,
     )
   })
 
-  it('takes a bearer token', async () => {
+  it('a bearer token is accepted', async () => {
     const text = await raw([`GET /v1/secret/data/a/b HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer ${token}\r\n\r\n`])
     expect(statuses(text)).toEqual(['200'])
   })
 
-  it('a namespace that does not exist is 404 and is not the root', async () => {
+  it('an unknown namespace gets 404 and does not fall back to the root', async () => {
     expect((await send('GET', '/v1/secret/data/a/b', undefined, { 'X-Vault-Namespace': 'team' })).status).toBe(404)
     expect((await send('GET', '/v1/secret/data/a/b', undefined, { 'X-Vault-Namespace': '' })).status).toBe(200)
   })

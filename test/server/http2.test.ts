@@ -1,4 +1,6 @@
-/** HTTP/2 on a TLS listener: the same API, beside HTTP/1.1 on the same port, with the same limits (S47). */
+/**
+ * Tests HTTP/2 on a TLS listener. It serves the same API as HTTP/1.1, on the same port and with the same limits (S47).
+ */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { type ClientHttp2Session, connect, constants, type OutgoingHttpHeaders } from 'node:http2'
@@ -72,10 +74,10 @@ const asking = (method: string, path: string, token: string): OutgoingHttpHeader
   'x-vault-token': token,
 })
 
-// Frames by hand, for what Node's client does not send.
+// Helpers that build raw frames, for requests that Node's client does not send.
 const literal = (name: string, value: string): Buffer =>
   Buffer.concat([Buffer.from([0, ...length(name)]), Buffer.from(name), Buffer.from(length(value)), Buffer.from(value)])
-/** HPACK's integer with a prefix of seven bits. */
+/** Encodes a string's length as an HPACK integer with a 7-bit prefix. */
 const length = (text: string): number[] => {
   if (text.length < 127) return [text.length]
   const bytes = [127]
@@ -94,7 +96,7 @@ const frame = (type: number, flags: number, id: number, payload: Buffer): Buffer
 const PREFACE = Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(4, 0, 0, Buffer.alloc(0))])
 
 describe('HTTP/2', () => {
-  it('serves the API by every verb, with the headers that every answer has', async () => {
+  it('serves the API with every verb and the standard response headers', async () => {
     const { address, token } = await start()
     const client = open(address)
     const put = await ask(client, asking('PUT', 'sys/policies/acl/p', token), JSON.stringify({ policy: 'path "a" {}' }))
@@ -120,7 +122,7 @@ describe('HTTP/2', () => {
     expect((await ask(client, { ':method': 'GET', ':path': '/' })).headers[':status']).toBe(404)
   })
 
-  it('answers many requests of one connection at once', async () => {
+  it('handles many concurrent requests on one connection', async () => {
     const { address, token } = await start()
     const client = open(address)
     const answers = await Promise.all(
@@ -129,7 +131,7 @@ describe('HTTP/2', () => {
     expect(new Set(answers.map(({ headers }) => headers[':status']))).toEqual(new Set([200]))
   })
 
-  it('streams a snapshot out and back in', async () => {
+  it('streams a snapshot download and upload', async () => {
     const { address, token, server } = await start()
     const client = open(address)
     const path = 'sys/storage/raft/snapshot'
@@ -154,7 +156,7 @@ describe('HTTP/2', () => {
     expect(server.core.sealed).toBe(true)
   })
 
-  it('leaves HTTP/1.1 as it was, LIST included, on the same port', async () => {
+  it('still serves HTTP/1.1, including LIST, on the same port', async () => {
     const { port, token } = await start()
     const status = await new Promise((resolve, reject) => {
       const request = http1Request(
@@ -177,7 +179,7 @@ describe('HTTP/2', () => {
     expect(status).toEqual([200, '1.1'])
   })
 
-  it('curl agrees on it', async ({ skip }) => {
+  it('is negotiated by curl', async ({ skip }) => {
     const version = spawnSync('curl', ['--version'], { encoding: 'utf8' })
     skip(version.status !== 0 || !version.stdout.includes('HTTP2'), 'no curl with HTTP/2 is on PATH')
     const { address, token } = await start()
@@ -196,7 +198,7 @@ describe('HTTP/2', () => {
     expect(out).toBe('2 200')
   })
 
-  it('stopping lets what is under way finish', async () => {
+  it('lets requests in progress finish on shutdown', async () => {
     const { server, address, token } = await start()
     const { handle } = server.core
     let finish: () => void = () => undefined
@@ -219,7 +221,7 @@ describe('HTTP/2', () => {
 })
 
 describe('limits', () => {
-  it('a body larger than the listener takes is 413, declared or not', async () => {
+  it("a body over the listener's limit gets 413, with or without content-length", async () => {
     const { address, token } = await start({ maxBodyBytes: 200 })
     const client = open(address)
     const body = JSON.stringify({ policy: 'x'.repeat(300) })
@@ -229,7 +231,7 @@ describe('limits', () => {
     expect((await ask(client, asking('GET', 'sys/mounts', token))).headers[':status']).toBe(200)
   })
 
-  it('a request that does not arrive in time is 408, one that is not answered 504', async () => {
+  it('a request gets 408 if it does not arrive in time, and 504 if it is not handled in time', async () => {
     const { server, address, token } = await start({ requestTimeoutMs: 150 })
     const client = open(address)
     const stream = client.request(asking('POST', 'sys/init', token), { endStream: false })
@@ -240,7 +242,7 @@ describe('limits', () => {
     expect((await ask(client, asking('GET', 'sys/mounts', token))).headers[':status']).toBe(504)
   })
 
-  it('a stream that is refused before its first byte is answered as any refusal, over HTTP/1.1 too', async () => {
+  it('a stream that fails before its first byte gets a normal error response, also over HTTP/1.1', async () => {
     const { server, address, token } = await start()
     const chunks = {
       [Symbol.asyncIterator]: () => ({
@@ -261,9 +263,9 @@ describe('limits', () => {
     expect(over1).toBe(503)
   })
 
-  it('a streamed answer that is made and never taken is cut off', async () => {
+  it('a streamed response that the client never reads is cancelled', async () => {
     const { address, token } = await start({ requestTimeoutMs: 300 })
-    // This client allows no byte of any answer.
+    // With a window size of 0, this client accepts no response data.
     const client = connect(address, { ca: certificate, settings: { initialWindowSize: 0 } })
     client.on('error', () => undefined)
     clients.push(client)
@@ -273,7 +275,7 @@ describe('limits', () => {
     expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL)
   })
 
-  it('S56: more headers than fit never reach a backend', async () => {
+  it('S56: a request with too many headers never reaches a backend', async () => {
     const { server, address, token } = await start()
     let reached = 0
     server.core.handle = () => {
@@ -296,7 +298,7 @@ describe('limits', () => {
     expect(client.closed).toBe(true)
   })
 
-  it('S9: a connection that resets what it asked for again and again is ended, and works the server no more than others', async () => {
+  it('S9: a connection that keeps resetting its requests is closed and causes no more load than others', async () => {
     const { server, address, port, token } = await start()
     const { handle } = server.core
     let atWork = 0
@@ -319,7 +321,7 @@ describe('limits', () => {
     socket.resume()
     const ended = new Promise((closed) => socket.once('close', closed))
     socket.write(PREFACE)
-    // Fewer than nghttp2 itself refuses.
+    // Send fewer resets than nghttp2's own limit.
     for (let id = 1; id < 1600; id += 2)
       socket.write(Buffer.concat([frame(1, 5, id, headers), frame(3, 0, id, cancel)]))
     await ended
@@ -331,7 +333,8 @@ describe('limits', () => {
 
 describe('framing', () => {
   /**
-   * Sends a request with these headers and body as hand-made frames, then a correct one. Returns what reached the core.
+   * Sends a request with these headers and body as raw frames, followed by a valid request. Returns the requests that
+   * reached the core.
    */
   async function send(extra: readonly (readonly [string, string])[], body: string, path = '/v1/sys/policies/acl/p') {
     const { server, port, token } = await start()
@@ -362,7 +365,7 @@ describe('framing', () => {
       ].map(([name = '', value = '']) => literal(name, value)),
     )
     socket.write(frame(1, 5, 3, after))
-    // Until the second request is answered, or the connection is over.
+    // Wait until the second request gets a response or the connection closes.
     await new Promise<void>((resolve) => {
       socket.on('close', resolve)
       let seen = Buffer.alloc(0)
@@ -381,7 +384,7 @@ describe('framing', () => {
   }
   const policy = JSON.stringify({ policy: '' })
 
-  it('S47: what is as it should be reaches the core once', async () => {
+  it('S47: a valid request reaches the core once', async () => {
     expect(await send([['content-length', String(policy.length)]], policy)).toEqual([
       `PUT sys/policies/acl/p ${policy}`,
     ])
@@ -403,15 +406,15 @@ describe('framing', () => {
     ['a name in capitals', [['X-Vault-Wrap-TTL', '1']], '/v1/sys/policies/acl/p'],
     ['a second path', [[':path', '/v1/sys/seal']], '/v1/sys/policies/acl/p'],
     ['a path with a line break', [], '/v1/sys/policies/acl/p HTTP/1.1\r\nx: y'],
-  ] as const)('S47: %s reaches nothing', async (_, headers, path) => {
+  ] as const)('S47: a request with %s does not reach the core', async (_, headers, path) => {
     expect(await send(headers, policy, path)).toEqual([])
   })
 
   it.each([
     ['a line break in a value', [['x-a', 'b\r\nx-vault-wrap-ttl: 9']]],
     ['a line break in a name', [['x-vault-wrap-ttl\r\nx-a', 'c']]],
-  ] as const)('S47: a header with %s is no header', async (_, headers) => {
-    // What comes after the line break is no header either: the core sees the request without it.
+  ] as const)('S47: a header with %s is dropped', async (_, headers) => {
+    // The text after the line break must not become a header either, so the core sees the request without it.
     expect(await send(headers, policy)).toEqual([`PUT sys/policies/acl/p ${policy}`])
   })
 })

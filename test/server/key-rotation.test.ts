@@ -1,4 +1,6 @@
-/** `sys/rotate`, its settings, and `sys/key-status`, on the embedded server or any other (see target.helper.ts). */
+/**
+ * Tests `sys/rotate`, its settings, and `sys/key-status` on the embedded server or any other (see target.helper.ts).
+ */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
@@ -14,7 +16,7 @@ const config = (body: unknown): Promise<RawAnswer> => vault.request('POST', 'sys
 
 describe('rotation', () => {
   it.for(['sys/rotate', 'sys/rotate/keyring'])(
-    '%s brings a new key and keeps what older ones encrypted',
+    '%s installs a new key, and data encrypted with older keys stays readable',
     async (path, { skip }) => {
       skip(vault.server === 'vault' && path.endsWith('keyring'), 'HashiCorp Vault has no sys/rotate/keyring')
       const policy = `sys/policies/acl/${vault.unique('rotate')}`
@@ -27,14 +29,14 @@ describe('rotation', () => {
         install_time: expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z$/),
         encryptions: expect.any(Number),
       })
-      // Old clients look for the term at the top of the answer.
+      // Old clients expect the term at the top level of the response.
       expect(after.json['term']).toBe(dataOf(after)['term'])
       expect(dataOf(await vault.request('GET', policy))['policy']).toBe('# kept')
       await vault.request('DELETE', policy)
     },
   )
 
-  it('has settings, of which each can be given alone', async () => {
+  it('has settings that can be updated individually', async () => {
     const usual = { enabled: true, max_operations: 3_865_470_566, interval: 0 }
     expect(dataOf(await vault.request('GET', 'sys/rotate/config'))).toEqual(usual)
     expect((await config({ interval: '48h' })).status).toBe(204)
@@ -49,7 +51,7 @@ describe('rotation', () => {
     expect(dataOf(await vault.request('GET', 'sys/rotate/config'))).toEqual(usual)
   })
 
-  it('refuses settings that protect nothing', async () => {
+  it('rejects invalid or out-of-range settings', async () => {
     const range = 'max_operations must be in the range [1000000,3865470566]'
     expect(errorsOf(await config({ max_operations: 999_999 }))).toEqual([400, [range]])
     expect(errorsOf(await config({ max_operations: 3_865_470_567 }))).toEqual([400, [range]])

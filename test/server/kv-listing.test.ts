@@ -1,4 +1,4 @@
-/** Lists in pieces and recursive lists ("scans") of KV mounts, which OpenBao has and Vault does not. */
+/** Tests paginated lists and recursive lists ("scans") of KV mounts, which OpenBao supports and Vault does not. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
@@ -32,15 +32,15 @@ async function tokenWith(policy: string): Promise<string> {
 }
 const get = (path: string, token?: string): Promise<RawAnswer> =>
   vault.request('GET', path, token === undefined ? {} : { token })
-/** The keys of an answer, or its status. */
+/** Returns the keys in the response, or the status if it is not 200. */
 async function keys(path: string, token?: string): Promise<unknown> {
   const { status, json } = await get(path, token)
   return status === 200 ? (json['data'] as unknown as { keys: unknown }).keys : status
 }
 
-describe('a list in pieces', () => {
-  it('starts after a name and has no more keys than asked for', async () => {
-    // OpenBao 2.5.5 has it for version 2 alone, and does not know `max` without a bound.
+describe('a paginated list', () => {
+  it('starts after the given name and returns at most `limit` keys', async () => {
+    // OpenBao 2.5.5 paginates only KV version 2, and does not accept `limit=max` without a pagination limit.
     for (const folder of vault.embedded ? [v1, `${v2}/metadata`] : [`${v2}/metadata`]) {
       const list = `${folder}?list=true`
       expect(await keys(`${list}&limit=2`)).toEqual(['a', 'a-b'])
@@ -68,7 +68,7 @@ describe('a list in pieces', () => {
 })
 
 describe('a detailed list', () => {
-  it('has the metadata of each key too, and a path of its own for policies', async () => {
+  it("includes each key's metadata, and has its own path for policies", async () => {
     const answer = await get(`${v2}/detailed-metadata/a?list=true`)
     expect(answer.json['data']).toMatchObject({
       keys: ['c/', 'e'],
@@ -81,19 +81,19 @@ describe('a detailed list', () => {
 })
 
 describe('a scan', () => {
-  it('gives every key of the tree', async () => {
+  it('returns every key in the tree', async () => {
     for (const folder of [v1, `${v2}/metadata`]) {
       const all = (await keys(`${folder}?scan=true`)) as string[]
       expect(all.toSorted()).toEqual(PATHS.toSorted())
       if (vault.embedded) expect(all).toEqual(PATHS)
       expect(new Set((await keys(`${folder}/a?scan=1`)) as string[])).toEqual(new Set(['c/d', 'e']))
-      // OpenBao 2.5.5 answers 200 without keys.
+      // OpenBao 2.5.5 responds with 200 and no keys.
       expect(await keys(`${folder}/none?scan=true`)).toBe(vault.embedded ? 404 : undefined)
     }
     expect(await keys(`${v2}/data?scan=true`)).toBe(405)
   })
 
-  it('cannot be asked for together with a list, nor with an unclear value', async () => {
+  it('is rejected together with `list`, or with a value that is not a boolean', async () => {
     expect((await get(`${v1}?scan=true&list=true`)).status).toBe(400)
     expect((await get(`${v1}?scan=perhaps`)).status).toBe(400)
     expect((await get(`${v1}/a?scan=false`)).json['data']).toEqual({ k: 'v' })
@@ -106,11 +106,11 @@ describe('a scan', () => {
     expect(((await keys(`${v1}?scan=true`, scans)) as string[]).toSorted()).toEqual(PATHS.toSorted())
   })
 
-  it('S5: is refused on a denied folder though a broader rule grants it', async () => {
+  it('S5: is refused on a denied folder even if a broader rule grants it', async () => {
     const token = await tokenWith(
       `path "${v1}/*" { capabilities = ["list", "scan"] } path "${v1}/a/*" { capabilities = ["deny"] }`,
     )
-    // OpenBao 2.5.5 lets a list without the last slash slip past the deny: GHSA-xp3c-3jw3-4vcr.
+    // OpenBao 2.5.5 lets a list without the trailing slash bypass the deny rule (GHSA-xp3c-3jw3-4vcr).
     const lists = vault.embedded ? [`${v1}/a`, `${v1}/a/`, `${v1}//a`, `${v1}/a/c`] : []
     for (const path of lists) expect([path, await keys(`${path}?list=true`, token)]).toEqual([path, 403])
     for (const path of [`${v1}/a`, `${v1}/a/`, `${v1}/a/c`]) {
@@ -118,7 +118,7 @@ describe('a scan', () => {
     }
   })
 
-  it('S31: comes in pieces, which cannot exceed the policy’s pagination_limit', async ({ skip }) => {
+  it('S31: is paginated, and a page cannot exceed the policy’s pagination_limit', async ({ skip }) => {
     if (!vault.embedded) skip('OpenBao 2.5.5 gives the whole tree whatever is asked for')
     const token = await tokenWith(`path "${v1}/*" { capabilities = ["scan"] pagination_limit = 2 }`)
     const scan = `${v1}?scan=true`

@@ -1,4 +1,4 @@
-/** KV version 1, as clients see it: on the embedded server, Vault and OpenBao alike. */
+/** Tests the KV version 1 API on the embedded server, Vault or OpenBao. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
@@ -30,7 +30,7 @@ async function tokenWith(policy: string): Promise<string> {
 }
 
 describe('KV version 1', () => {
-  it('is a mount of type kv, with the version 1 or without one', async () => {
+  it('is a mount of type kv, with version 1 or no version', async () => {
     for (const body of [{ type: 'kv' }, { type: 'kv', options: { version: '1' } }]) {
       const path = vault.unique('named')
       expect((await enable(path, body)).status).toBe(204)
@@ -43,7 +43,7 @@ describe('KV version 1', () => {
     expect((await enable(vault.unique('named'), { type: 'kv', options: { version: '3' } })).status).toBe(400)
   })
 
-  it('returns what was written, exactly', async () => {
+  it('returns exactly what was written', async () => {
     const text = '{"a":1.10,"data":{"k":"v"},"n":12345678901234567890,"x":null}'
     expect((await put('dir/exact', text)).status).toBe(204)
     const answer = await get('dir/exact')
@@ -54,7 +54,7 @@ describe('KV version 1', () => {
     expect((await get('dir/exact')).json['data']).toEqual({ b: 2 })
   })
 
-  it('gives the lease duration that the secret asks for', async () => {
+  it('returns the lease duration that the secret specifies', async () => {
     for (const [secret, seconds] of [
       [{ ttl: '1h' }, 3600],
       [{ lease: 30 }, 30],
@@ -69,7 +69,7 @@ describe('KV version 1', () => {
     await vault.request('POST', `sys/mounts/${mount}/tune`, { body: { default_lease_ttl: 'system' } })
   })
 
-  it('lists, deletes and has no answer for what is not there', async () => {
+  it('lists and deletes secrets, and returns 404 for missing ones', async () => {
     for (const path of ['list/b', 'list/a', 'list/a/c']) await put(path, { k: 'v' })
     expect(keys(await vault.request('LIST', `${mount}/list`))).toEqual(['a', 'a/', 'b'])
     expect(keys(await vault.request('GET', `${mount}/list/a?list=true`))).toEqual(['c'])
@@ -80,7 +80,7 @@ describe('KV version 1', () => {
     expect((await vault.request('LIST', `${mount}/none`)).status).toBe(404)
   })
 
-  it('refuses what is no secret', async () => {
+  it('rejects invalid writes', async () => {
     const errors = async (answer: Promise<RawAnswer>): Promise<unknown> => [
       (await answer).status,
       (await answer).json['errors'],
@@ -105,7 +105,7 @@ describe('KV version 1', () => {
     expect((await vault.request('GET', `${mount}/own/a`, { token: updates })).status).toBe(403)
   })
 
-  it('forgets everything with its mount', async () => {
+  it('deletes all data when it is unmounted', async () => {
     const path = vault.unique('again')
     await enable(path, { type: 'kv' })
     await vault.request('POST', `${path}/a`, { body: { k: 'v' } })
@@ -117,7 +117,7 @@ describe('KV version 1', () => {
 })
 
 describe('a mount of version 1', () => {
-  it('becomes version 2 by tuning, and not the other way round', async () => {
+  it('can be upgraded to version 2 by tuning, but not downgraded', async () => {
     const path = vault.unique('upgrade')
     const tune = (body: unknown): Promise<RawAnswer> => vault.request('POST', `sys/mounts/${path}/tune`, { body })
     await enable(path, { type: 'kv', options: { version: '1' } })
@@ -129,7 +129,7 @@ describe('a mount of version 1', () => {
     expect([upgraded.status, upgraded.json['warnings']]).toEqual([
       200,
       [
-        // OpenBao 2.7 says "to version 0" of a version that is a number.
+        // OpenBao 2.7 reports "to version 0" if the version is passed as a number.
         `Upgrading mount from version 1 to version ${vault.server === 'openbao' ? 0 : 2}. This mount will be unavailable for a brief period and will resume service shortly.`,
       ],
     ])

@@ -1,4 +1,4 @@
-/** The leases of tokens on the wire, asked of the embedded server, OpenBao or Vault alike (target.helper.ts). */
+/** Tests token leases over HTTP on the embedded server, OpenBao or Vault (see target.helper.ts). */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
@@ -45,7 +45,7 @@ async function login(): Promise<string> {
   return String(field(answer, 'auth', 'client_token'))
 }
 
-/** Logs in, and finds the lease as an operator does: by listing before and after. */
+/** Logs in and finds the new lease as an operator would, by listing the leases before and after. */
 async function lease(): Promise<{ readonly id: string; readonly token: string }> {
   const names = async (): Promise<string[]> => {
     const answer = await list(`auth/${approle}/login`)
@@ -72,7 +72,7 @@ describe('sys/leases', () => {
     expect(errors(await list('auth/never/'))).toEqual([404, []])
   })
 
-  it('looks one up, also for a token with no more than the policy default', async () => {
+  it('looks up a lease, even for a token with only the default policy', async () => {
     const { id, token } = await lease()
     const answer = await put('leases/lookup', { lease_id: id }, token)
     expect(answer.status).toBe(200)
@@ -83,7 +83,7 @@ describe('sys/leases', () => {
       last_renewal: null,
       renewable: true,
       ttl: expect.any(Number),
-      // Only OpenBao has it.
+      // Only OpenBao returns `path`.
       ...(vault.server === 'openbao' ? { path: `auth/${approle}/login` } : {}),
     })
     expect(field(answer, 'data', 'ttl')).toBeGreaterThan(3590)
@@ -103,7 +103,7 @@ describe('sys/leases', () => {
     expect(errors(await put('leases/renew', {}))).toEqual([400, ['lease_id must be specified']])
   })
 
-  it('S40: revokes one, named in the body or in the path, and its token with it', async () => {
+  it('S40: revokes a lease, specified in the body or the path, together with its token', async () => {
     for (const way of ['body', 'path']) {
       const { id, token } = await lease()
       const revoke = (): Promise<RawAnswer> =>
@@ -115,7 +115,7 @@ describe('sys/leases', () => {
     expect(errors(await put('leases/revoke', {}))).toEqual([400, ['lease_id must be specified']])
   })
 
-  it.each(['revoke-prefix', 'revoke-force'])('S40: %s ends all below a prefix', async (how) => {
+  it.each(['revoke-prefix', 'revoke-force'])('S40: %s revokes all leases under a prefix', async (how) => {
     const tokens = [await login(), await login()]
     const other = field(
       await vault.request('POST', 'auth/token/create', { body: { ttl: '1h' } }),
@@ -129,7 +129,7 @@ describe('sys/leases', () => {
     expect(await works(String(other))).toBe(true)
   })
 
-  it('tidies, and counts those that could not be revoked', async () => {
+  it('tidies leases, and counts the irrevocable ones', async () => {
     const tidied = await put('leases/tidy')
     expect([tidied.status, String(field(tidied, 'warnings'))]).toEqual([202, expect.stringContaining('Tidy operation')])
     const count = await vault.request('GET', 'sys/leases/count?type=irrevocable')
@@ -139,13 +139,13 @@ describe('sys/leases', () => {
     expect((await vault.request('GET', 'sys/leases/count')).status).toBe(404)
   })
 
-  it('S17: listing and ending what others have takes sudo, under the older names as well', async () => {
+  it("S17: requires sudo to list or revoke other tokens' leases, also on the legacy paths", async () => {
     const made = await vault.request('POST', 'auth/token/create', { body: { policies: policy, ttl: '1h' } })
     const weak = String(field(made, 'auth', 'client_token'))
     const { token } = await lease()
     for (const path of ['leases/revoke-prefix', 'leases/revoke-force', 'revoke-prefix', 'revoke-force']) {
       const answer = await put(`${path}/auth/${approle}/login`, {}, weak)
-      // OpenBao has no older names.
+      // OpenBao does not have the legacy paths.
       expect([403, ...(vault.server === 'openbao' ? [404] : [])]).toContain(answer.status)
     }
     expect((await vault.request('LIST', 'sys/leases/lookup/auth/', { token: weak })).status).toBe(403)
@@ -154,7 +154,7 @@ describe('sys/leases', () => {
 })
 
 embeddedOnly(() => {
-  it('S17: the older names answer as the newer ones (Vault; OpenBao took them away)', async () => {
+  it('S17: the legacy paths behave like the current ones (as in Vault; OpenBao removed them)', async () => {
     const { id, token } = await lease()
     expect(errors(await put('renew', { lease_id: id }))).toEqual([
       400,

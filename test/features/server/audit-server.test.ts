@@ -1,4 +1,7 @@
-/** Audit devices of the embedded server: what depends on its start options, on its disk, and on its own process. */
+/**
+ * Tests the behaviour of the embedded server's audit devices that depends on start options, the disk or the server
+ * process.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -23,7 +26,9 @@ interface Life {
   call(method: string, path: string, body?: object): Promise<{ readonly status: number; readonly text: string }>
 }
 
-/** A hub's folder with audit files and a store. The first `start` makes the store, later ones open it again. */
+/**
+ * Creates a hub folder for audit logs and a store. The first `start` initializes the store, and later calls reopen it.
+ */
 function home(name: string) {
   const folder = join(work, name)
   mkdirSync(join(folder, 'logs'), { recursive: true })
@@ -77,8 +82,8 @@ function home(name: string) {
 
 const fileAt = (path: string, options: object = {}) => ({ type: 'file', options: { file_path: path, ...options } })
 
-describe('where and how a device may write', () => {
-  it('S13: only inside the folders given, never in the store, and with no prefix', async () => {
+describe('an audit device', () => {
+  it('S13: may write only to the allowed folders, never to the store, and without a prefix', async () => {
     const { folder, start } = home('confined')
     const { call } = await start()
     const outside = 'outside the folders this server may write audit logs to'
@@ -100,7 +105,7 @@ describe('where and how a device may write', () => {
     expect((await call('GET', 'sys/audit')).status).toBe(200)
   })
 
-  it('allows a prefix and standard output where the server was started with these options', async () => {
+  it('may use a prefix and stdout if the server was started with those options', async () => {
     const { folder, start } = home('allowed')
     const written: string[] = []
     const stdout = (text: string) => {
@@ -118,7 +123,7 @@ describe('where and how a device may write', () => {
     expect(lines.every((line) => line.startsWith('@cee: {'))).toBe(true)
   })
 
-  it('says loudly that log_raw writes secrets in clear', async () => {
+  it('warns that log_raw writes secrets in plaintext', async () => {
     const { start } = home('raw')
     const { call, notices } = await start()
     const { status, text } = await call('PUT', 'sys/audit/raw', fileAt('raw.log', { log_raw: true }))
@@ -126,7 +131,7 @@ describe('where and how a device may write', () => {
     expect([status, JSON.parse(text).warnings, notices]).toEqual([200, [warning], [warning]])
   })
 
-  it('warns that the disk has little room, and goes on', async () => {
+  it('warns about low disk space and continues', async () => {
     const { start } = home('room')
     const { call, notices } = await start({ reserveBytes: Number.MAX_SAFE_INTEGER })
     expect((await call('PUT', 'sys/audit/file', fileAt('a.log'))).status).toBe(204)
@@ -135,7 +140,7 @@ describe('where and how a device may write', () => {
 })
 
 describe('a restart', () => {
-  it('S44: tolerates a device that cannot be opened beside one that can, and refuses to unseal with none', async () => {
+  it('S44: tolerates a broken audit device if another works, and refuses to unseal if none does', async () => {
     const { folder, start, stop } = home('restart')
     const first = await start()
     await first.call('PUT', 'sys/audit/one', fileAt('one.log'))
@@ -162,8 +167,8 @@ describe('a restart', () => {
   })
 })
 
-describe('a device that the server may no longer have', () => {
-  it('S44: counts as one that fails', async () => {
+describe('an audit device that the start options no longer allow', () => {
+  it('S44: is treated as a failing device', async () => {
     const { start, stop } = home('withdrawn')
     const first = await start({ allowPrefix: true })
     await first.call('PUT', 'sys/audit/prefixed', fileAt('a.log', { prefix: '@cee: ' }))
@@ -175,7 +180,7 @@ describe('a device that the server may no longer have', () => {
       'prefixed/: cannot use the audit device prefixed/: prefix is not allowed on this server',
     ])
     expect((await second.call('GET', 'sys/mounts')).status).toBe(200)
-    // No device is left that could take the entry of the answer.
+    // No working audit device is left to record the response.
     expect((await second.call('DELETE', 'sys/audit/plain')).status).toBe(500)
     expect((await second.call('GET', 'sys/mounts')).status).toBe(500)
     await stop(second)
@@ -184,7 +189,7 @@ describe('a device that the server may no longer have', () => {
 })
 
 describe('a log file of a running server', () => {
-  it('is made again when it was deleted or replaced, and no entry is lost', async () => {
+  it('is recreated after it is deleted or replaced, and no entry is lost', async () => {
     const { folder, start } = home('rotation')
     const { call, failures } = await start()
     const path = join(folder, 'a.log')
@@ -200,7 +205,7 @@ describe('a log file of a running server', () => {
     expect(failures).toEqual([])
   })
 
-  it('is opened anew on SIGHUP by `plenum server`, which goes on serving', async () => {
+  it('is reopened on SIGHUP by `plenum server`, which keeps serving', async () => {
     const folder = join(work, 'hangup')
     const { child, address } = await launchServer(
       ['--dev', '--dev-root-token-id', 'root', '--port', '0', '--audit-folder', folder],
@@ -216,7 +221,7 @@ describe('a log file of a running server', () => {
       expect((await call('PUT', 'sys/audit/file', fileAt('a.log'))).status).toBe(204)
       renameSync(join(folder, 'a.log'), join(folder, 'a.log.1'))
       child.kill('SIGHUP')
-      // No request comes between: the signal alone makes the file.
+      // No request is sent here, so the signal alone must recreate the file.
       await expect.poll(() => existsSync(join(folder, 'a.log')), { timeout: 10_000 }).toBe(true)
       expect((await call('GET', 'sys/mounts')).status).toBe(200)
       expect(readFileSync(join(folder, 'a.log'), 'utf8')).toContain('"path":"sys/mounts"')
@@ -226,7 +231,7 @@ describe('a log file of a running server', () => {
     }
   })
 
-  it('is opened anew on SIGHUP by `plenum up --detach`, which goes on serving', async () => {
+  it('is reopened on SIGHUP by `plenum up --detach`, which keeps serving', async () => {
     const hub = join(work, 'hub')
     mkdirSync(hub)
     writeFileSync(

@@ -1,6 +1,6 @@
 /**
- * `plenum server generate-root`: a new root token for a stopped store, for whoever has its unseal shares or its key file.
- * It runs the built package.
+ * Tests `plenum server generate-root`, which creates a root token for a stopped server's store from its unseal shares
+ * or key file. Runs the built package.
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -34,14 +34,17 @@ function file(name: string, lines: readonly string[]): string {
   return path
 }
 
-/** The last byte of a share is its position, which is random. This makes a wrong share at the position of a right one. */
+/**
+ * Returns a wrong share with the same position as the valid share at `index`. The position is random and is stored in
+ * the share's last byte.
+ */
 function foreignShareAt(index: number): string {
   return Buffer.from(shares[index] ?? '', 'base64')
     .fill(7, 0, 32)
     .toString('base64')
 }
 
-/** Looks a token up, on a server that is started for this question. */
+/** Starts a temporary server on the store and returns its lookup response for the token. */
 async function lookUp(token: string): Promise<unknown> {
   const server = await open()
   const client = new VaultClient({ address: server.address, tokens: staticToken(sensitive(token)) })
@@ -82,7 +85,7 @@ describe('plenum server generate-root', () => {
     expect(locked.stderr).toContain('[store-locked]')
   })
 
-  it('makes a root token from shares in files and on standard input, twice in a row', async () => {
+  it('creates a root token from shares in files and on stdin, twice in a row', async () => {
     const first = await run(
       onStore('--shares', file('one.txt', [shares[0] ?? '', '']), '--shares', '-'),
       `${shares[2]}\n`,
@@ -98,14 +101,14 @@ describe('plenum server generate-root', () => {
     for (const secret of [...shares, ...tokens]) expect(first.stderr + again.stderr).not.toContain(secret)
   })
 
-  it('asks which store, where there is no hub and none is named', async () => {
+  it('fails when no store is specified and no hub is found', async () => {
     const { status, stdout, stderr } = await run([])
     expect([status, stdout]).toEqual([1, ''])
     expect(stderr).toContain(`no store specified, and no plenum.yaml found in ${work}`)
     expect(stderr).toContain("pass the store's folder with --data")
   })
 
-  it('S16: is recorded by the audit devices, before and after, without share and token', async () => {
+  it('S16: audits the request and the response without logging a share or the token', async () => {
     const before = readFileSync(log, 'utf8').split('\n').length
     const { stdout, status } = await run(onStore('--shares', file('all.txt', shares), '--json'))
     expect(status).toBe(0)
@@ -124,7 +127,7 @@ describe('plenum server generate-root', () => {
     for (const secret of [...shares, token]) expect(lines.join('\n')).not.toContain(secret)
   })
 
-  it('makes no token when no audit device accepts the entry', async () => {
+  it('creates no token when no audit device accepts the entry', async () => {
     rmSync(audit, { recursive: true })
     writeFileSync(audit, 'in the way')
     const out = join(work, 'unaudited')
@@ -135,7 +138,7 @@ describe('plenum server generate-root', () => {
     expect(stderr).toContain('audit')
   })
 
-  it('writes a file of 0600 that was not there before', async () => {
+  it('writes the token to a new file with mode 0600, and never overwrites a file', async () => {
     const out = join(work, 'token')
     const { status, stdout, stderr } = await run(onStore('--shares', file('all.txt', shares), '--out', out))
     expect([status, stdout], stderr).toEqual([0, ''])
@@ -148,7 +151,7 @@ describe('plenum server generate-root', () => {
     expect(readFileSync(out, 'utf8')).toBe(token)
   })
 
-  it('uses the key file of plenum up, at its usual place or where --key-file names it', async () => {
+  it('uses the key file of plenum up, from the default path or from --key-file', async () => {
     const hub = join(work, 'hub')
     mkdirSync(join(hub, '.plenum'), { recursive: true })
     writeFileSync(join(hub, 'plenum.yaml'), 'version: 1\nhub: demo\n')
@@ -177,7 +180,7 @@ describe('plenum server generate-root', () => {
     expect(other.stderr).toContain('contains the key of a different store')
   })
 
-  it('refuses while a server has the store open', async () => {
+  it('fails while a server has the store open', async () => {
     const server = await open()
     try {
       const { status, stdout, stderr } = await run(onStore('--shares', file('all.txt', shares)))
@@ -199,7 +202,7 @@ describe('plenum server generate-root', () => {
     ['of another store, at a position that is taken', () => [shares[0] ?? '', foreignShareAt(0)], /do not belong/],
     ['of other lengths', () => [shares[0] ?? '', Buffer.alloc(20, 7).toString('hex')], /do not belong to the same key/],
     ['none at all', () => ['hvs.thisIsNoShareAtAll'], /bad\.txt, line 1: not a valid unseal share/],
-  ])('refuses shares that are %s, and repeats none', async (_, given, message) => {
+  ])('rejects shares that are %s, without printing them', async (_, given, message) => {
     const lines = given()
     const { status, stdout, stderr } = await run(onStore('--shares', file('bad.txt', lines)))
     expect([status, stdout]).toEqual([1, ''])
@@ -207,7 +210,7 @@ describe('plenum server generate-root', () => {
     for (const line of lines) expect(stderr).not.toContain(line)
   })
 
-  it('refuses a wrong call, and makes no store where there is none', async () => {
+  it('rejects invalid usage and does not create a missing store', async () => {
     const nobody = await run(onStore())
     expect([nobody.status, nobody.stdout]).toEqual([2, ''])
     expect(nobody.stderr).toContain('cannot prompt for unseal shares when not running in a terminal')

@@ -1,6 +1,6 @@
 /**
- * `plenum server` can take the place of `vault server`: it accepts the same flags and configuration files, prints the
- * same lines, and starts a working server. hvac's own test suite starts its servers in this way.
+ * Tests that `plenum server` is a drop-in replacement for `vault server`: it accepts the same flags and configuration
+ * files, prints the same lines, and starts a working server. hvac's test suite starts its servers this way.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -32,7 +32,7 @@ async function withClient<T>(address: string, token: string, work: (client: Vaul
 }
 
 describe('-dev', () => {
-  it('accepts the flags of Vault, prints what Vault prints, and stores the token nowhere', async () => {
+  it("accepts Vault's flags, prints the same output, and does not store the token", async () => {
     const flags = ['-dev', '-dev-root-token-id=root', '-dev-listen-address=127.0.0.1:0', '-dev-no-store-token']
     const { out, address, child } = await launchServer(flags, { folder, until: /^Root Token: .*$/m })
     expect(out).toContain('==> Vault server started!')
@@ -51,7 +51,7 @@ describe('-dev', () => {
     expect(await stopServer(child)).toBe(0)
   })
 
-  it('accepts the variables of Vault too', async () => {
+  it("accepts Vault's environment variables", async () => {
     const env = { VAULT_DEV_ROOT_TOKEN_ID: 'mine', VAULT_DEV_LISTEN_ADDRESS: '127.0.0.1:0' }
     const { address } = await launchServer(['--dev'], { folder, until: /^Root Token: mine$/m, env })
     expect(
@@ -61,7 +61,7 @@ describe('-dev', () => {
     })
   })
 
-  it('has KV version 1 at secret/ where that is asked for', async () => {
+  it('mounts KV version 1 at secret/ with -dev-kv-v1', async () => {
     const flags = ['-dev', '-dev-kv-v1', '-dev-root-token-id=root', '-dev-listen-address=127.0.0.1:0']
     const { address } = await launchServer(flags, { folder })
     await withClient(address, 'root', async (client) => {
@@ -70,7 +70,7 @@ describe('-dev', () => {
     })
   })
 
-  it('over TLS: makes an authority and a certificate for this machine and other names, gone at the end', async () => {
+  it('with TLS, creates a CA and a certificate for local and extra names, and deletes them on exit', async () => {
     const flags = [
       '-dev-tls',
       '-dev-root-token-id=root',
@@ -102,13 +102,13 @@ describe('-dev', () => {
     })
     await expect(stranger.request('GET', 'sys/health')).rejects.toThrow(/certificate/)
     await stranger.close()
-    // The certificate has to be valid for hvac, curl and the clients in Go.
+    // The certificate must be valid for hvac, curl and Go clients.
     execFileSync('openssl', ['verify', '-x509_strict', '-CAfile', caFile, join(dirname(caFile), 'vault-cert.pem')])
     expect(await stopServer(child)).toBe(0)
     expect(existsSync(dirname(caFile))).toBe(false)
   })
 
-  it('keeps the TLS files in a folder that the user names, and does not remove that folder', async () => {
+  it('stores the TLS files in the specified folder, and does not remove that folder', async () => {
     const place = join(folder, 'tls')
     const flags = ['-dev', '-dev-tls', `-dev-tls-cert-dir=${place}`, '-dev-listen-address=127.0.0.1:0']
     const { child } = await launchServer(flags, { folder, until: /^Root Token: .*$/m })
@@ -117,7 +117,7 @@ describe('-dev', () => {
     expect(readdirSync(place)).toEqual([])
   })
 
-  it('takes listeners and lifetimes from a configuration', async () => {
+  it('reads listeners and TTLs from a configuration file', async () => {
     const config = file(
       'dev.hcl',
       'default_lease_ttl = "1h"\nmax_lease_ttl = "2h"\nlistener "unix" { address = "dev.sock" }\n',
@@ -138,7 +138,7 @@ describe('-dev', () => {
 })
 
 describe('-config', () => {
-  it('in HCL: a store that outlives the server', async () => {
+  it('accepts HCL, and the store persists after the server stops', async () => {
     const config = file(
       'server.hcl',
       `ui = true
@@ -173,7 +173,7 @@ describe('-config', () => {
     })
   })
 
-  it('in JSON with the older words for storage and TLS, as hvac starts a server', async () => {
+  it('accepts JSON with the legacy keys for storage and TLS, as hvac writes it', async () => {
     const { certificate } = certify(folder, 'server')
     const config = file(
       'vault-tls.json',
@@ -198,7 +198,7 @@ describe('-config', () => {
     expect(status).toBe(200)
   })
 
-  it('as a folder: reads all its files together', async () => {
+  it('accepts a folder and merges its configuration files', async () => {
     mkdirSync(join(folder, 'both'))
     file('both/a.hcl', 'storage "inmem" {}')
     file('both/b.json', '{"listener": {"tcp": {"address": "127.0.0.1:0", "tls_disable": 1}}}')

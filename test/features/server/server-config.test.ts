@@ -1,4 +1,4 @@
-/** What clients notice of settings in the configuration of `plenum server`: user lockout and the pid file. */
+/** Tests the effect of two `plenum server` configuration settings: user lockout and the PID file. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,7 +35,7 @@ describe('user_lockout', () => {
     }
     user_lockout "approle" { disable_lockout = true }`
 
-  /** A server with a user `bob` at each mount, whose password is `right`. */
+  /** Starts a server with the user `bob` (password `right`) at each of the auth mounts. */
   async function launch(args: readonly string[], mounts: readonly string[], env = {}): Promise<ServerProcess> {
     const server = await launchServer([...DEV, ...args], { folder, until: /^Root Token: .*$/m, env })
     for (const mount of mounts) {
@@ -51,7 +51,7 @@ describe('user_lockout', () => {
     return statuses
   }
 
-  it('applies where a mount has no setting of its own, field by field', async () => {
+  it('provides the default for each field that a mount does not set', async () => {
     const server = await launch([file('lockout.hcl', LOCKOUT)], ['as-said', 'tuned', 'off'])
     const tune = (mount: string, config: object) =>
       ask(server, `sys/auth/${mount}/tune`, { user_lockout_config: config })
@@ -64,7 +64,7 @@ describe('user_lockout', () => {
     expect(locked).toMatchObject({ total: 2 })
   })
 
-  it('is shown by the server, with defaults for what the file leaves out', async () => {
+  it('is reported by the server, with defaults for omitted fields', async () => {
     const server = await launch([file('told.hcl', LOCKOUT)], [])
     const [, state] = await ask(server, 'sys/config/state/sanitized')
     const common = { lockout_threshold: 2, lockout_duration: 3_600_000_000_000, lockout_counter_reset: 900_000_000_000 }
@@ -76,7 +76,7 @@ describe('user_lockout', () => {
     })
   })
 
-  it('is off with VAULT_DISABLE_USER_LOCKOUT, whatever the file says', async () => {
+  it('is disabled by VAULT_DISABLE_USER_LOCKOUT, regardless of the file', async () => {
     const server = await launch([file('env.hcl', LOCKOUT)], ['people'], { VAULT_DISABLE_USER_LOCKOUT: 'true' })
     expect(await logins(server, 'people', ['no', 'no', 'no', 'right'])).toEqual([400, 400, 400, 200])
   })
@@ -92,7 +92,7 @@ describe('user_lockout', () => {
     expect(await logins(server, 'people', ['right'])).toEqual([403])
   })
 
-  it('keeps the server from starting when it is invalid, and the error says where', async () => {
+  it('prevents startup when invalid, and the error shows the location', async () => {
     const wrong = launchServer([...DEV, file('wrong.hcl', 'user_lockout "all" {\n  lockout_threshold = 0\n}')], {
       folder,
     })
@@ -103,7 +103,7 @@ describe('user_lockout', () => {
 describe('pid_file', () => {
   const LISTENER = 'listener "tcp" {\n  address = "127.0.0.1:0"\n  tls_disable = true\n}'
 
-  it('has the process id before the server says that it has started, and is removed when it ends', async () => {
+  it('contains the PID before the server reports that it has started, and is removed on exit', async () => {
     const path = join(folder, 'dev.pid')
     writeFileSync(path, 'of a server that was killed')
     const server = await launchServer([...DEV, file('pid.hcl', 'pid_file = "dev.pid"')], { folder })
@@ -125,7 +125,7 @@ describe('pid_file', () => {
     expect(existsSync(join(folder, 'twice.pid'))).toBe(false)
   })
 
-  it('needs a folder: the server ends, and says what to do', async () => {
+  it('makes the server exit with a hint if its folder does not exist', async () => {
     const config = file('lost.hcl', `pid_file = "no/lost.pid"\nstorage "file" { path = "lost" }\n${LISTENER}`)
     const lost = launchServer([config], { folder })
     await expect(lost).rejects.toThrow(/ended with 1: [^]*folder \S+ does not exist[^]*create the folder/)

@@ -1,6 +1,6 @@
 /**
- * The log of `plenum server`, what it reloads at SIGHUP, and the disk space that it reserves for audit logs. Tested
- * with a process, and with real files, signals and disks.
+ * Tests the log of `plenum server`, what it reloads on SIGHUP, and the disk space that it reserves for audit logs. Uses
+ * real processes, files, signals and disks.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,7 +19,10 @@ interface Started extends ServerProcess {
   call(method: string, path: string, body?: object): Promise<{ readonly status: number; readonly text: string }>
 }
 
-/** Starts a server. A dev server has the root token `root`; stderr goes to a pipe that is read, or to `err`. */
+/**
+ * Starts a server. A dev server's root token is `root`. stderr is captured through a pipe unless `err` is a file
+ * descriptor.
+ */
 async function start(args: readonly string[], err: 'pipe' | number = 'pipe'): Promise<Started> {
   const server = await launchServer(args, { folder, err })
   let token = 'root'
@@ -53,7 +56,7 @@ const linesOf = (text: string): Line[] =>
     .map((line) => JSON.parse(line) as Line)
 
 describe('the log', () => {
-  it('S10: in a pipe is JSON, line by line, and holds no value, path of a secret or token', async () => {
+  it('S10: is JSON lines when piped, and contains no value, secret path or token', async () => {
     const { child, call, log } = await start([...DEV, '-log-level=trace', '--audit-folder', 'audit'])
     await call('PUT', 'sys/audit/file', { type: 'file', options: { file_path: 'a.log' } })
     await call('PUT', 'sys/mounts/planned', { type: 'kv' })
@@ -86,7 +89,7 @@ describe('the log', () => {
     })
   })
 
-  it('is text where the configuration or a flag asks for it', async () => {
+  it('is plain text if the configuration or a flag selects that format', async () => {
     writeFileSync(join(folder, 'text.hcl'), 'log_format = "standard"\nlog_level = "warn"\n')
     const quiet = await start([...DEV, '-config=text.hcl'])
     expect(await stopServer(quiet.child)).toBe(0)
@@ -96,10 +99,10 @@ describe('the log', () => {
     expect(told.log()).toMatch(/^\S+Z \[INFO\]  core: initialized: shares=1 threshold=1$/m)
   })
 
-  it('holds up neither requests nor the end of the server when nobody reads it', async () => {
+  it('blocks neither requests nor shutdown when nothing reads it', async () => {
     const pipe = join(folder, 'unread')
     execFileSync('mkfifo', [pipe])
-    // This process holds both ends of the pipe and reads from neither: after 64 KiB it is full.
+    // This process opens both ends of the pipe and never reads, so the pipe is full after 64 KiB.
     const { child, call } = await start(DEV, openSync(pipe, 'r+'))
     for (let round = 0; round < 300; round += 1) {
       const path = `sys/mounts/${'m'.repeat(60)}${round}`
@@ -137,7 +140,7 @@ describe('SIGHUP', () => {
        ${more}`,
     )
 
-  it('reloads certificate, key and log level; reports unusable new ones, and keeps the old ones', async () => {
+  it('reloads the certificate, key and log level; reports invalid ones and keeps the old ones', async () => {
     certify(folder, 'first', { commonName: 'first' })
     certify(folder, 'second', { commonName: 'second' })
     use('first', 'first')
@@ -171,11 +174,11 @@ describe('SIGHUP', () => {
   })
 })
 
-describe('the reserve for audit logs', () => {
+describe('the reserved disk space for audit logs', () => {
   const disk = join(folder, 'disk')
   const MIB = 1024 ** 2
 
-  /** Why there is no small disk to fill; undefined when there is one. */
+  /** Mounts a small disk for the test to fill. Returns the reason if that is not possible, and undefined on success. */
   function mountDisk(): string | undefined {
     mkdirSync(disk)
     if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root on Linux, to mount a small disk'
@@ -190,7 +193,9 @@ describe('the reserve for audit logs', () => {
     }
   }
 
-  it('S44: carries the log of a full disk on, tells it loudly, and is taken again', async ({ skip }) => {
+  it('S44: keeps the audit log working on a full disk, logs an error, and is reserved again later', async ({
+    skip,
+  }) => {
     const why = mountDisk()
     if (why !== undefined) skip(why)
     try {
@@ -222,7 +227,7 @@ describe('the reserve for audit logs', () => {
       ])
 
       fill()
-      // Far more than fits into the rest of the log's last page.
+      // These requests log far more than fits in the rest of the log file's last page.
       for (let round = 0; round < 30; round += 1) expect((await call('GET', 'sys/mounts')).status).toBe(200)
       expect(await held()).toBe((3 / 4) * MIB)
       expect(log()).toMatch(
@@ -230,7 +235,7 @@ describe('the reserve for audit logs', () => {
       )
       expect(readFileSync(join(disk, 'a.log'), 'utf8').match(/"path":"sys\/mounts"/g)).toHaveLength(60)
 
-      // Until the reserve is used up.
+      // Send requests until the reserved space is used up.
       const many = { input: 'x', path: 'y'.repeat(2000) }
       const longPath = `secret/${'z'.repeat(2000)}`
       let last = 200

@@ -90,7 +90,7 @@ it("runs the example's service, with no value in any output, argument or file", 
   ).not.toContain(CANARY)
 })
 
-it('writes no file and prints no value in a dry run of env', async () => {
+it('writes no file and prints no value with `env --dry-run`', async () => {
   const args = ['env', '--project', 'trading', '--format', 'shell', '--dry-run']
   // An edit makes service.json outdated, so a real run would rewrite it.
   appendFileSync(hubFile, '\n')
@@ -116,7 +116,8 @@ it("neither uses nor passes on an operator's login", async () => {
   const other = join(work, 'other')
   cpSync(join(place.run, 'credentials/dev/project-analytics'), other, { recursive: true })
   cpSync(join(root, 'test/older-hubs/service-folder'), other, { recursive: true })
-  // Plenum asks the folder's own address for its cluster ID, so that has to be a server of this test.
+  // Plenum requests the cluster ID from the address in the credential folder, so that address must point to this test's
+  // server.
   const written = readFileSync(join(other, 'service.json'), 'utf8')
   writeFileSync(join(other, 'service.json'), written.replace('http://127.0.0.1:8200', target.address))
   await expect(
@@ -126,7 +127,7 @@ it("neither uses nor passes on an operator's login", async () => {
   expect(() => readServiceFile(other)).toThrow('does not support')
 })
 
-it('runs the commands and the JavaScript of the page', async () => {
+it('runs the shell and JavaScript examples in the guide', async () => {
   const { stdout, stderr } = await run('sh', ['-ec', `${blocks('sh')}node services/sign-order.mjs`], {
     cwd: place.hub,
     env,
@@ -141,7 +142,7 @@ it('runs the commands and the JavaScript of the page', async () => {
   expect(ran).toEqual({ stdout: `${CANARY}\n`, stderr: '' })
 })
 
-it('runs the Python of the page', async (context) => {
+it('runs the Python example in the guide', async (context) => {
   const python = join(root, '.cache/airflow-3.3/bin/python')
   context.skip(!existsSync(python), 'needs hvac in .cache/airflow-3.3')
   const ran = await run(python, ['-c', `${blocks('python')}print(exchange["key"])`], {
@@ -157,13 +158,13 @@ it.each([
   [[...EXEC, '--secret', 'exchange', '--secret', 'none', '--', 'env'], /none is absent/, 1],
   [['exec', '--', 'env'], /--project with one of: trading, analytics/, 2],
   [['env', '--project', 'trading', '--format', 'compose', '--out', '.env'], /was not written by plenum env/, 1],
-])('refuses %j', async (args, message, status) => {
+])('rejects %j', async (args, message, status) => {
   expect.hasAssertions()
   expectRefusal(await plenum(place, args), { message, status })
 })
 
 embeddedOnly(() => {
-  it('starts nothing when Vault is gone', async () => {
+  it('does not start the program when Vault is unavailable', async () => {
     expect.hasAssertions()
     const gone = await startTestServer()
     await gone.close()
@@ -176,7 +177,7 @@ embeddedOnly(() => {
   })
 })
 
-it('follows plenum.yaml, and gives bytes back as bytes', async () => {
+it('picks up changes to plenum.yaml and preserves binary values', async () => {
   appendFileSync(hubFile, '      krb: { keytab: { file: ./keytab, encoding: base64 } }\n')
   await store('market-analysis/krb', { keytab: '/wAB' })
   const { stdout } = await plenum(place, [
@@ -192,7 +193,7 @@ it('follows plenum.yaml, and gives bytes back as bytes', async () => {
 })
 
 embeddedOnly(() => {
-  it('passes signals on, ends by the same one, and removes the files', async () => {
+  it('forwards signals, exits with the same signal, and removes the files', async () => {
     const { child, stdout, stderr, end } = start(
       ['--file', 'EXCHANGE_KEY'],
       'trap "echo reload" USR1; echo $EXCHANGE_KEY_FILE',
@@ -207,7 +208,7 @@ embeddedOnly(() => {
   })
 })
 
-it('restarts even a program that ignores TERM, but not for values that it cannot get', async () => {
+it('restarts even a program that ignores TERM, but not while the values are unavailable', async () => {
   await store('trading/node', { id: 'one' })
   const { child, stdout, stderr, end } = start(
     ['--secret', 'node', '--interval', '100ms', '--kill-after', '100ms'],
@@ -216,7 +217,7 @@ it('restarts even a program that ignores TERM, but not for values that it cannot
   await until(() => expect(stdout()).toBe('one\n'))
   await store('trading/node', { id: 'two', options: CANARY })
   await until(() => expect(stderr()).toContain('NODE_OPTIONS'))
-  // Lets several more readings fail in the same way.
+  // Wait for several more polls to fail with the same error.
   await new Promise((resolve) => setTimeout(resolve, 400))
   await store('trading/node', { id: 3 })
   await until(() => expect(stdout()).toBe('one\n3\n'))
@@ -231,12 +232,13 @@ it('restarts even a program that ignores TERM, but not for values that it cannot
   expect(stderr()).not.toContain(CANARY)
 })
 
-it('stops every process of the program before a restart, and at the end', async () => {
+it('stops every process of the program before a restart and on exit', async () => {
   await store('trading/tree', { id: 'one' })
   const pids = join(work, 'pids')
   const script = [
     `for pid in $(cat ${pids} 2>/dev/null); do grep -qs '^State:.[^Z]' /proc/$pid/status && echo "$pid is left"; done`,
-    // One ignores TERM, one has lost its parent, one has neither the session nor the environment.
+    // Three child processes: the first ignores TERM, the second is orphaned, and the third has a new session and an
+    // empty environment.
     `(trap "" TERM; exec sleep 300) & echo $! >${pids}`,
     `(sleep 300 & echo $! >>${pids})`,
     `env -i setsid sleep 300 & echo $! >>${pids}`,
@@ -267,7 +269,7 @@ it.each(['', '--restart'])('passes on the inherited file descriptors and none of
   expect(await through(`plenum exec --credentials ${credentials} --secret exchange ${flag} --`)).toBe(direct)
 })
 
-it('tells of a change again until the service has taken it', async () => {
+it('calls onChange again until the service has handled the change', async () => {
   await store('trading/pool', { id: 'one' })
   const onChange = vi.fn().mockRejectedValueOnce(new Error('the disk is full'))
   const secrets = await openSecrets({
@@ -284,7 +286,7 @@ it('tells of a change again until the service has taken it', async () => {
 })
 
 embeddedOnly(() => {
-  it('parses plenum.yaml only after an edit, also after one that was made while `up` ran', async () => {
+  it('parses plenum.yaml only after an edit, including an edit made while `up` was running', async () => {
     const choice = { hub: newPlace().hub, environment: 'dev' }
     const file = join(choice.hub, 'plenum.yaml')
     const write = (text: string, time: number) => {
@@ -307,7 +309,7 @@ embeddedOnly(() => {
   })
 })
 
-it('keeps the values while it is locked out, and goes on with a new secret-id', async () => {
+it('keeps the values while it cannot log in, and recovers with a new secret ID', async () => {
   const [onChange, onError] = [vi.fn(), vi.fn()]
   const role = 'auth/approle/role/plenum-example-hub-project-trading'
   await target.request('POST', role, { body: { token_ttl: 2 } })

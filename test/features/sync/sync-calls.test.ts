@@ -1,4 +1,7 @@
-/** Calls that `plenum sync` refuses before it begins: with one message, what to do below it, and nothing written. */
+/**
+ * Tests the command lines that `plenum sync` rejects before it starts. Each must produce one error with a hint, and
+ * write nothing.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -36,7 +39,7 @@ async function appliedHub(): Promise<SyncHub> {
   return hub
 }
 
-describe('a call that is wrong', () => {
+describe('invalid usage or setup', () => {
   let hub: SyncHub
   let airflow: AirflowTables
   beforeAll(async () => {
@@ -89,7 +92,7 @@ describe('a call that is wrong', () => {
     })
   })
 
-  it('a token that Vault does not know, also without --once', async () => {
+  it('fails on a token that Vault does not recognize, with or without --once', async () => {
     for (const args of [['--once'], ['--listen', 'none']]) {
       const ran = await hub.plenum(['sync', ...airflow.options, ...args], { VAULT_TOKEN: 'hvs.unknown' })
       expect([ran.status, ran.out]).toEqual([1, ''])
@@ -97,27 +100,27 @@ describe('a call that is wrong', () => {
     }
   })
 
-  it('a hub that was never applied', async () => {
+  it('fails if the hub was never applied', async () => {
     const fresh = makeHub()
     const ran = await fresh.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
     expect(ran.status).toBe(1)
     expect(ran.errors).toMatch(/run `plenum apply` to create the KV version 2 mount that is declared in plenum\.yaml/)
   })
 
-  it('a key of sync that is none', async () => {
+  it('fails on an invalid sync key', async () => {
     const fresh = await appliedHub()
     const path = `plenum/${fresh.name}/sync`
     await writeSecret(target.client, fresh.mount, path, sensitive({ key: 'planted' }), 0)
     const ran = await fresh.once(airflow)
     expect(ran.status).toBe(1)
-    // One line, like all other output of --json.
+    // The error is a single JSON line, like all other --json output.
     expect(ran.lines).toMatchObject([{ event: 'failed', errors: [{ code: 'sync-key' }] }])
     expect(`${ran.out}${ran.errors}`).toMatch(/the sync key at \S+\/sync is invalid or was deleted/)
     expect(`${ran.out}${ran.errors}`).not.toContain('planted')
   })
 
   embeddedOnly(() => {
-    it('no plenum.yaml', async () => {
+    it('fails without plenum.yaml', async () => {
       rmSync(join(hub.folder, 'plenum.yaml'))
       const ran = await hub.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
       expect([ran.status, ran.out]).toEqual([1, ''])

@@ -1,7 +1,7 @@
 /**
- * Invariant 1 of ARCHITECTURE.md for `plenum sync`: no secret value may leak. Values are planted in Airflow and in
- * Vault, and sync goes through edits, conflicts, refusals, a kill and a reset. Then all that it printed and served, and
- * all that others see of its process, is searched.
+ * Tests invariant 1 of ARCHITECTURE.md for `plenum sync`: no secret value may leak. Canary values are planted in
+ * Airflow and in Vault, and sync is run through edits, conflicts, refusals, a kill and a reset. The test then searches
+ * everything that sync printed or served, and everything that other users can see of its process.
  */
 import { type ChildProcess } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
@@ -34,7 +34,7 @@ import {
 
 usePlantedPlace()
 
-/** Waits for texts in the output of a command. */
+/** Creates a listener that waits for patterns in a command's output. */
 function listener(): {
   readonly watch: (child: ChildProcess, all: string) => void
   says(what: RegExp): Promise<void>
@@ -68,7 +68,7 @@ projects: { trading: { variables: { note: about } } }
 `
 
 describe('sync', () => {
-  it('once, for long, in conflict, without a Vault, and killed', async () => {
+  it('runs once, continuously, with conflicts, without Vault, and until killed', async () => {
     const hub = place('synced')
     writeFileSync(join(hub, 'plenum.yaml'), EMPTY_HUB)
     place('synced/airflow')
@@ -141,14 +141,14 @@ describe('sync', () => {
     expect(killed.signal).toBe('SIGKILL')
     state.meddle = () => false
     expectDone(await sync({}, ...words, '--on-conflict', 'airflow-wins'), [1])
-    // The value looks like a key: without a Fernet key it is not written back into Airflow's database.
+    // The value looks like a secret key, so without a Fernet key sync does not write it back to Airflow's database.
     await writeThere('db_var_clear', plain('SyncBack9x4Kq2Vt7'))
     expectDone(await sync({}, ...words, '--both-ways', '--on-conflict', 'vault-wins'), [1])
     change(database, 'DELETE FROM connection; DELETE FROM variable')
     const stopped = await sync({}, '--once', '--debug')
     expectDone(stopped, [1])
     const [, set = ''] = /--delete-gone ([\da-f]{8})/.exec(stopped.errors) ?? []
-    // What was changed in Vault in the meantime is in conflict.
+    // Entries that were changed in Vault in the meantime are reported as conflicts.
     const confirmed = await sync({}, '--once', '--delete-gone', set)
     expectDone(confirmed, [1])
     expect(confirmed.out).toMatch(/ deleted \(version \d+ can be undeleted\)/)
@@ -156,6 +156,6 @@ describe('sync', () => {
   })
 })
 
-it('S35: holds no planted value: what was said, written, removed and handed on', () => {
+it('S35: leaks no planted value in anything that was printed, written, removed or passed on', () => {
   expect(leaks()).toEqual([])
 })

@@ -1,7 +1,7 @@
 /**
- * `plenum sync` on a database that is reset, restored, under migration, or replaced by another one. Sync must delete
- * nothing that it made before somebody confirms it, and one command must bring back what was deleted. What people
- * delete by hand is deleted without a question.
+ * Tests `plenum sync` on a database that is reset, restored, being migrated or replaced. In these cases sync must not
+ * delete its entries until a user confirms, and a single command must restore them. Rows that users delete by hand are
+ * deleted from Vault without confirmation.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -56,7 +56,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
   const dropTables = (): Promise<unknown> =>
     airflow.run('DROP TABLE connection; DROP TABLE variable; DROP TABLE alembic_version')
 
-  /** Leaves the database as `airflow db reset` does. */
+  /** Resets the database like `airflow db reset`. */
   async function reset(): Promise<void> {
     await dropTables()
     await airflow.run(createTables(engine, '3.3'))
@@ -67,7 +67,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
   const operator = (...args: readonly string[]): Promise<Ran> =>
     hub.plenum(['sync', ...args], { VAULT_TOKEN: target.token })
 
-  it('a reset while sync follows deletes and writes nothing; when the rows are back it goes on by itself', async () => {
+  it('changes nothing after a reset while watching, and resumes when the rows are restored', async () => {
     const both = [hub.start(airflow), hub.start(airflow, '--listen', '127.0.0.1:0')] as const
     const [, url = ''] = await both[1].untilSaid(/http:\/\/(\S+)\/healthz/)
     await Promise.all(both.map((sync) => sync.untilSaid(/; watching for changes, /)))
@@ -82,7 +82,8 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(told.out).toMatch(
       /^failing: .*\n.*the rows of 7 of 7 synced entries are missing; nothing was written to Vault\n/,
     )
-    // The rows come back one by one, as people restore them. The few that are still missing must not be deleted.
+    // Restore the rows one by one, as a user would. Sync must not delete the entries of the few rows that are still
+    // missing.
     for (const key of KEYS) {
       await fill([key])
       expect(await values()).toEqual(asBefore())
@@ -96,7 +97,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(both.map((sync) => sync.errors()).join('')).not.toContain('planted')
   })
 
-  it('one pass ends with 1 and says how to answer; with --keep-gone all stays and the rest is followed', async () => {
+  it('a single pass exits with status 1 and a hint; --keep-gone keeps the entries and syncs the rest', async () => {
     await reset()
     const stopped = await hub.once(airflow)
     expect(stopped.status).toBe(1)
@@ -111,7 +112,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(await values()).toEqual(asBefore())
   })
 
-  it('after --delete-gone one command brings all back, and it stays without its rows', async () => {
+  it('one command restores all entries after --delete-gone, and they remain without their rows', async () => {
     const metadata = await hub.metadata('variable:a')
     await reset()
     const answer = ['--delete-gone', setIn((await hub.once(airflow)).errors)]
@@ -133,7 +134,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     const later = await hub.once(airflow)
     expect([later.status, outcomesIn(later.lines)['variable:a']]).toEqual([0, 'left'])
     expect(await values()).toEqual(asBefore())
-    // The rows are back: both sides are equal, and no new version was made.
+    // With the rows restored, Airflow and Vault match, so no new version is written.
     await fill()
     expect((await hub.once(airflow)).status).toBe(0)
     expect(await hub.versions('variable:a')).toHaveLength(1)
@@ -151,7 +152,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(await values()).toEqual(asBefore())
   })
 
-  it('what people delete by hand is deleted without a question, also five in a row', async () => {
+  it('syncs manual deletions without confirmation, even five in a row', async () => {
     const sync = hub.start(airflow)
     await sync.untilSaid(/; watching for changes, /)
     for (const key of KEYS.slice(0, 5)) await airflow.deleteVariable(key)
@@ -161,7 +162,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(await sync.end()).toBe(0)
   })
 
-  it('the trigger reports a mass deletion at once, and nothing is deleted', async ({ skip }) => {
+  it('the trigger reports a bulk deletion immediately, and nothing is deleted', async ({ skip }) => {
     skip(engine !== 'postgres', 'only PostgreSQL has the trigger')
     await airflow.run((await hub.plenum(['sync', 'trigger'])).out)
     const sync = hub.start(airflow, '--interval', '1h')

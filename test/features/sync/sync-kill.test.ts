@@ -1,7 +1,7 @@
 /**
- * Kills `plenum sync` with SIGKILL at random moments, while people edit Airflow's database without a pause. Afterwards
- * every row must be in Vault, what left Airflow must have left Vault, and each version must be a value that the row
- * had, each once, in their order. PLENUM_KILLS sets the number of kills (default 6; 200 before a release).
+ * Kills `plenum sync` with SIGKILL at random moments while Airflow's database is edited continuously. Afterwards every
+ * row must be in Vault, and every deleted row must be deleted from Vault. An entry's versions must be values that its
+ * row had, in order and without duplicates. PLENUM_KILLS sets the number of kills (default 6; 200 before a release).
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -24,7 +24,7 @@ beforeAll(async () => {
   target = await openTarget()
   hub = new SyncHub({ target })
   await hub.apply()
-  // Each version is looked at in the end.
+  // Keep all versions, because the test checks every one at the end.
   await target.request('POST', `${hub.mount}/config`, { body: { max_versions: 10_000 } })
   airflow = await sqliteTables(folder)
 })
@@ -36,7 +36,7 @@ afterAll(async () => {
   await target.close()
 })
 
-/** Edits rows without a pause. Values only grow, so that each shows which edit it was. */
+/** Simulates users who edit rows continuously. Values always increase, so a value identifies its edit. */
 class People {
   readonly rows = new Map<string, number>()
   /** All values that each row ever had. */
@@ -48,7 +48,7 @@ class People {
     while (!this.stop.signal.aborted) {
       const id = IDS[Math.floor(Math.random() * IDS.length)] ?? ''
       this.edits += 1
-      // Deletions are rare, so that few rows are missing at a time: with more, sync would ask first
+      // Deletions are rare so that only a few rows are missing at a time. With more, sync would require confirmation
       // (`src/features/sync/model/bulk-deletion.ts`).
       if (Math.random() < 0.03) {
         await airflow.deleteVariable(id)
@@ -63,7 +63,7 @@ class People {
   }
 }
 
-/** How many objects a kill left unfinished: they have a version that is claimed and not settled. */
+/** Counts the entries that a kill left unfinished, meaning that they have a version that is claimed but not settled. */
 async function unfinished(): Promise<number> {
   const all = await Promise.all(IDS.map((id) => hub.metadata(`variable:${id}`)))
   return all.filter((custom) => {
@@ -87,7 +87,7 @@ async function everyValue(id: string): Promise<number[]> {
 
 describe(`kill -9 of plenum sync, ${KILLS} times`, () => {
   it(
-    'loses no edit, and writes none twice or late',
+    'loses no edit, and writes none twice or out of order',
     async () => {
       const people = new People()
       const editing = people.edit()

@@ -1,6 +1,6 @@
 /**
- * `plenum sync` when something it needs goes and comes back: its Vault is stopped or sealed, its database is not there,
- * another instance works beside it. It waits, says so, and catches up; nothing is lost or written twice.
+ * Tests `plenum sync` when Vault is stopped or sealed, when the database is unavailable, and when a second instance is
+ * running. During an outage sync must report the problem, wait and then catch up. Nothing may be lost or written twice.
  */
 import { mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
@@ -53,7 +53,7 @@ async function appliedHub(options: Partial<HubOptions> = {}): Promise<SyncHub> {
   return hub
 }
 
-/** A server that belongs to one test, which may seal and stop it. */
+/** Returns a target for a server that belongs to a single test, so the test may seal and stop it. */
 function targetOn({ address, rootToken, client }: TestServer): HubOptions['target'] {
   return { address, token: rootToken.reveal(), client, unique: target.unique }
 }
@@ -64,7 +64,7 @@ const isTrouble =
   ({ event, trouble }: SyncLine): boolean =>
     event === 'trouble' && trouble?.side === side && code.test(trouble.code)
 
-/** Expects that sync reports its recovery, and then brings what happened in the meantime. */
+/** Expects sync to report its recovery and then copy the changes that were made during the outage. */
 async function expectCaughtUp(
   sync: RunningSync,
   isBrought: (event: SyncLine) => boolean,
@@ -75,8 +75,8 @@ async function expectCaughtUp(
   expect(await sync.end()).toBe(0)
 }
 
-describe('Vault', () => {
-  it('stopped with `plenum down` and started with `plenum up`: sync catches up, with the credentials that up made', async () => {
+describe('a Vault outage', () => {
+  it('sync catches up after `plenum down` and `plenum up`, using the credentials that up created', async () => {
     const port = await freePort()
     const hub = makeHub({ vault: 'embedded' })
     const up = ['up', '--detach', '--port', String(port), '-q']
@@ -106,7 +106,7 @@ describe('Vault', () => {
     }
   })
 
-  it('sealed and unsealed: sync catches up', async () => {
+  it('sync catches up after Vault is sealed and unsealed', async () => {
     await using server: TestServer = await startTestServer({ mount: null })
     const hub = await appliedHub({ target: targetOn(server) })
     const airflow = await sqliteTables(folder)
@@ -123,7 +123,7 @@ describe('Vault', () => {
     expect(await hub.values(X)).toEqual(['one', 'two'])
   })
 
-  it('not there when sync starts: sync waits for it, and can be stopped meanwhile', async () => {
+  it('sync waits for a Vault that is unavailable at startup, and can be stopped while waiting', async () => {
     const port = await freePort()
     const hub = makeHub({ vault: `{ address: "http://127.0.0.1:${port}" }` })
     const airflow = await sqliteTables(folder)
@@ -139,7 +139,7 @@ describe('Vault', () => {
   })
 })
 
-/** A proxy between sync and PostgreSQL. `cut` ends its connections, and new ones are refused until `open`. */
+/** A proxy between sync and PostgreSQL. `cut` closes its connections and refuses new ones until `open` is called. */
 class Cable {
   port = 0
   readonly #to: number
@@ -182,7 +182,7 @@ class Cable {
 }
 
 describe('the database', () => {
-  it('PostgreSQL cut off and back: sync catches up', async () => {
+  it('sync catches up after PostgreSQL is disconnected and reconnected', async () => {
     const hub = await appliedHub()
     const direct = await postgresTables(postgres, folder)
     const cable = new Cable(postgres.port)
@@ -205,7 +205,7 @@ describe('the database', () => {
     }
   })
 
-  it('SQLite moved away and back: sync catches up, and deletes nothing for it', async () => {
+  it('sync catches up and deletes nothing after the SQLite file is moved away and back', async () => {
     const hub = await appliedHub()
     const airflow = await sqliteTables(folder, 'DELETE')
     await airflow.setVariable('x', 'one')
@@ -222,7 +222,7 @@ describe('the database', () => {
     expect(await hub.values('variable:y')).toEqual(['one'])
   })
 
-  it('PostgreSQL reports changes itself, with the trigger that sync prints', async () => {
+  it('PostgreSQL notifies sync of changes through the trigger that sync prints', async () => {
     const hub = await appliedHub()
     const airflow = await postgresTables(postgres, folder)
     const trigger = await hub.plenum(['sync', '--print-trigger'])
@@ -240,8 +240,8 @@ describe('the database', () => {
   })
 })
 
-describe('two instances at once', () => {
-  it('write each edit once, between them', async () => {
+describe('two concurrent instances', () => {
+  it('write each edit only once in total', async () => {
     const hub = await appliedHub()
     const airflow = await postgresTables(postgres, folder)
     const ids = ['a', 'b', 'c', 'd', 'e']
@@ -251,7 +251,7 @@ describe('two instances at once', () => {
       await airflow.setVariable(ids[edit % ids.length] ?? '', String(edit))
       await sleep(20)
     }
-    // Each has seen the last edit: then nothing of it is under way.
+    // Wait until sync has seen a final edit, so that no earlier edit is still in progress.
     await airflow.setVariable('last', 'one')
     const seen = ({ address, outcome }: SyncLine): boolean => address === 'variable:last' && outcome !== undefined
     await Promise.race(both.map((sync) => sync.until(seen)))
@@ -268,8 +268,8 @@ describe('two instances at once', () => {
   })
 })
 
-describe('the state of sync', () => {
-  it('is shown at /healthz and /metrics, also while Vault is not there', async () => {
+describe('the sync status', () => {
+  it('is reported at /healthz and /metrics, even while Vault is unavailable', async () => {
     await using server: TestServer = await startTestServer({ mount: null })
     const hub = await appliedHub({ target: targetOn(server) })
     const airflow = await sqliteTables(folder)

@@ -1,4 +1,7 @@
-/** With teams apart, nothing that one team writes to its folder or file makes sync give it the row of another. */
+/**
+ * Tests that with `teams: apart`, a team cannot make sync give it another team's row by writing to its own folder or
+ * file.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -34,7 +37,7 @@ function yardDeclares(...ids: string[]): void {
   writeFileSync(join(hub.folder, 'yard.yaml'), `owner: yard\nvariables: { ${variables} }`)
 }
 
-/** An entry in the folder of yard that claims to be Plenum's. */
+/** Plants an entry with forged Plenum metadata in the folder of the project `yard`. */
 async function plant(id: string, marks: object = {}): Promise<void> {
   const path = `airflow/variables/yard/${id}`
   const custom_metadata = { 'managed-by': 'plenum', hub: hub.name, source: 'sync', 'plenum-version': '1', ...marks }
@@ -45,7 +48,7 @@ async function plant(id: string, marks: object = {}): Promise<void> {
 const values = (path: string) => hub.values(`variable:${path}`)
 const REFUSED = { outcome: { kind: 'failed', code: 'sync-other-team' } }
 
-it('keeps following the entry that it made, beside one of the same id in another folder', async () => {
+it('keeps syncing to the entry that it created when another folder has the same ID', async () => {
   await airflow.setVariable('wire', 'first')
   await hub.once(airflow, '--project', 'wire=cranes')
   await plant('wire', await hub.metadata('variable:cranes/wire'))
@@ -54,7 +57,7 @@ it('keeps following the entry that it made, beside one of the same id in another
   expect([await values('cranes/wire'), await values('yard/wire')]).toEqual([['first', 'second'], ['bait']])
 })
 
-it("adds what it writes and deletes to the project's change list", async () => {
+it("adds written and deleted entries to the project's change list", async () => {
   const changed = async () => {
     const list = await target.request('GET', `${hub.mount}/data/plenum/${hub.name}/catalog/cranes/changes`)
     return JSON.parse(String(field(list, 'data', 'data', 'json'))).changed
@@ -69,7 +72,7 @@ it("adds what it writes and deletes to the project's change list", async () => {
   ])
 })
 
-it('writes a new row into a waiting entry only if the rules give it to that team', async () => {
+it('writes a new row to an existing entry only if the rules assign the row to that team', async () => {
   for (const id of ['cranes_key', 'other', 'yard_key']) await Promise.all([plant(id), airflow.setVariable(id, 'row')])
   const { status, lines } = await hub.once(airflow, '--on-conflict', 'airflow-wins')
   expect(lines.find(({ address }) => address === 'variable:cranes_key')).toMatchObject(REFUSED)
@@ -77,7 +80,7 @@ it('writes a new row into a waiting entry only if the rules give it to that team
   expect(await values('yard/yard_key')).toEqual(['bait', 'row'])
 })
 
-it("follows a team's declaration, unless another team has the entry or a rule names another team", async () => {
+it("follows a team's declaration, unless another team has the entry or a rule assigns it elsewhere", async () => {
   await airflow.setVariable('wire', 'first')
   await hub.once(airflow, '--project', 'wire=cranes')
   yardDeclares('wire', 'ruled', 'free')
@@ -99,7 +102,7 @@ it("follows a team's declaration, unless another team has the entry or a rule na
   expect(imported.out + imported.errors).toContain('but is declared in the project file of yard')
 })
 
-it('is not stopped by a forged record of a mass deletion', async () => {
+it('is not stopped by a forged record of a bulk deletion', async () => {
   await plant('forged', { 'sync-digest': 'a'.repeat(64), 'sync-version': '1', 'sync-held': '1' })
   for (const id of ['cranes_key', 'cranes_gone']) await airflow.setVariable(id, 'row')
   expect((await hub.once(airflow)).status).toBe(0)

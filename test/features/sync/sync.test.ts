@@ -1,6 +1,6 @@
 /**
- * `plenum sync` between a real Vault (see target.helper.ts), and Airflow's tables in a real SQLite and a real PostgreSQL;
- * always as the hub's role for sync, with the policy that `plenum apply` gave it.
+ * Tests `plenum sync` between a real Vault (see target.helper.ts) and Airflow's tables in real SQLite and PostgreSQL
+ * databases. Sync always runs as the hub's sync role, with the policy that `plenum apply` created.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -52,7 +52,7 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
   })
   afterAll(() => postgres?.stop())
 
-  it('brings what is created, edited and deleted in Airflow, and nothing else', async () => {
+  it('syncs rows that are created, edited and deleted in Airflow, and nothing else', async () => {
     await airflow.setVariable('before', 'planted-before')
     const sync = hub.start(airflow)
     await sync.until(({ event }) => event === 'pass')
@@ -96,7 +96,7 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
     expect(`${sync.errors()}${JSON.stringify(sync.events)}`).not.toContain('planted')
   })
 
-  it('the next process brings what happened while none ran, and nothing else', async () => {
+  it('the next run syncs only the changes made while sync was stopped', async () => {
     const again = await hub.once(airflow)
     expect([again.status, outcomesIn(again.lines)]).toEqual([0, {}])
     await airflow.setVariable('x', 'planted-3')
@@ -105,7 +105,7 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
     expect([later.status, outcomesIn(later.lines)]).toEqual([0, { [X]: 'updated', 'variable:before': 'deleted' }])
   })
 
-  it('a rotated Fernet key makes no new version', async () => {
+  it('rotating the Fernet key creates no new version', async () => {
     const versions = (await hub.versions(X)).length
     const old = airflow.keys
     airflow.keys = makeKey()
@@ -124,7 +124,7 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
     expect(await hub.versions(X)).toHaveLength(versions)
   })
 
-  it('a row that is encrypted with a lost key is reported, and the others are brought', async () => {
+  it('reports a row that is encrypted with a lost key, and syncs the others', async () => {
     const key = airflow.keys
     airflow.keys = makeKey()
     await airflow.setVariable('lost', 'planted-lost')
@@ -153,7 +153,7 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
   })
 })
 
-/** Runs `work` with other Fernet keys, as while `airflow rotate-fernet-key` is under way. */
+/** Runs `work` with different Fernet keys, as during `airflow rotate-fernet-key`. */
 async function withKeys(
   airflow: AirflowTables,
   keys: string,
@@ -170,13 +170,13 @@ async function withKeys(
   }
 }
 
-/** Writes to Vault as a person does who does not know of sync. */
+/** Writes directly to Vault, like a user who is unaware of sync. */
 async function writeInVault(hub: SyncHub, address: string, value: string): Promise<void> {
   const newest = (await hub.versions(address)).at(-1)?.version ?? 0
   await writeSecret(target.client, hub.mount, hub.pathOf(address), sensitive({ value }), newest)
 }
 
-describe('what changed in Vault', () => {
+describe('an entry that changed in Vault', () => {
   let hub: SyncHub
   let airflow: AirflowTables
   beforeAll(async () => {
@@ -185,7 +185,7 @@ describe('what changed in Vault', () => {
     await hub.once(airflow)
   })
 
-  it('alone is left, reported once by a process, and no failure', async () => {
+  it('is left alone and reported once per process, without failing, if the row is unchanged', async () => {
     await writeInVault(hub, X, 'vault 2')
     const ran = await hub.once(airflow)
     expect(ran.lines.find(isAbout(X, 'left', { why: 'vault-ahead' }))).toBeDefined()
@@ -193,7 +193,7 @@ describe('what changed in Vault', () => {
     expect(await hub.value(X)).toEqual({ value: 'vault 2' })
   })
 
-  it('and in Airflow is a conflict: exit status 1, nothing is written', async () => {
+  it('is a conflict if the row changed too: exit status 1, and nothing is written', async () => {
     await airflow.setVariable('x', 'airflow 3')
     const ran = await hub.once(airflow)
     expect(ran.lines.find(isAbout(X, 'conflict', { what: 'both-changed' }))).toBeDefined()
@@ -206,7 +206,7 @@ describe('what changed in Vault', () => {
     expect(await hub.values(X)).toEqual(['airflow 1', 'vault 2'])
   })
 
-  it('and in Airflow stays when Vault wins, and is no conflict from then on', async () => {
+  it('keeps its value with vault-wins, which resolves the conflict', async () => {
     const ran = await hub.once(airflow, '--on-conflict', 'vault-wins')
     expect([ran.status, outcomesIn(ran.lines)]).toEqual([0, { [X]: 'recorded' }])
     const again = await hub.once(airflow)
@@ -216,7 +216,7 @@ describe('what changed in Vault', () => {
     expect(await hub.values(X)).toEqual(['airflow 1', 'vault 2', 'airflow 4'])
   })
 
-  it('and in Airflow goes below a new version when Airflow wins', async () => {
+  it("gets the row's value as a new version with airflow-wins", async () => {
     await writeInVault(hub, X, 'vault 5')
     await airflow.setVariable('x', 'airflow 6')
     const ran = await hub.once(airflow, '--on-conflict', 'airflow-wins')
@@ -225,7 +225,7 @@ describe('what changed in Vault', () => {
     expect(await hub.values(X)).toEqual(['airflow 1', 'vault 2', 'airflow 4', 'vault 5', 'airflow 6'])
   })
 
-  it('does not get a replaced secret back when its row is saved again, unless Airflow wins', async () => {
+  it('does not revert to a replaced secret when its row is saved again, unless Airflow wins', async () => {
     const [own, rows] = await Promise.all([appliedHub(), sqliteTables(folder)])
     const address = 'connection:broker'
     const save = async (password, port, ...flags) => {
@@ -247,7 +247,7 @@ describe('what changed in Vault', () => {
     expect(await save('planted-typo', 3)).toEqual(['conflict', 'planted-newer'])
   })
 
-  it('and went from Airflow is kept, until Airflow wins', async () => {
+  it('is kept when its row is deleted, unless Airflow wins', async () => {
     await writeInVault(hub, X, 'vault 7')
     await airflow.deleteVariable('x')
     const ran = await hub.once(airflow)
@@ -258,7 +258,7 @@ describe('what changed in Vault', () => {
     expect(await hub.value(X)).toBeUndefined()
   })
 
-  it('by being deleted is left alone while the row stays, and written again when it is saved', async () => {
+  it('stays deleted while its row is unchanged, and is rewritten after an edit if Airflow wins', async () => {
     await airflow.setVariable('gone', 'airflow 1')
     await hub.once(airflow)
     await deleteSecretVersion(target.client, hub.mount, hub.pathOf('variable:gone'), 1)
@@ -271,8 +271,8 @@ describe('what changed in Vault', () => {
   })
 })
 
-describe('what plenum.yaml says', () => {
-  it('about the source of a value goes before the row, which is left and reported', async () => {
+describe('plenum.yaml', () => {
+  it("takes precedence if it declares a value's source; the row is skipped and reported", async () => {
     const hub = await appliedHub('  trading:\n    variables:\n      declared: { env: DECLARED }\n')
     const airflow = await sqliteTables(folder)
     await airflow.setVariable('declared', 'planted-of-airflow')
@@ -287,7 +287,7 @@ describe('what plenum.yaml says', () => {
   })
 
   embeddedOnly(() => {
-    it('is read again while sync runs', async () => {
+    it('is reloaded while sync runs', async () => {
       const hub = await appliedHub()
       const airflow = await sqliteTables(folder)
       await airflow.setVariable('declared', 'one')
@@ -303,7 +303,7 @@ describe('what plenum.yaml says', () => {
     })
   })
 
-  it('and the rules of the call decide which project an object goes to', async () => {
+  it('and the command-line rules decide which project an entry is assigned to', async () => {
     const hub = await appliedHub('  trading: { owner: trading@example.com }\n')
     const airflow = await sqliteTables(folder)
     await airflow.setVariable('trading_key', 'one')
@@ -332,7 +332,7 @@ describe('what plenum.yaml says', () => {
 })
 
 describe('after an import', () => {
-  it('sync goes on where it ended; rows that --finish emptied are no edits', async () => {
+  it('sync continues from the import, and does not treat rows emptied by --finish as edits', async () => {
     const hub = await appliedHub()
     const airflow = await sqliteTables(folder)
     await airflow.setVariable('x', 'planted-1')
@@ -355,14 +355,14 @@ describe('after an import', () => {
     expect(await hub.values(X)).toEqual(['planted-1', 'planted-2'])
     expect(await hub.value('connection:db')).toMatchObject({ password: 'planted-1' })
 
-    // A row that is filled in again by hand is an edit. When it is deleted, Vault keeps the object, which it had before
-    // sync.
+    // Filling in an emptied row by hand counts as an edit. Deleting a row does not delete its entry, because the entry
+    // was in Vault before sync started.
     await airflow.setVariable('x', 'planted-3', { description: null })
     await airflow.deleteVariable('y')
     const later = await hub.once(airflow)
     expect([later.status, outcomesIn(later.lines)]).toEqual([0, { [X]: 'updated', 'variable:y': 'left' }])
     expect(await hub.values('variable:y')).toEqual(['planted-1'])
-    // `plenum plan` takes none of this for changes by somebody else.
+    // `plenum plan` does not report any of these changes as drift.
     const plan = await hub.plenum(['plan', '--exit-code'], operator)
     expect(plan.status, plan.out).toBe(0)
   })

@@ -1,4 +1,4 @@
-/** `plenum test` without Airflow, against real databases and local HTTP servers. */
+/** Tests `plenum test` without Airflow, against real databases and local HTTP servers. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
@@ -36,7 +36,7 @@ const api: RequestListener = ({ url = '', headers }, response) => {
   const redirects = { '/moved': '/private', '/away': `http://${host}:${servers.elsewhere.port}/`, '/loop': '/loop' }
   const location = url === '/form' && !isKnown ? '/public' : redirects[url]
   const status = { '/public': 200, '/broken': 503, '/': 404 }[url] ?? (isKnown ? 200 : 401)
-  // A server may repeat what it was sent.
+  // Echo the password, as a real server might.
   response.writeHead(location === undefined ? status : 302, PASSWORD, location && { location }).end(PASSWORD)
 }
 
@@ -70,7 +70,7 @@ const pg = (more: object = {}): object => ({
   ...more,
 })
 
-/** Declares each connection and expects its outcome. */
+/** Declares each connection, tests it, and checks that it has the expected outcome. */
 async function expectOutcomes(
   cases: Record<string, [string, object]>,
   args: string[] = [],
@@ -83,7 +83,7 @@ async function expectOutcomes(
 }
 
 describe('the built-in tests', () => {
-  it("log in to PostgreSQL as its hook does, and never with this machine's password", async () => {
+  it("log in to PostgreSQL like Airflow's hook, and never with this machine's password", async () => {
     const verified = (file: string) => ({ extra: { sslmode: 'verify-full', sslrootcert: file } })
     const hub = await expectOutcomes(
       {
@@ -185,7 +185,7 @@ describe('the built-in tests', () => {
     expect(await hub.outcomes(['root', '--http-path', 'private'])).toEqual({ root: 'ok builtin' })
   })
 
-  it('never say ok for another type', async () => {
+  it('never report ok for other connection types', async () => {
     const hub = await expectOutcomes({
       open: ['unverified reachability', { conn_type: 'redis', host, port: servers.silent.port }],
       closed: ['failed reachability tcp', { conn_type: 'ssh', host, port: await freePort() }],
@@ -197,7 +197,7 @@ describe('the built-in tests', () => {
     expect(await hub.run(['test', 'no_host', '--no-airflow'])).toMatchObject({ status: 1 })
   })
 
-  it('give up on a server that does not respond, and close the connection', async () => {
+  it('time out on a server that does not respond, and close the connection', async () => {
     const { port, sockets } = servers.silent
     await expectOutcomes(
       {
@@ -225,7 +225,7 @@ describe('plenum test', () => {
   })
   const test = (...args: string[]) => hub.run(['test', '--no-airflow', ...args])
 
-  it('says which kind of test each was', async () => {
+  it('reports which kind of test ran for each connection', async () => {
     const { status, stdout } = await test('warehouse', 'stale', 'cache')
     expect(stdout.replaceAll(/:\d+/g, ':PORT')).toMatchInlineSnapshot(`
       "ok          warehouse  logged in and ran SELECT 1
@@ -255,7 +255,7 @@ describe('plenum test', () => {
     expect(await test(...args.split(' ').filter(Boolean))).toMatchObject({ status })
   })
 
-  it('tests what Vault has, and says what plenum.yaml has instead', async () => {
+  it('tests the values in Vault, and reports how plenum.yaml differs', async () => {
     hub.declare({ ...connections(), warehouse: pg({ host: 'new.invalid', password: WRONG_ONE }), added: pg() })
     const { warehouse, added } = await hub.results(['warehouse', 'added', '--no-airflow'])
     expect(warehouse).toMatchObject({ status: 'ok', differs: ['host', 'password'] })
@@ -264,7 +264,7 @@ describe('plenum test', () => {
     hub.declare(connections())
   })
 
-  it('creates no store in a hub that was never up, and works right after add', async () => {
+  it('creates no store for a hub that was never started, and works right after add', async () => {
     const fresh = new TestedHub().declare({ declared: pg() })
     const refused = { status: 1, stderr: expect.stringContaining('[embedded-not-running]') }
     expect(await fresh.run(['test', '--all'])).toMatchObject(refused)
@@ -275,13 +275,13 @@ describe('plenum test', () => {
     expect(outcomes).toEqual({ added: 'ok builtin', declared: 'failed none lookup' })
   })
 
-  it('presents a client certificate of this machine only with consent', async () => {
+  it('presents a client certificate from this machine only with consent', async () => {
     const args = ['certified', '--no-airflow']
     expect(await hub.outcomes(args)).toEqual({ certified: 'unverified reachability' })
     expect(await hub.outcomes([...args, '--trust'])).toEqual({ certified: 'ok builtin' })
   })
 
-  it('runs no Python of the repository without consent, and uses the built-in tests if it has no provider', async () => {
+  it("runs the repository's Python only with consent, and uses built-in tests if it has no provider", async () => {
     const venv = join(hub.place.hub, '.venv')
     mkdirSync(join(venv, 'bin'), { recursive: true })
     const answer = '{"airflow": "3.3.2", "provider": null}'
@@ -294,7 +294,7 @@ describe('plenum test', () => {
     expect((await found('--airflow', join(venv, 'absent'))).stderr).toContain('[python-not-started]')
   })
 
-  it("sends nothing to a stranger's Vault from a script", async () => {
+  it('sends nothing to an untrusted Vault when run from a script', async () => {
     const environments = { dev: { vault: { address: `http://${host}:${servers.elsewhere.port}` } } }
     const strange = new TestedHub().declare(connections(), { environments })
     const { status, stderr } = await strange.run(['test', '--all', '--no-airflow'], { VAULT_TOKEN: PASSWORD })

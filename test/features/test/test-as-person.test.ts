@@ -1,4 +1,4 @@
-/** `plenum test` with a person's own login, on a hub whose teams are apart. */
+/** Tests `plenum test` with a user's own login, on a hub with `teams: apart`. */
 import { copyFileSync, mkdtempSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** A stranger's repository gets no credential, and runs no command, until the user has accepted it. */
+/** Tests that an untrusted repository receives no credential and runs no command until the user trusts it. */
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import {
@@ -25,7 +25,7 @@ import { previewIn } from '../../support/dry-run.helper.ts'
 
 usePlaces()
 
-/** The tokens and passwords that the stranger's servers have received. */
+/** The tokens and passwords that the untrusted mock servers have received. */
 let received: string[] = []
 
 const vault = createHttpServer((request, response) => {
@@ -35,7 +35,7 @@ const vault = createHttpServer((request, response) => {
   response.end(JSON.stringify(isStatus ? { cluster_id: '../../../../hub/key' } : { errors: ['permission denied'] }))
 })
 
-/** Declines TLS, and asks for the password in plaintext. */
+/** A mock PostgreSQL server that declines TLS and requests the password in plaintext. */
 const postgres = createServer((socket) => {
   socket.on('error', () => socket.destroy())
   socket.on('data', (data: Buffer) => {
@@ -100,7 +100,7 @@ const SHELL = { CLOUD_KEY: 'planted-cloud-key', PGPASSWORD: 'planted-pg-password
 const run = (place: Place, line: string, env: Record<string, string> = {}) =>
   plenum(place, line.split(' '), { env: { ...SHELL, ...env }, input: 'day' })
 
-/** What one command sends. */
+/** Runs one command and returns the credentials that it sent to the mock servers. */
 async function sentBy(...call: Parameters<typeof run>): Promise<string[]> {
   received = []
   await run(...call)
@@ -131,7 +131,7 @@ describe('a Vault in plenum.yaml', () => {
     'sync --undelete',
   ]
 
-  it('has every command with --dry-run in this test', () => {
+  it('is tested here with every command that has --dry-run', () => {
     const hasDryRun = ({ options = {}, commands = [] }: CommandSpec): boolean =>
       '--dry-run' in options || commands.some(hasDryRun)
     const names = Object.values(COMMANDS).flatMap((spec) => (hasDryRun(spec) ? spec.name : []))
@@ -139,7 +139,7 @@ describe('a Vault in plenum.yaml', () => {
   })
 
   it.each(['uses', 'uses --duplicates', 'adopt', ...DRY_RUNS.map((line) => `${line} --dry-run`)])(
-    'gets nothing from %s',
+    'receives nothing from %s',
     async (line) => {
       const { status, stderr } = await run(clone(), line)
       expect(stderr).toContain(`did not connect to Vault at ${address()}`)
@@ -147,11 +147,11 @@ describe('a Vault in plenum.yaml', () => {
     },
   )
 
-  it('gets nothing from doctor, even with --trust', async () => {
+  it('receives nothing from doctor, even with --trust', async () => {
     expect(await sentBy(clone({ 'airflow.cfg': cfgWith('airflow') }), 'doctor --no-tools --trust')).toEqual([])
   })
 
-  it('is reported as not checked by uses, which calls nothing ok', async () => {
+  it('is reported as not checked by `uses`, which marks no entry as ok', async () => {
     const { stdout, stderr } = await run(clone(), 'uses --json -q')
     expect(stderr).toContain('not checked: which entries have a value in Vault')
     const report = JSON.parse(stdout)
@@ -159,7 +159,7 @@ describe('a Vault in plenum.yaml', () => {
     expect(report.entries).toContainEqual(expect.objectContaining({ id: 'shift', state: 'unknown' }))
   })
 
-  it('is accepted for one folder, until that is withdrawn', async () => {
+  it('is trusted for one folder only, until the trust is removed', async () => {
     const place = clone()
     expect(await sentBy(place, 'uses --trust')).toEqual(['planted-token'])
     expect(await sentBy(place, 'adopt --dry-run')).toEqual(['planted-token'])
@@ -208,7 +208,7 @@ describe('a Vault in plenum.yaml', () => {
     ['address', () => hubWith(`{ address: "${address()}/other" }`)],
     ['further node', () => remote(`other_addresses: ["${brokenAddress()}"]`)],
     ['credential', () => remote('auth: { token: { env: CLOUD_KEY } }')],
-  ])('needs new consent for another %s', async (_, changed) => {
+  ])('needs new consent for a different %s', async (_, changed) => {
     const place = clone()
     await run(place, 'uses --trust')
     write(place.hub, { 'plenum.yaml': changed() })
@@ -217,14 +217,14 @@ describe('a Vault in plenum.yaml', () => {
     expect(received).toEqual([])
   })
 
-  it("needs new consent if the token's file becomes a link", async () => {
+  it('needs new consent if the token file becomes a symlink', async () => {
     const place = clone({ 'plenum.yaml': remote('auth: { token: { file: token } }') })
     await run(place, 'uses --trust')
     symlinkSync(join(place.home, '.vault-token'), join(place.hub, 'token'))
     expect(await sentBy(place, 'uses')).toEqual([])
   })
 
-  it('gets no client certificate, not even when it is only asked for its cluster ID', async () => {
+  it('receives no client certificate, even in the request for its cluster ID', async () => {
     const place = clone()
     const { certificate: cert, key } = certify(place.hub, 'ca')
     const own = certify(place.home, 'own', { commonName: 'planted-certificate' })
@@ -247,7 +247,7 @@ describe('a Vault in plenum.yaml', () => {
     expect((await run(place, 'uses', env)).stderr).toContain('[address-untrusted]')
   })
 
-  it('is accepted by a matching VAULT_ADDR, which does not cover the other nodes', async () => {
+  it('is trusted through a matching VAULT_ADDR, which does not cover the other nodes', async () => {
     const place = clone({ 'plenum.yaml': remote(`other_addresses: ["${brokenAddress()}"]`) })
     expect(await sentBy(place, 'uses', { VAULT_ADDR: address() })).toEqual(['planted-token'])
     const failover = { VAULT_ADDR: brokenAddress(), VAULT_MAX_RETRIES: '1' }
@@ -259,7 +259,7 @@ describe('a Vault in plenum.yaml', () => {
     ['plan', {}],
     ['apply --yes', {}],
     ['uses', { CI: 'true' }],
-  ])('is named and not recorded by %s in a script with %j', async (line, env) => {
+  ])('is reported but not recorded as trusted by %s in a script with %j', async (line, env) => {
     const place = clone()
     expect((await run(place, line, env)).stderr).toContain(`using Vault at ${address()}\n`)
     expect(received).toContain('planted-token')
@@ -267,11 +267,11 @@ describe('a Vault in plenum.yaml', () => {
   })
 })
 
-it("does not take a committed .plenum for the user's own embedded server", async () => {
+it("does not mistake a committed .plenum for the user's own embedded server", async () => {
   const place = clone({ 'plenum.yaml': hubWith('embedded'), 'key.json': '{}' })
   mkdirSync(place.unseal, { recursive: true })
   const folder = join(realpathSync(place.hub), '.plenum')
-  // As a path, this ID leads from the folder of the unseal keys to key.json.
+  // Used as a path, this store ID traverses from the unseal key folder to key.json.
   const server = { pid: process.pid, address: address(), storeId: '../../../../hub/key', folder }
   write(folder, { 'server.json': JSON.stringify(server) })
   const { stderr } = await run(place, 'uses', { VAULT_TOKEN: 'planted-token' })
@@ -283,7 +283,7 @@ describe("a database in Airflow's settings", () => {
   const embedded = (cfg: string): Place => clone({ 'plenum.yaml': hubWith('embedded'), 'airflow.cfg': cfg })
   const DRY_RUNS = ['adopt', 'import folder .', 'import airflow-db --airflow-home .', 'sync --airflow-home .']
 
-  it.each(DRY_RUNS)('gets a password from %s --dry-run only with consent', async (line) => {
+  it.each(DRY_RUNS)('receives a password from %s --dry-run only with consent', async (line) => {
     const place = embedded(cfgWith('airflow'))
     const { stdout, stderr } = await run(place, `${line} --dry-run`)
     expect(stdout + stderr).toContain(`did not connect to PostgreSQL at ${hostOf(postgres)}/airflow`)
@@ -298,7 +298,7 @@ describe("a database in Airflow's settings", () => {
     expect(existsSync(join(place.hub, 'ran'))).toBe(false)
   })
 
-  it('needs new consent when the URL takes a variable of the shell, and stores no value', async () => {
+  it('needs new consent when the URL uses a shell variable, and stores no value', async () => {
     const line = 'import airflow-db --airflow-home . --dry-run'
     const place = embedded(cfgWith('airflow:planted-own'))
     expect(await sentBy(place, `${line} --yes`)).toEqual(['planted-own'])
@@ -310,7 +310,7 @@ describe("a database in Airflow's settings", () => {
     expect(records.join()).not.toContain('planted')
   })
 
-  it("needs no consent if the user's own variable names it", async () => {
+  it("needs no consent if the user's own environment variable specifies it", async () => {
     const env = { AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: `postgresql://airflow@${hostOf(postgres)}/airflow` }
     expect(await sentBy(embedded(''), 'import folder . --dry-run', env)).toEqual(['planted-pg-password'])
   })

@@ -1,4 +1,7 @@
-/** How `plenum ui` signs in whoever has a VAULT_TOKEN. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * Tests how `plenum ui` signs in a user who has a VAULT_TOKEN. Runs against the embedded server or any Vault or
+ * OpenBao.
+ */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -26,7 +29,7 @@ const signOut = async (token: string) =>
   (await fetch(`${served.address}/v1/auth/token/revoke-self`, { method: 'POST', headers: { 'X-Vault-Token': token } }))
     .status
 
-it('leads through a private file to a link that works once, for a minute', async () => {
+it('redirects through a private file to a single-use link that is valid for one minute', async () => {
   const another = await serve()
   const { file = '', link } = (await another.handOver()) ?? {}
   expect([file, dirname(file)].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o700])
@@ -40,14 +43,14 @@ it('leads through a private file to a link that works once, for a minute', async
   expect(existsSync(dirname(file))).toBe(false)
 })
 
-it('hands over a child token, which signing out ends alone', async () => {
+it('gives the web UI a child token, and signing out revokes only that token', async () => {
   const token = await handed()
   expect(await readable(hub, token)).toHaveLength(2)
   expect(await signOut(token)).toBe(204)
   expect([await readable(hub, token), await readable(hub, hub.target.token)]).toEqual([[], ['trading', 'analytics']])
 })
 
-it('lends a token that may have no children, and keeps that one alone from being revoked', async () => {
+it('shares a token that cannot create child tokens, and exempts only that token from revocation', async () => {
   const policy = `plenum-${hub.name}-edit-trading`
   const [own, other] = [await tokenOf(hub, policy), await tokenOf(hub, policy)]
   expect(await hub.withToken(own, handed)).toBe(own)
@@ -55,12 +58,12 @@ it('lends a token that may have no children, and keeps that one alone from being
   expect([await readable(hub, own), await readable(hub, other)]).toEqual([['trading'], []])
 })
 
-it('warns of a token that has ended, and serves all the same', async () => {
+it('warns about an expired token and keeps serving', async () => {
   expect(await hub.withToken('ended', () => served.handOver())).toBeUndefined()
   expect([warnings, (await fetch(served.address)).status]).toEqual([['vault-denied'], 200])
 })
 
-it('signs nobody in to a page that serves others', async () => {
+it('signs no one in automatically when the web UI is shared with other users', async () => {
   const company = await serve('https://plenum.example.com')
   expect(await company.handOver()).toBeUndefined()
   await company.close()

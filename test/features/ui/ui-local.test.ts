@@ -1,4 +1,6 @@
-/** The actions of a local `plenum ui`. The connections lead to an HTTP server of this file, on 127.0.0.1. */
+/**
+ * Tests the actions of a local `plenum ui`. The connections point to an HTTP server that this file starts on 127.0.0.1.
+ */
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http'
@@ -73,7 +75,7 @@ async function ask(path: string, options?: Asking) {
   return { code: response.statusCode, ...JSON.parse(body) }
 }
 
-it('tests the entry of that team, also if another team has its id', async () => {
+it("tests the requested team's entry, even if another team uses the same ID", async () => {
   await hub.write('connections/analytics/broker', connection({ password: `${PASSWORD}-old` }))
   expect(await ask(BROKER)).toMatchObject({ code: 200, status: 'ok', project: 'trading' })
   const failed = { status: 'failed', step: 'login', project: 'analytics' }
@@ -95,7 +97,7 @@ it("runs with the request's token, and never with the token of the process", asy
   expect(received).toEqual([])
 })
 
-it('presents no file of this machine to the host of a connection', async () => {
+it("presents no client certificate from this machine to a connection's host", async () => {
   certify(hub.folder, 'client')
   const cert = ['client.pem', 'client.key'].map((name) => join(hub.folder, name))
   await hub.write('connections/trading/mutual', connection({ password: PASSWORD, extra: { cert } }))
@@ -107,7 +109,7 @@ it('presents no file of this machine to the host of a connection', async () => {
   expect(received).toEqual([])
 })
 
-it('reads no value for the status unless asked to, and checks only what the token may', async () => {
+it('reads no values for the status unless requested, and checks only what the token can access', async () => {
   const log = join(hub.folder, 'audit.log')
   await hub.target.request('PUT', `sys/audit/${hub.name}`, { body: { type: 'file', options: { file_path: log } } })
   onTestFinished(async () => void (await hub.target.request('DELETE', `sys/audit/${hub.name}`)))
@@ -125,13 +127,13 @@ it('reads no value for the status unless asked to, and checks only what the toke
   expect(reads().join()).toContain(BROKER)
 })
 
-it("tells what plenum.yaml declares only for the token's projects", async () => {
+it("returns the declarations in plenum.yaml only for the token's projects", async () => {
   const token = await tokenOf(hub, `plenum-${hub.name}-read-analytics`)
   const answer = JSON.stringify(await ask('', { path: '/local/dev/declared', token, body: '{}' }))
   expect([answer.includes('"id":"day"'), answer.includes('broker')]).toEqual([true, false])
 })
 
-it('does not call an entry drifted that no apply has taken over, and advises no overwrite without values', async () => {
+it('reports no drift for an entry that was never applied, and suggests no overwrite without values', async () => {
   const token = await tokenOf(hub, `plenum-${hub.name}-operator`)
   const drift = async () =>
     JSON.stringify(await ask('', { path: '/local/dev/status', token, body: '{"readsValues":false}' }))
@@ -157,11 +159,11 @@ it.each<[number, Asking]>([
   [400, { body: '{' }],
   [400, { body: JSON.stringify({ path: BROKER, python: 'python3' }) }],
   [413, { body: ' '.repeat(10_000) }],
-])('answers %i to %j', async (code, options) => {
+])('responds with %i to %j', async (code, options) => {
   expect([await ask(BROKER, options), received]).toMatchObject([{ code }, []])
 })
 
-it('has no actions when it serves others', async () => {
+it('offers no actions when shared with other users', async () => {
   const company = await another({ url: 'https://plenum.example.com' })
   const there = { port: company.port, headers: { host: 'plenum.example.com' } }
   expect([await ask(BROKER, there), received]).toMatchObject([{ code: 404 }, []])
@@ -169,19 +171,19 @@ it('has no actions when it serves others', async () => {
   expect([site.hub, site.localOrigins]).toEqual([hub.name, undefined])
 })
 
-it('runs eight actions at once, and stops those whose client has left or whose time is up', async () => {
+it('runs up to eight actions at once, and cancels one when its client disconnects or it times out', async () => {
   const silentPath = 'airflow/connections/trading/silent'
   const waiting = Array.from({ length: 8 }, () => send(silentPath).on('error', () => {}))
   await expect.poll(() => received.length).toBe(8)
   expect(await ask(BROKER)).toMatchObject({ code: 429 })
   for (const one of waiting) one.destroy()
-  // Well before the test's own timeout of 10 s.
+  // The sockets must close well before the connection test's own 10 s timeout.
   await expect.poll(() => received.every(({ socket }) => socket.destroyed), { timeout: 5000 }).toBe(true)
   await expect.poll(() => ask(BROKER)).toMatchObject({ code: 200 })
   expect(await ask(silentPath, { port: (await another({ timeoutMs: 300 })).port })).toMatchObject({ code: 504 })
 })
 
-it('reads plenum.yaml again, but sends the token to no Vault that it names later', async () => {
+it('reloads plenum.yaml, but does not send the token to a Vault address that was added later', async () => {
   const file = join(hub.folder, 'plenum.yaml')
   const before = readFileSync(file, 'utf8')
   onTestFinished(() => writeFileSync(file, before))
@@ -192,7 +194,7 @@ it('reads plenum.yaml again, but sends the token to no Vault that it names later
   expect([await ask(BROKER), received]).toMatchObject([{ code: 422, errors: [expect.stringContaining('restart')] }, []])
 })
 
-it('needs a token for a stopped embedded server too, and uses VAULT_ADDR only for the chosen environment', async () => {
+it('needs a token even for a stopped embedded server; VAULT_ADDR affects only the chosen environment', async () => {
   const own = new TeamsHub().declare({
     projects: `trading: { connections: { broker: ${JSON.stringify(connection())} } }`,
   })

@@ -1,4 +1,7 @@
-/** `plenum ui` as a process: beside a second one, beside other commands, and on embedded servers that are stopped. */
+/**
+ * Tests `plenum ui` as a process: alongside a second instance, alongside other commands, and with stopped embedded
+ * servers.
+ */
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -47,7 +50,7 @@ async function start(args: string[] = [], cwd = hub, variables = {}) {
   return { ...started, ...opened, port: new URL(opened.page).port }
 }
 
-/** Uses the link as the web UI does, and returns a way to read from one environment. */
+/** Signs in with the link as the web UI does, and returns a function that reads from one environment. */
 async function signIn(link: string, environment: string, name = `wrap.${environment}`) {
   const { origin, hash } = new URL(link)
   const call = (path: string, token: string, method = 'GET') =>
@@ -92,7 +95,7 @@ it('serves stopped environments without applying, refreshes DAG usage, and lets 
     expect(await read(REGION)).toContain('north')
   }
 
-  // A tab keeps reading all the while.
+  // Simulate a browser tab that keeps reading while the commands below run.
   const reading = new AbortController()
   const answers = (async () => {
     const all: string[] = []
@@ -112,7 +115,7 @@ it('serves stopped environments without applying, refreshes DAG usage, and lets 
   expect([ui.child.exitCode, ui.stderr().includes('warning')]).toEqual([null, false])
 })
 
-it('opens the running one, signed in at the environment of -e, unless the options need another', async () => {
+it('reuses the running instance, signed in to the -e environment, unless the options need a new one', async () => {
   const first = await start(['--port', '0'])
   const second = await plenum('ui', '-e', 'staging', '--json', '--print-link')
   const opened: Opened = JSON.parse(second.stdout)
@@ -132,7 +135,8 @@ it('opens the running one, signed in at the environment of -e, unless the option
     'is not running',
   )
 
-  // The running one would pass this link to another Vault than the one that made it.
+  // A new instance is needed, because the running one would send the link's token to a different Vault than the one
+  // that issued it.
   const other = await start([], hub, { VAULT_ADDR: new URL(first.page).origin })
   expect([other.alreadyRunning, other.port === first.port]).toEqual([false, false])
   expect((await start(['--port', '0'])).alreadyRunning).toBe(false)
@@ -141,7 +145,7 @@ it('opens the running one, signed in at the environment of -e, unless the option
   expect(() => statSync(file)).toThrow('ENOENT')
 })
 
-it('sends no link to a program that took the port of a killed one', async () => {
+it('sends no link to a program that took over the port of a killed instance', async () => {
   const killed = await start(['--port', '0'])
   killed.child.kill('SIGKILL')
   await killed.ended
@@ -149,7 +153,7 @@ it('sends no link to a program that took the port of a killed one', async () => 
   const records = join(work, '.config/plenum/ui')
   const record = join(records, readdirSync(records)[0] ?? '', `${killed.port}.json`)
   expect(statSync(record).mode & 0o777).toBe(0o600)
-  // As if the system had given the process ID to another program.
+  // Simulate the system reusing the process ID for another program.
   const vaults = JSON.stringify(JSON.parse(readFileSync(record, 'utf8')).vaults)
   const place = `"origin":"http://127.0.0.1:${killed.port}","host":"127.0.0.1","port":${killed.port}`
   writeFileSync(record, `{${place},"pid":${process.pid},"environment":"dev","vaults":${vaults},"key":"0f","folder":""}`)
@@ -160,7 +164,7 @@ it('sends no link to a program that took the port of a killed one', async () => 
   rmSync(record)
 })
 
-it('tells restored tabs of the sign-outs that an earlier process has stored', async () => {
+it('reports the sign-outs stored by an earlier process to restored tabs', async () => {
   const open = openHub({ hub, environment: 'dev', processEnv: env }, silent)
   writeRecord(open, 'signed-out', '7c9e6679-7425-40de-944b-e07fc1f90ae7\ndamaged\n')
   const served = await serveUi(open, { ...agreeing(), port: 0 })
@@ -173,7 +177,7 @@ it('tells restored tabs of the sign-outs that an earlier process has stored', as
   })
 })
 
-it('moves on from a default port that another hub has, and prepares a new hub that has `store`', async () => {
+it('picks another port if another hub uses the default, and sets up a new hub that has `store`', async () => {
   const first = await start()
   const other = await start([], declare(join(work, 'other'), `store: other-1a2b3c4d\n${projects('region: west')}`))
   expect([other.alreadyRunning, other.port === first.port]).toEqual([false, false])
@@ -181,7 +185,7 @@ it('moves on from a default port that another hub has, and prepares a new hub th
   expect(await (await signIn(other.link, 'dev', 'wrap'))(REGION)).toContain('west')
 })
 
-it("signs in to a stopped store whose operator's credentials are gone", async () => {
+it("signs in to a stopped store after the operator's credentials are lost", async () => {
   rmSync(join(work, '.config/plenum/credentials'), { recursive: true })
   const read = await signIn((await start(['--port', '0'])).link, 'staging')
   expect(JSON.parse(await read('auth/token/lookup-self')).data.policies).toEqual(['default', 'plenum-shop-operator'])

@@ -1,4 +1,4 @@
-/** What `plenum ui` serves, passes on and refuses. The Vaults are stand-ins on 127.0.0.1 that note what reaches them. */
+/** Tests what `plenum ui` serves, proxies and rejects. The Vaults are mocks on 127.0.0.1 that record every request. */
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, request, type Server } from 'node:http'
@@ -50,7 +50,7 @@ async function serve(options: Partial<ServeUiOptions> = {}): Promise<ServedUi> {
   return page
 }
 
-/** Unlike `fetch`, this sends path and `Host` as they are given. */
+/** Sends a request to the web UI. Unlike `fetch`, it sends the path and the `Host` header unmodified. */
 async function ask(path: string, { body, ...options }: RequestOptions & { body?: string | Buffer } = {}) {
   const send = options.ca === undefined ? request : tlsRequest
   const sent = send({ host: '127.0.0.1', port: served.port, path, ...options }).end(body)
@@ -88,7 +88,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true })
 })
 
-it('serves the files, hub.json, and the page for each of its own addresses', async () => {
+it('serves the static files, hub.json, and the app at each of its routes', async () => {
   expect(await ask('/ui/page.js')).toMatchObject({
     body: 'the script',
     headers: { 'content-type': 'text/javascript; charset=utf-8' },
@@ -108,7 +108,7 @@ it('serves the files, hub.json, and the page for each of its own addresses', asy
   })
 })
 
-it('gives every answer the security headers that the manual names for other web servers', async () => {
+it('adds the security headers that the docs list for other web servers to every response', async () => {
   const manual = readFileSync(join(import.meta.dirname, '../../../docs/reference/access.md'), 'utf8')
   const answers = await Promise.all(['/', '/ui/', '/v1/x', '/other'].map((path) => ask(path)))
   for (const [name, value] of Object.entries(SECURITY_HEADERS)) {
@@ -117,7 +117,7 @@ it('gives every answer the security headers that the manual names for other web 
   }
 })
 
-it("passes a request on as it is, with the environment's certificates and namespace", async () => {
+it("proxies a request unchanged, with the environment's certificates and namespace", async () => {
   const kept = { 'x-vault-token': 'own', 'x-vault-wrap-ttl': '60s', 'content-type': 'application/merge-patch+json' }
   const sent = { method: 'PATCH', body: '{"n": 1.0, "é": 9007199254740993}' }
   const url = '/v1/secret/data/a%20b/login?version=2'
@@ -162,7 +162,7 @@ it.each<[number, string, Parameters<typeof ask>[1]?]>([
   [405, '/ui/', { method: 'POST' }],
   [413, '/v1/x', { method: 'POST', body: Buffer.alloc(4 * 1024 * 1024 + 1) }],
   [502, '/env/untrusted/v1/x'],
-])('answers %i to %s, and no Vault hears of it (%#)', async (status, path, options) => {
+])('responds with %i to %s without contacting Vault (%#)', async (status, path, options) => {
   const answer = await ask(path, options)
   expect([answer.status, JSON.parse(answer.body), seen]).toEqual([status, { errors: [expect.any(String)] }, []])
 })
@@ -171,12 +171,12 @@ it('does not report a response that is too large as an outage', async () => {
   expect((await ask('/v1/huge')).status).toBe(413)
 })
 
-it('reaches no address but those of plenum.yaml', async () => {
+it('connects only to the addresses in plenum.yaml', async () => {
   expect([(await ask('/v1/moved')).status, (await ask(`${undeclared}/v1/x`)).status]).toEqual([502, 400])
   expect(seen.map(({ vault }) => vault)).toEqual(['dev'])
 })
 
-it('lets VAULT_ADDR count for the chosen environment alone', async () => {
+it('applies VAULT_ADDR only to the selected environment', async () => {
   vi.stubEnv('VAULT_ADDR', undeclared)
   onTestFinished(() => void vi.stubEnv('VAULT_ADDR', undefined))
   const { port } = await serve()
@@ -184,7 +184,7 @@ it('lets VAULT_ADDR count for the chosen environment alone', async () => {
   expect(seen.map(({ vault }) => vault)).toEqual(['undeclared', 'undeclared', 'prod'])
 })
 
-it('says when a Vault breaks off or is silent, repeats no write, and finds the node that works', async () => {
+it('reports a Vault that disconnects or times out, retries no write, and finds the working node', async () => {
   expect(await ask('/env/broken/v1/x', { method: 'POST', body: '{}' })).toMatchObject({
     status: 502,
     body: expect.stringContaining('may have succeeded'),
@@ -194,7 +194,7 @@ it('says when a Vault breaks off or is silent, repeats no write, and finds the n
   expect((await ask('/v1/silent', { port: (await serve({ timeoutMs: 100 })).port })).status).toBe(504)
 })
 
-it('serves a company over TLS, under its address alone', async () => {
+it('serves a shared deployment over TLS, only under its configured URL', async () => {
   const { port } = await serve({ tlsCert: tls.certificateFile, tlsKey: tls.keyFile, url: 'https://plenum.example.com' })
   const how = { port, ca: tls.certificate, servername: 'localhost' }
   const headers = { host: 'plenum.example.com', origin: 'https://plenum.example.com' }
@@ -205,7 +205,7 @@ it('serves a company over TLS, under its address alone', async () => {
   expect((await ask('/v1/x', how)).status).toBe(403)
 })
 
-it('does not start in plain HTTP beyond this machine, or without what it needs', async () => {
+it('refuses to start with plain HTTP on a non-loopback address, or with an invalid setup', async () => {
   const url = 'https://plenum.example.com'
   for (const options of [{ host: '0.0.0.0', url }, { host: '::' }, { host: '' }, { url: 'http://plenum.example.com' }])
     expect(() => uiAddressOf(options)).toThrow('would cross the network in plaintext')
@@ -219,7 +219,7 @@ it('does not start in plain HTTP beyond this machine, or without what it needs',
     await expect(serve(options)).rejects.toMatchObject({ code })
 })
 
-it('follows an embedded server that starts and stops, and opens its store only for this machine', async () => {
+it('follows an embedded server as it starts and stops, and opens its store only for local use', async () => {
   const down = { status: 502, body: expect.stringContaining('plenum up -e local') }
   expect(await ask('/env/local/v1/sys/health')).toMatchObject(down)
   const started = await bringUpHere(open('local'), 0, agreeing())
@@ -231,7 +231,7 @@ it('follows an embedded server that starts and stops, and opens its store only f
 })
 
 it.each(['browser', 'no-browser'])(
-  'as a command with %s, signs the operator in and prints no token',
+  'signs the operator in and prints no token when run as a command with %s',
   async (browser) => {
     const started = await bringUpHere(open('local'), 0, agreeing())
     onTestFinished(() => started.close())

@@ -1,4 +1,4 @@
-/** What DAG code needs, beside a hub and its Vault. */
+/** Tests `plenum uses`, which compares the entries that DAG code needs with a hub and its Vault. */
 import { beforeAll, expect, it } from 'vitest'
 import { withoutSamples } from '../../../src/features/uses/index.ts'
 import { listUses, type UsesOptions, type UsesReport } from '../../../src/index.ts'
@@ -33,7 +33,7 @@ const uses = (options: Partial<UsesOptions> = {}) =>
   hub.run((_, how) => listUses({ hub: hub.folder, environment: 'dev', ...how, ...options }))
 const states = ({ entries }: UsesReport) => Object.fromEntries(entries.map(({ id, state }) => [id, state]))
 
-it('says what is missing and what is unused', async () => {
+it('reports missing and unused entries', async () => {
   expect(states(await uses())).toEqual({
     db: 'ok',
     DB: 'missing',
@@ -51,7 +51,7 @@ it('says what is missing and what is unused', async () => {
   })
 })
 
-it('believes a sample file only if compose or env_files load it', async () => {
+it('counts a sample file only if compose or env_files loads it', async () => {
   const stateOf = async () => states(await uses({ offline: true, id: 'mark' }))['mark']
   hub.put('.env.example', 'AIRFLOW_VAR_MARK=1\n').put('env.template', 'AIRFLOW_VAR_MARK=1\n')
   expect(await stateOf()).toBe('missing')
@@ -63,25 +63,25 @@ it('believes a sample file only if compose or env_files load it', async () => {
   hub.put('compose.yaml', '')
 })
 
-it('believes the declaration when Vault is not asked', async () => {
+it('relies on the declaration when Vault is not queried', async () => {
   expect(states(await uses({ offline: true, id: 'later' }))).toEqual({ later: 'ok' })
 })
 
-it('compares values only when told to, and shows none', async () => {
+it('compares values only on request, and never shows them', async () => {
   expect((await uses()).duplicates).toBeNull()
   expect((await uses({ duplicates: true, id: 'db' })).duplicates).toEqual([
     ['connection db: password', 'connection old: password'],
   ])
 })
 
-it('shows the places that may build an id, and refuses an unknown one', async () => {
+it('shows the code locations that may build an ID, and rejects an unknown ID', async () => {
   expect((await uses({ id: 'limit_eu' })).entries[0]?.uses).toMatchObject([
     { file: 'orders.py', line: 3, dags: ['orders'] },
   ])
   await expect(uses({ id: 'variable:db' })).rejects.toMatchObject({ code: 'entry-unknown' })
 })
 
-it('reads a project that is large enough for two threads, and exits with 1 for what is missing', async () => {
+it('scans a project large enough for two threads, and exits with status 1 for missing entries', async () => {
   const large = new EntriesHub().put('.env', '').declare({ teams: 'together', projects: PROJECTS })
   large.put('common.py', 'def read(key):\n    return Variable.get(key)')
   for (let n = 0; n < 600; n += 1) large.put(`d${n}.py`, `from common import read\nDAG("d${n}", schedule=read("cron"))`)
