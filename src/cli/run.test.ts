@@ -80,5 +80,5 @@ it('writes help and completion to the given streams', async () => {
 it('leaves the environment out of a JSON document that repeats the options', async () => {
   const io = createIo({ VAULT_TOKEN: 'canary' })
   createScreen({ argv: [], io, json: true, color: false }).document({ options: { yes: true, processEnv: io.env } })
-  expect(JSON.parse(await text(io.stdout.end()))).toEqual({ options: { yes: true } })
+  expect(JSON.parse(await text(io.stdout.end()))).toEqual({ formatVersion: 1, options: { yes: true } })
 })
