@@ -42,7 +42,7 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
   for (const option of globalOptions()) program.addOption(option)
   for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
   program.helpCommand(true)
-  addCompletion(program, io.stdout)
+  addCompletion(program, io)
   // Configure help last, because a subcommand inherits the help settings that its parent has at the time it is added.
   program.configureHelp({ formatHelp: (_, helper) => formatMainHelp(program, helper, argv.includes('--all')) })
   return program

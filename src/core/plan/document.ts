@@ -11,7 +11,8 @@
  *                 "fields": [{ "field": "password", "change": "changed" }] }],
  *   "drifted": [{ "kind": "variable", "id": "y", "address": "variable:y", "reason": "changed", "version": 5,
  *                 "changedAt": "2026-01-31T12:00:00.000Z", "fields": [...] }],
- *   "blocked": [{ "kind": "mount", "id": "secret", "address": "mount:secret", "text": "...", "hint": "..." }],
+ *   "blocked": [{ "kind": "mount", "id": "secret", "address": "mount:secret", "text": "...",
+ *                 "message": "...", "hint": "..." }],
  *   "missing": ["connection:z"], "unmanaged": ["variable:w"],
  *   "shadowing": [{ "address": "variable:y", "variable": "AIRFLOW_VAR_Y", "where": ".env" }],
  *   "hidden": ["auth:approle", "folder:projects"]
@@ -57,7 +58,12 @@ export function planDocument(plan: Plan): Readonly<Record<string, Json>> {
       fields: fieldList(drift.fields),
       ...(drift.returns === undefined ? {} : { returns: drift.returns }),
     })),
-    blocked: plan.blocked.map((blocked) => ({ ...thing(blocked), text: blocked.text, hint: blocked.hint })),
+    blocked: plan.blocked.map((blocked) => ({
+      ...thing(blocked),
+      text: blocked.text,
+      message: blocked.text,
+      hint: blocked.hint,
+    })),
     missing: [...plan.missing],
     unmanaged: [...plan.unmanaged],
     shadowing: plan.shadowing.map(({ address, variable, where }) => ({ address, variable, where })),

@@ -12,6 +12,7 @@ import { showingPlans } from '../../../terminal/plan-output.ts'
 import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { AdoptFlags } from './options.ts'
+import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 export async function adoptCommand(given: string | undefined, options: AdoptFlags, screen: Screen): Promise<number> {
   const path = given ?? options.hub ?? '.'
@@ -37,7 +38,7 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
       },
     }),
   )
-  screen.document(adoption)
+  screen.document(withAliases(adoption, { findings: MESSAGE, proof: { findings: MESSAGE }, left: MESSAGE }))
   const { status, adopted } = adoption
   if (status === 'declined') {
     screen.say('Nothing was changed.')
@@ -93,7 +94,7 @@ async function undo(
   const undone = await interruptible((signal) =>
     undoAdoption(path, { environment, processEnv, consent, commandName, approve, observer: screen, signal }),
   )
-  screen.document(undone)
+  screen.document(withAliases(undone, { left: MESSAGE }))
   if (!undone.isApproved) {
     screen.say('nothing was changed')
     return dryRun === true ? 3 : 1

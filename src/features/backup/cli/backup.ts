@@ -25,6 +25,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags, SetupFlags } from './options.ts'
 import { isoMinute } from '../../../base/text/time.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 type Backup = BackupTaken['backup']
 
@@ -190,7 +191,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
     declined: 'nothing was changed',
   }
   for (const text of [texts[done.outcome], ...done.notes]) screen.say(text)
-  screen.document(done)
+  screen.document(withAliases(done, { rotated: { fix: 'hint' } }))
   if (done.outcome === 'declined') return 1
   printAfterRestore(done, screen)
   if (done.unfinished === null || done.unfinished === undefined) return 0

@@ -7,6 +7,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import { hardenedLogin, RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RenewFlags } from './options.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function renew(options: RenewFlags, screen: Screen): Promise<number> {
   if (options.schedule !== undefined)
@@ -37,6 +38,8 @@ export async function renew(options: RenewFlags, screen: Screen): Promise<number
     )
   if (credentials !== undefined) printRenewal(credentials, screen)
   for (const { message, hint, code } of problems) screen.fail(message, hint, code)
-  screen.document({ certificates: nodes, credentials, errors: problems })
+  screen.document(
+    withAliases({ certificates: nodes, credentials, errors: problems }, { certificates: { ends: 'expiresAt' } }),
+  )
   return status
 }

@@ -5,6 +5,7 @@ import { atNodes } from './cluster-keys.ts'
 import type { StatusFlags } from './options.ts'
 import { table } from '../../../base/text/table.ts'
 import { isoMinute } from '../../../base/text/time.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 type Row = readonly [label: string, ...parts: (string | false | undefined)[]]
 
@@ -17,7 +18,7 @@ export async function status(flags: StatusFlags, screen: Screen): Promise<number
   for (const line of table(rows, { minWidths: ['credentials'.length] })) screen.print(line)
   for (const { message, hint, code } of found.warnings) screen.warn(message, hint, code)
   for (const { message, hint, code } of found.errors) screen.fail(message, hint, code)
-  screen.document(found)
+  screen.document(withAliases(found, { nodes: { certificateEnds: 'certificateExpiresAt' } }))
   return found.errors.length === 0 ? 0 : 1
 }
 

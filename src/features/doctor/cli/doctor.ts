@@ -12,6 +12,7 @@ import type { DoctorFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 export async function doctor(given: string | undefined, options: DoctorFlags, screen: Screen): Promise<number> {
   const folder = given ?? options.hub ?? '.'
@@ -35,7 +36,7 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   const known = examined.findings.length - findings.length
   const report = { ...examined, findings, silenced: examined.silenced.length, known }
   if (options.sarif !== undefined) await writeSarif(options.sarif, findings)
-  if (screen.json) screen.document(report)
+  if (screen.json) screen.document(withAliases(report, { findings: MESSAGE }))
   else screen.print(reportText(report, options, screen.paint))
   for (const { severity, code, text, hint, at } of findings)
     if (severity !== 'note') screen.annotate(severity, code, hint === undefined ? text : `${text}\n${hint}`, at)

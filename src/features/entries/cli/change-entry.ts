@@ -25,6 +25,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { AddConnectionFlags, AddSecretFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 /** State that is preserved across retries. */
 interface RetryState {
@@ -172,7 +173,7 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
   const { status, action, version, unfinished } = changed
   const undo = changed.undo === null ? null : `\`${changed.undo}\``
   screen.document({
-    ...changed,
+    ...withAliases(changed, { login: { fix: 'hint' } }),
     notes: changed.notes.map((note) => screen.calls(note)),
     undo: undo === null ? null : screen.calls(undo).slice(1, -1),
   })

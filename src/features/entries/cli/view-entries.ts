@@ -11,6 +11,7 @@ import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { ListFlags, ShowFlags, WhyFlags } from './options.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function list(options: ListFlags, screen: Screen, find: string | undefined): Promise<number> {
   const entries = await runReadOnly(options, screen, (hub, how) => listEntries(hub, { ...options, ...how, find }))
@@ -46,7 +47,7 @@ export async function why(options: WhyFlags, screen: Screen, name: string): Prom
   )
   const lookup = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
   screen.print(screen.calls(lookupText(found, screen.paint)))
-  screen.document(lookup)
+  screen.document(withAliases(lookup, { mend: 'hint' }))
   return lookup.outcome === 'found' && lookup.reason === null ? 0 : 1
 }
 

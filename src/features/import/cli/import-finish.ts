@@ -38,6 +38,7 @@ export async function finishCommand(
     if (isApproved && plan !== undefined) return conclude(plan, continued, outcome, flags, screen)
     screen.say('nothing was changed')
     if (plan !== undefined) screen.document(finishDocument(plan, continued, undefined))
+    else if (options.dryRun === true) screen.document({ dryRun: true, continued })
     return options.dryRun === true ? 0 : 1
   })
 }

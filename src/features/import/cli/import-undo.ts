@@ -13,6 +13,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { extentOf } from './finish-output.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 type RecordFlags = HubOptions & Pick<SourceOptions, 'port' | 'dryRun' | 'yes'>
 
@@ -85,7 +86,7 @@ export async function undoCommand(
     screen.sayAlways(
       'The undo record was kept. Revert the later edits at these locations and run the command again, or print a value with `plenum show ID --reveal FIELD`.',
     )
-  screen.document(outcome)
+  screen.document(withAliases(outcome, { left: MESSAGE }))
   return outcome.left.length === 0 ? 0 : 1
 }
 
@@ -94,6 +95,7 @@ function createConfirm(options: RecordFlags, screen: Screen): (what: string) => 
   return async (what) => {
     if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true
     screen.say(options.dryRun === true ? `would ${what}` : 'nothing was changed')
+    if (options.dryRun === true) screen.document({ dryRun: true, changes: [what] })
     return false
   }
 }

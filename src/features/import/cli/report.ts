@@ -12,6 +12,7 @@ import type { ImportOptions } from '../options.ts'
 import type { ImportOutcome } from '../outcome.ts'
 import { readBackSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
+import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 /** Prints the report. With `import check`, which imports nothing, prints only the errors from reading the source. */
 export function reportSelection(
@@ -69,7 +70,10 @@ function importDocument(report: ImportReport, outcome: ImportOutcome | undefined
   if (outcome === undefined) return { ...report, outcome: null }
   // The published JSON name of this field is `application`.
   const { applied: application, ...rest } = outcome
-  return { ...report, outcome: { application, ...rest } }
+  return {
+    ...report,
+    outcome: withAliases({ application, ...rest }, { application: { notDone: MESSAGE }, leftAlone: MESSAGE }),
+  }
 }
 
 function conclusion(outcome: ImportOutcome | undefined): string {

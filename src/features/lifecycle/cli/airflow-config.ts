@@ -46,7 +46,8 @@ export async function airflowConfig(
   const isSetUp = !needsMethod || (await prepareAuthMethods(hub, roles, options, screen))
   if (note !== undefined) screen.say(note)
   screen.verbatim(text.trimEnd())
-  screen.document(settings)
+  // Released programs read the settings from the keys "0", "1" and so on.
+  screen.document({ ...Object.fromEntries(settings.entries()), settings })
   return isSetUp ? 0 : 1
 }
 

@@ -5,6 +5,7 @@ import type { Paint } from '../../../core/plan/index.ts'
 import { findingLines, verifyDocument, verifySummaryLines } from '../../../core/verify/index.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
 import { table } from '../../../base/text/table.ts'
+import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 /** Returns only the report's problem lines, for `-q`. */
 export function upProblems(report: UpReport, paint: Paint): string[] {
@@ -23,7 +24,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
 }
 
 export function upDocument({ verify, ...rest }: UpReport): object {
-  return { ...rest, verify: verifyDocument(verify) }
+  return { ...withAliases(rest, { apply: { notDone: MESSAGE }, leftAlone: MESSAGE }), verify: verifyDocument(verify) }
 }
 
 export const DEV_WARNING =

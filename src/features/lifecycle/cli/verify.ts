@@ -19,6 +19,7 @@ import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
 import { verifyUndeclared } from '../verify-undeclared.ts'
 import { offerKubectl } from './offer-kubectl.ts'
 import { table } from '../../../base/text/table.ts'
+import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 export async function verify(options: VerifyFlags, screen: Screen): Promise<number> {
   return reportingToCi(options.sarif, screen, async (observer) => {
@@ -51,8 +52,8 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     }
     screen.document({
       ...(verifyDocument(report) as object),
-      ...(real === undefined ? {} : { real }),
-      ...(release && { ok: report.ok && release.ok, release }),
+      ...(real === undefined ? {} : { real: withAliases(real, { causes: MESSAGE }) }),
+      ...(release && { ok: report.ok && release.ok, release: withAliases(release, { findings: MESSAGE }) }),
     })
     return { status: isVerified(verified) ? 0 : 1, findings: findingsOfVerification(hub.hub, verified) }
   })

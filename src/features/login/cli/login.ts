@@ -18,6 +18,7 @@ import { logIn, tokenSession } from '../login.ts'
 import { oidcSession } from '../oidc.ts'
 import type { LoginFlags } from './options.ts'
 import { describeExpiry, describeRoles } from './whoami.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 /** Runs `plenum login`. If the options select no method and `defaultAdmin` is set, logs in as that administrator. */
 export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
@@ -37,7 +38,7 @@ export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: st
   const { method, token } = session
   const admin = method?.kind === 'password' && method.mount === ADMINISTRATORS.mount ? method.name : undefined
   screen.document({
-    ...identity,
+    ...withAliases(identity, { grants: { right: 'role' } }),
     address,
     admin,
     expiresAt: identity.expiresAt ?? null,

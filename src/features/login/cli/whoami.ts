@@ -8,6 +8,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { describeGrant } from '../../../core/people/grants.ts'
 import { whoAmI } from '../whoami.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 const METHODS = { password: 'password', oidc: 'OIDC', approle: 'AppRole', jwt: 'JWT', token: 'token' } as const
 
@@ -22,7 +23,11 @@ export async function whoami(options: GlobalOptions, screen: Screen): Promise<nu
     ['Expires', describeExpiry(identity)],
   ]
   for (const line of table(rows)) screen.print(line)
-  screen.document({ ...identity, environment: hub.environment, expiresAt: identity.expiresAt ?? null })
+  screen.document({
+    ...withAliases(identity, { grants: { right: 'role' } }),
+    environment: hub.environment,
+    expiresAt: identity.expiresAt ?? null,
+  })
   return 0
 }
 

@@ -16,6 +16,7 @@ import { table } from '../../../base/text/table.ts'
 import { isoMinute } from '../../../base/text/time.ts'
 import { inviteSteps } from './invite-text.ts'
 import { startDryRun } from '../../../terminal/dry-run.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 type Changed = AccessChanged & Partial<PersonChanged>
 
@@ -34,11 +35,7 @@ export async function people(options: GlobalOptions, screen: Screen): Promise<nu
       `this token is not allowed to list the ${mount === ADMINISTRATORS.mount ? 'administrators' : 'groups'} of auth/${mount}`,
       "use an administrator's token to list them",
     )
-  const withRoles = holders.map((one) => ({
-    ...one,
-    grants: one.grants.map((held) => ({ role: held.right, ...held })),
-  }))
-  screen.document({ holders: withRoles, hidden })
+  screen.document(withAliases({ holders, hidden }, { holders: { grants: { right: 'role' } } }))
   return 0
 }
 
@@ -69,7 +66,7 @@ export async function changeAccess(
   })
   if (dryRun !== undefined) return dryRun.conclude()
   const shown = link === undefined ? null : { url: link.url.reveal(), expires: new Date(link.expiresAt).toISOString() }
-  screen.document({ ...changed, link: shown })
+  screen.document(withAliases({ ...changed, link: shown }, { link: { expires: 'expiresAt' } }))
   if (link === undefined) screen.say(outcomeText(changed, name, group))
   else {
     screen.say(

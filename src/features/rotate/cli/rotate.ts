@@ -18,6 +18,7 @@ import { checkText, intentText, listText, outcomeText } from './output.ts'
 import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 const SET_UP = 'run this command with the `operator` role'
 const NO_RULES = 'no entry has a rotation rule; add one such as `rotate: { every: 90d, by: postgres }` in plenum.yaml'
@@ -124,7 +125,7 @@ async function check(hub: OpenHub, how: CheckOptions, screen: Screen, dryRun?: D
   if (dryRun !== undefined) return concludePreview([], checks, screen, dryRun)
   for (const one of checks) screen.print(screen.calls(checkText(one)))
   if (checks.length === 0) screen.say(NO_RULES)
-  screen.document({ checks })
+  screen.document(withAliases({ checks }, { checks: { fix: 'hint' } }))
   return checks.some(needsAction) ? 1 : 0
 }
 
@@ -139,6 +140,6 @@ async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?:
   for (const one of done.checks) screen.print(screen.calls(checkText(one)))
   for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
   if (done.rotations.length + done.errors.length === 0) screen.say('no rotations are due')
-  screen.document(done)
+  screen.document(withAliases(done, { checks: { fix: 'hint' } }))
   return done.needsAttention ? 1 : 0
 }

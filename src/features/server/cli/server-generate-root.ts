@@ -20,6 +20,7 @@ import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/un
 import type { GenerateRootFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 /** The folder of an on-disk store, and the folders that may contain its audit logs. */
 interface StoreLocation {
@@ -38,11 +39,11 @@ export async function generateRoot(options: GenerateRootFlags, screen: Screen): 
     if (out === undefined) {
       // Printing the secret to stdout is the purpose of this command.
       screen.print(token.reveal())
-      screen.document({ root_token: token.reveal() })
+      screen.document(withAliases({ root_token: token.reveal() }, { root_token: 'token' }))
     } else {
       out.write(`${token.reveal()}\n`)
       screen.say(`wrote the root token to ${shown(out.path)} (readable only by you)`)
-      screen.document({ out: out.path })
+      screen.document(withAliases({ out: out.path }, { out: 'file' }))
     }
   } catch (error) {
     out?.discard()

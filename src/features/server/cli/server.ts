@@ -23,6 +23,7 @@ import { userLockoutOf } from '../../../core/runtime/user-lockout.ts'
 import { readVersion } from '../../../base/system/version.ts'
 import type { ServerFlags } from './options.ts'
 import { withClient } from '../../../vault/with-client.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function server(options: ServerFlags, screen: Screen): Promise<number> {
   keepHeapModest()
@@ -176,7 +177,12 @@ function reportDevServer(
   const { unsealKey, rootToken, caFile } = secrets
   screen.print(devBanner(address, secrets))
   const caCert = caFile === undefined ? {} : { ca_cert: caFile }
-  screen.document({ address, addresses, ...caCert, unseal_key: unsealKey, root_token: rootToken.reveal(), dev: true })
+  screen.document(
+    withAliases(
+      { address, addresses, ...caCert, unseal_key: unsealKey, root_token: rootToken.reveal(), dev: true },
+      { ca_cert: 'caFile', unseal_key: 'unsealKey', root_token: 'token' },
+    ),
+  )
   say(
     'dev mode: NOT SAFE for production (in memory, unsealed, root token printed). Press Ctrl-C to stop the server and discard all data.',
   )

@@ -97,6 +97,8 @@ describe('the status of a server', () => {
       api_version: '1.14.8',
       version: '9.9.9',
       uptime_seconds: 93_784,
+      apiVersion: '1.14.8',
+      uptimeSeconds: 93_784,
       audit: [
         { path: 'file/', failing_since: '1970-01-01T00:01:00Z', disk: { reserve_held_bytes: 262_144 } },
         { path: 'out/', failing_since: null, last_failure: null, disk: null },

@@ -8,6 +8,7 @@ import { visible } from '../../../base/sensitive/index.ts'
 import type { AuditDeviceHealth, SealStatus, ServerStatus } from '../../../vault/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { isoSecond } from '../../../base/text/time.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 /** The status details that require a token, or the reason why they are unavailable. */
 export type Details =
@@ -117,7 +118,7 @@ function counted(count: number): string {
 
 export function statusDocument({ address, seal, details }: StatusReport): object {
   const { initialized, sealed, threshold, shares, progress, version, storageType } = seal
-  return {
+  const document = {
     address,
     initialized,
     sealed,
@@ -128,11 +129,12 @@ export function statusDocument({ address, seal, details }: StatusReport): object
     storage_type: storageType ?? null,
     ...(details.kind === 'known' ? detailsDocument(details.status) : { details: NO_DETAILS_REASONS[details.kind] }),
   }
+  return withAliases(document, { api_version: 'apiVersion', storage_type: 'storageType' })
 }
 
-function detailsDocument(status: ServerStatus): Record<string, unknown> {
+function detailsDocument(status: ServerStatus): object {
   const { version, started, uptimeSeconds, listeners, key, tokens, leases, audit } = status
-  return {
+  const document = {
     version,
     start_time: isoSecond(started),
     uptime_seconds: uptimeSeconds,
@@ -155,4 +157,16 @@ function detailsDocument(status: ServerStatus): Record<string, unknown> {
           : { free_bytes: disk.free ?? null, reserve_bytes: disk.reserve, reserve_held_bytes: disk.held ?? null },
     })),
   }
+  return withAliases(document, {
+    start_time: 'startedAt',
+    uptime_seconds: 'uptimeSeconds',
+    key: { install_time: 'installedAt' },
+    audit: {
+      entries_stored: 'entriesStored',
+      entries_refused: 'entriesRefused',
+      failing_since: 'failingSince',
+      last_failure: 'lastFailure',
+      disk: { free_bytes: 'freeBytes', reserve_bytes: 'reserveBytes', reserve_held_bytes: 'reserveHeldBytes' },
+    },
+  })
 }

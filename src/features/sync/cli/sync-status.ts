@@ -7,6 +7,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
 import type { StatusFlags } from './options.ts'
+import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 /** Returns exit status 1 if sync is failing or if any entries need attention. */
 export async function syncStatus({ listen }: StatusFlags, screen: Screen): Promise<number> {
@@ -21,6 +22,6 @@ export async function syncStatus({ listen }: StatusFlags, screen: Screen): Promi
     })
   }
   screen.print(healthText(health))
-  screen.document(health)
+  screen.document(withAliases(health, { trouble: MESSAGE }))
   return health.status === 'failing' || health.problems > 0 ? 1 : 0
 }

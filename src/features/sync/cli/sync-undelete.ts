@@ -7,6 +7,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { deletedLine } from './output.ts'
 import type { UndeleteFlags } from './options.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function undelete(pass: string, options: UndeleteFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -25,11 +26,12 @@ export async function undelete(pass: string, options: UndeleteFlags, screen: Scr
   const objects = chosen.flat()
   if (isDone)
     screen.say(`restored ${plural(objects.length, 'entry', 'entries')} (kept in Vault even without a row in Airflow)`)
-  screen.document({
+  const document = {
     isDone,
     objects: objects.map(({ address, version, at }) => ({ address, version, deletedAt: new Date(at).toISOString() })),
     passes: found.passes.map((one) => ({ pass: passName(one), objects: one.length })),
-  })
+  }
+  screen.document(withAliases(document, { objects: 'entries', passes: { objects: 'entries' } }))
   return isDone || dryRun || objects.length === 0 ? 0 : 1
 }
 

@@ -56,7 +56,8 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
 }
 
 export function printTrigger(screen: Screen): number {
-  screen.io.stdout.write(NOTIFY_SQL)
+  if (screen.json) screen.document({ sql: NOTIFY_SQL })
+  else screen.io.stdout.write(NOTIFY_SQL)
   return 0
 }
 

@@ -11,6 +11,7 @@ import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { openBrowser } from '../../../terminal/browser.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { UiFlags } from './options.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(flags, screen, 'unchecked')
@@ -79,7 +80,8 @@ async function open(
 ): Promise<void> {
   const link = flags.printLink === true ? handOver?.link.reveal() : undefined
   const environments = handOver?.environments ?? []
-  screen.document({ page: `${address}/ui/`, signInFile: handOver?.file ?? null, link, environments, alreadyRunning })
+  const document = { page: `${address}/ui/`, signInFile: handOver?.file ?? null, link, environments, alreadyRunning }
+  screen.document(withAliases(document, { page: 'url' }))
   if (link !== undefined) return screen.print(link)
   if (flags.url !== undefined)
     return screen.say('Each user signs in with their own account. Run `plenum people` to list the accounts.')
