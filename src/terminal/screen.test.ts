@@ -34,9 +34,9 @@ it("keeps its own colours, and not those in a user's text", () => {
 
 it('escapes a JSON document without changing its values', () => {
   const value = [NAME, '\u{e0001}\\##[']
-  const text = shown((screen) => screen.document(value), { json: true })
+  const text = shown((screen) => screen.document({ value }), { json: true })
   expect(text).not.toMatch(/[^\n -~]|##\[/)
-  expect(JSON.parse(text)).toEqual(value)
+  expect(JSON.parse(text)).toEqual({ formatVersion: 1, value })
 })
 
 it('leaves ordinary text and requested values alone', () => {
