@@ -61,14 +61,14 @@ describe('parseConnectionJson', () => {
     ['{"password": ["planted"]}', 'airflow-json'],
     ['{"extra": "planted"}', 'airflow-extra'],
     ['{"extra": ["planted"]}', 'airflow-extra'],
-  ])('refuses %s with %s and shows no value', (json, code) => {
+  ])('rejects %s with %s, without showing any value', (json, code) => {
     expect(() => parse(json)).toThrow(
       expect.objectContaining({ code, message: expect.not.stringContaining('planted') as string }),
     )
   })
 })
 
-it('writes JSON that is read back', () => {
+it('writes JSON that round-trips', () => {
   const connection: Connection = {
     connId: 'x',
     connType: 'http',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { CONNECTION_TYPES, formOf, isSecretField } from './connection-types.ts'
 import { fieldLabelled } from './field-synonyms.ts'
 
-test('a type names and hides standard fields, and an unknown one has all', () => {
+test('a type can relabel and hide standard fields, and an unknown type shows them all', () => {
   expect(formOf('postgresql').fields.map(({ label }) => label)).toContain('Database')
   expect(formOf('snowflake').hidden.map(({ name }) => name)).toEqual(['host', 'port'])
   expect(formOf('azure').extra[0]).toMatchObject({ name: 'tenantId', label: 'Tenant ID', isUsual: true })
@@ -21,7 +21,7 @@ test.for([
   expect(isSecretField(type, keys)).toBe(isSecret)
 })
 
-test('every label of every form leads to its own field', () => {
+test('every label of every form maps to its own field', () => {
   for (const type of CONNECTION_TYPES) {
     const { fields, hidden, extra, extraLabel } = formOf(type)
     for (const { name, label } of [...fields, ...hidden])

@@ -1,4 +1,4 @@
-/** Tests which JSON numbers Python still reads as the same after JavaScript has parsed and written them. */
+/** Tests which JSON numbers keep their value in Python after JavaScript has parsed and serialized them. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { numbersSurvive } from './exact-numbers.ts'
@@ -10,12 +10,12 @@ describe('numbersSurvive', () => {
     ['{"a": "9007199254740993", "b\\"1.0": "x"}', true],
     ['{"a": 9007199254740993}', false],
     ['{"a": [{"b": -9007199254740993}]}', false],
-    // Python reads floats here, and JavaScript would write integers.
+    // Python reads these numbers as floats, but JavaScript would write them as integers.
     ['{"a": 1.0}', false],
     ['{"a": 1e10}', false],
     ['{"a": 0.000}', false],
     ['{"a": -0.0}', false],
-    // As doubles these are infinity and 0.
+    // As doubles, these numbers become infinity and 0.
     ['{"a": 1e999}', false],
     ['{"a": 1e-999}', false],
     ['{"x": "\\\\", "a": 1.0}', false],
@@ -23,7 +23,7 @@ describe('numbersSurvive', () => {
     expect(numbersSurvive(json)).toBe(survive)
   })
 
-  it('reads texts of any length', () => {
+  it('handles strings of any length', () => {
     const text = JSON.stringify({ a: 'x1.0\n'.repeat(400_000) })
     expect(numbersSurvive(text)).toBe(true)
     expect(numbersSurvive(`[${text},1.0]`)).toBe(false)

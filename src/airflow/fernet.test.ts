@@ -25,7 +25,7 @@ describe('Fernet', () => {
     expect(() => fernet(OTHER).decrypt(TOKEN)).toThrow(expect.objectContaining({ code: 'airflow-fernet-token' }))
   })
 
-  it('decrypts every text that it encrypted', () => {
+  it('decrypts any string that it encrypted', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.uint8Array({ minLength: 16, maxLength: 16 }), (text, iv) => {
         expect(
@@ -37,7 +37,7 @@ describe('Fernet', () => {
     )
   })
 
-  it('refuses a token with any single bit changed', () => {
+  it('rejects a token with any single bit changed', () => {
     const bytes = Buffer.from(TOKEN, 'base64url')
     for (let bit = 0; bit < bytes.length * 8; bit += 1) {
       const altered = Buffer.from(bytes)
@@ -46,7 +46,7 @@ describe('Fernet', () => {
     }
   })
 
-  it('refuses an unknown version, and content that is not text, even with a valid signature', () => {
+  it('rejects an unknown version and binary content, even with a valid signature', () => {
     const signed = (change: (bytes: Buffer) => void): string => {
       const bytes = Buffer.from(TOKEN, 'base64url').subarray(0, -32)
       change(bytes)
@@ -64,7 +64,7 @@ describe('Fernet', () => {
   })
 
   it.each(['', 'planted-value', `${TOKEN}=`, TOKEN.slice(0, -4), TOKEN.slice(0, 60), `${TOKEN} `])(
-    'refuses %j as a token',
+    'rejects %j as a token',
     (token) => {
       expect(() => fernet(KEY).decrypt(token)).toThrow(
         expect.objectContaining({
@@ -76,7 +76,7 @@ describe('Fernet', () => {
   )
 
   it.each(['', ',', `${KEY},`, KEY.slice(0, -1), 'planted-key', `${KEY}${KEY}`])(
-    'refuses %j as keys and does not show them',
+    'rejects %j as keys without showing them',
     (keys) => {
       expect(() => fernet(keys)).toThrow(
         expect.objectContaining({

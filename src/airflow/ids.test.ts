@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { checkConnectionId, checkVariableKey, connectionEnvName, variableEnvName } from './ids.ts'
 
 describe('ids', () => {
-  it('may be any of the safe characters, up to 200', () => {
+  it('may contain up to 200 safe characters', () => {
     fc.assert(
       fc.property(fc.stringMatching(/^[A-Za-z0-9_.-]{1,200}$/), (id) => {
         const dots = id === '.' || id === '..'
@@ -28,7 +28,7 @@ describe('ids', () => {
     })
   })
 
-  it('a "/" in a variable key is a warning that says what breaks', () => {
+  it('a "/" in a variable key causes a warning that explains what breaks', () => {
     expect(checkVariableKey('project_trading/api_key')).toEqual({
       severity: 'warning',
       text: expect.stringMatching(
@@ -46,7 +46,7 @@ describe('ids', () => {
   )
 })
 
-it('names environment variables in upper case', () => {
+it('builds environment variable names in upper case', () => {
   expect(connectionEnvName('my.db-1')).toBe('AIRFLOW_CONN_MY.DB-1')
   expect(variableEnvName('report_url')).toBe('AIRFLOW_VAR_REPORT_URL')
 })

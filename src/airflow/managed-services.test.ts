@@ -17,7 +17,7 @@ const OPTIONS = {
   secretId: sensitive(AWKWARD),
 }
 
-it.each(MANAGED_SERVICES)('keeps any value intact for %s, and names no path of this machine', (service) => {
+it.each(MANAGED_SERVICES)('preserves any value for %s, and includes no local paths', (service) => {
   const text = managedSettingsText(service, OPTIONS).reveal()
   const kwargs: string = {
     astro: () => /^AIRFLOW__SECRETS__BACKEND_KWARGS='([^']*)'$/m.exec(text)?.[1],
@@ -29,7 +29,7 @@ it.each(MANAGED_SERVICES)('keeps any value intact for %s, and names no path of t
   expect(text).not.toMatch(/laptop|_cmd/i)
 })
 
-it("replaces MWAA's own settings for workers, and leaves out the options that it manages", () => {
+it("replaces MWAA's own worker settings, and omits the options that MWAA manages", () => {
   const options = [
     { option: 'core.fernet_key', key: 'platform/fernet' },
     { option: 'smtp.smtp_password', key: 'platform/smtp' },
@@ -43,14 +43,14 @@ it("replaces MWAA's own settings for workers, and leaves out the options that it
   ])
 })
 
-it("writes no keyword that the provider in MWAA's constraints lacks", () => {
+it("writes no keyword that the provider version in MWAA's constraints does not support", () => {
   const options = { ...OPTIONS, airflowVersion: '2.11', providerVersion: '4.7' }
   expect(managedSettingsText('astro', options).reveal()).toContain('use_team_secrets_path')
   expect(managedSettingsText('mwaa', options).reveal()).not.toMatch(/use_team_secrets_path|workers/)
   expect(['2.11', '2.11.0', '3.3', '2.1'].map(mwaaProvider)).toEqual(['4.5.0', '4.2.0', '4.8.0', '2.1.0'])
 })
 
-it('takes only certificates from a CA file, so that nothing else reaches the startup script', () => {
+it('copies only certificates from a CA file, so that nothing else reaches the startup script', () => {
   const block = (kind: string) => `-----BEGIN ${kind}-----\nQUJD\n-----END ${kind}-----\n`
   const pem = `END-OF-CA\nreboot\n${block('PRIVATE KEY')}${block('CERTIFICATE')}`
   expect(managedCaText('astro', pem)).toBe(block('CERTIFICATE'))

@@ -26,11 +26,11 @@ describe('splitUrl', () => {
     'x://[::1]a/',
     'x://[fe80::1%]/',
     'x://a\u2100b/',
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(() => splitUrl(text)).toThrow(UrlSyntaxError)
   })
 
-  it('accepts every IPv6 address in brackets, and no other text', () => {
+  it('accepts any IPv6 address in brackets, and nothing else', () => {
     const group = fc.stringMatching(/^[0-9A-Fa-f]{1,4}$/)
     const likely = fc
       .tuple(
@@ -63,7 +63,7 @@ describe('splitAuthority', () => {
   })
 
   it.each(['h:x', 'h:-1', 'h:+80', 'h: 80', 'h:8_0', 'h:80:90', 'h:65536', 'h:\u0663'])(
-    'refuses the port of %j, without showing it',
+    'rejects the port of %j, without showing it',
     (text) => {
       expect(() => splitAuthority(text)).toThrow(/^the port is not a number from 0 to 65535/)
     },
@@ -92,7 +92,7 @@ describe('percent-encoding', () => {
     )
   })
 
-  it('reads a query as a form', () => {
+  it('parses a query string as form data', () => {
     expect([...parseQuery('k=a+b&&k=c&e=&f&=x&%26=%3D&a;b=1=2')]).toEqual([
       ['k', 'c'],
       ['e', ''],

@@ -4,7 +4,7 @@ import { type ProviderGeneration, readStoredConnection, readStoredVariable } fro
 
 type Secret = Readonly<Record<string, Json>>
 
-/** The fields that Airflow gets, or the reason why it gets none. */
+/** Returns the fields that Airflow reads from the secret, or the reason why it cannot read the secret. */
 function read(secret: Secret, generation: ProviderGeneration): unknown {
   const reading = readStoredConnection('x', sensitive(secret), generation)
   if (reading.kind === 'lost') return reading.reason
@@ -20,7 +20,7 @@ const NO_OBJECT = 'the "extra" field is not a JSON object'
 
 describe('readStoredConnection', () => {
   it.each<[Secret, unknown, unknown]>([
-    // The secret; what providers up to 4.7.1 read; what providers from 4.7.2 on read.
+    // Columns: the secret, what providers up to 4.7.1 read, and what providers 4.7.2 and later read.
     [{}, {}, {}],
     [
       { conn_type: 'http', host: 'h', port: 80, extra: { a: [1, 2.5, true] } },
@@ -53,7 +53,7 @@ describe('readStoredConnection', () => {
   })
 
   it.each(['owner', 'rotated_at', 'conn_id', 'extra_dejson', 'team_name', 'value'])(
-    'a connection with the key %j is lost with every provider',
+    'no provider can read a connection with the key %j',
     (key) => {
       const reason = `it contains keys that are not connection fields: "${key}"`
       expect(read({ conn_type: 'http', [key]: 'planted' }, 'constructor')).toBe(reason)
@@ -82,7 +82,7 @@ describe('readStoredConnection', () => {
         { connType: '', host: '', schema: 'planted' },
         'the "conn_uri" field starts with "{" but is not valid JSON',
       ],
-    ])('wins over all other keys: %j', (secret, old, current) => {
+    ])('takes precedence over all other keys: %j', (secret, old, current) => {
       expect(read(secret, 'constructor')).toEqual(old)
       expect(read(secret, 'json')).toEqual(current)
     })
@@ -110,7 +110,7 @@ describe('readStoredConnection', () => {
 })
 
 describe('readStoredVariable', () => {
-  it('reads the text in `value`, and ignores other keys', () => {
+  it('reads the string in `value`, and ignores other keys', () => {
     const reading = readStoredVariable(sensitive({ value: '', owner: 'x' }))
     expect(reading.kind === 'variable' ? reading.value.reveal() : reading).toBe('')
   })
@@ -121,7 +121,7 @@ describe('readStoredVariable', () => {
     [{ Value: 'planted' }, 'the "value" field is missing'],
     [{ value: 5 }, 'the "value" field is not a string'],
     [{ value: { planted: 1 } }, 'the "value" field is not a string'],
-  ])('%j is lost', (secret, reason) => {
+  ])('cannot read %j', (secret, reason) => {
     expect(readStoredVariable(sensitive(secret))).toEqual({ kind: 'lost', reason })
   })
 })

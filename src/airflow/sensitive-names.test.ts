@@ -1,4 +1,4 @@
-/** Tests which names Airflow takes for names of secrets, whose values it masks in its logs and UI. */
+/** Tests which names Airflow treats as sensitive, so that it masks their values in its logs and UI. */
 import { expect, it } from 'vitest'
 import { isSensitiveName } from './sensitive-names.ts'
 
@@ -20,7 +20,7 @@ it.each([
 })
 
 it.each(['', 'host', 'region_name', 'key', 'user', 'symbols', 'sslmode', 'pass_word', 'client_id'])(
-  '%j is not',
+  '%j is not sensitive',
   (name) => {
     expect(isSensitiveName(name)).toBe(false)
   },

@@ -18,7 +18,7 @@ const kwargs = (more: Partial<SettingsOptions> = {}): unknown =>
   JSON.parse(backendKwargs({ ...options, ...more, ...credentials }).reveal())
 
 describe('secretsSettings', () => {
-  it('names the backend and the command that prints its kwargs', () => {
+  it('sets the backend and the command that prints its kwargs', () => {
     expect(secretsSettings(options)).toEqual({
       settings: [
         { section: 'secrets', key: 'backend', value: 'airflow.providers.hashicorp.secrets.vault.VaultBackend' },
@@ -28,7 +28,7 @@ describe('secretsSettings', () => {
     })
   })
 
-  it('names the key of each option that is kept in Vault', () => {
+  it('sets the key of each option that is stored in Vault', () => {
     const { settings } = secretsSettings({ ...options, options: [{ option: 'core.fernet_key', key: 'platform/key' }] })
     expect(settings.at(-1)).toEqual({ section: 'core', key: 'fernet_key_secret', value: 'platform/key' })
   })
@@ -36,7 +36,7 @@ describe('secretsSettings', () => {
   it.each([
     ['kubernetes', { kubernetes_role: 'r', kubernetes_jwt_path: '/run/$HOME/100%' }],
     ['jwt', { jwt_role: 'r', jwt_token_path: '/run/$HOME/100%' }],
-  ] as const)('holds the kwargs itself for a login with %s, and nothing that Airflow would replace', (kind, login) => {
+  ] as const)('inlines the kwargs for a %s login, without characters that Airflow would expand', (kind, login) => {
     const platform = { kind, role: 'r', tokenFile: '/run/$HOME/100%' }
     const { settings } = secretsSettings({ ...options, authMount: 'cluster', platform })
     expect(settings[1]?.key).toBe('backend_kwargs')
@@ -59,7 +59,7 @@ describe('secretsSettings', () => {
     ['http://localhost:8200', 0],
     ['http://127.0.0.1.example.com', 1],
     ['https://vault.example.com', 0],
-  ])('%s gives %i warnings about clear text', (address, count) => {
+  ])('%s causes %i warnings about plaintext', (address, count) => {
     expect(
       secretsSettings({ ...options, address }).warnings.filter((text) => text.includes('in plaintext')),
     ).toHaveLength(count)
@@ -72,7 +72,7 @@ describe('secretsSettings', () => {
   it.each<[string, Partial<SettingsOptions>, RegExp | undefined]>([
     ['Airflow 2.6.1', { airflowVersion: '2.6.1' }, /does not support backend_kwargs_cmd/],
     ['Airflow 2.6.2', { airflowVersion: '2.6.2' }, undefined],
-  ])('warns only of settings that this version ignores: %s', (_, more, expected) => {
+  ])('warns only about settings that this version ignores: %s', (_, more, expected) => {
     const found = secretsSettings({ ...options, ...more }).warnings.filter((text) => text.includes('kwargs_cmd'))
     expect(found).toEqual(expected === undefined ? [] : [expect.stringMatching(expected)])
   })
@@ -93,18 +93,18 @@ describe('secretsSettings', () => {
     ['kwargsFile', 'kwargs.json'],
     ['kwargsFile', '/a\nb'],
     ['caCert', './ca.pem'],
-  ])('refuses %s = %j', (option, value) => {
+  ])('rejects %s = %j', (option, value) => {
     const expected = expect.objectContaining({
       code: 'airflow-settings',
       option,
       message: expect.not.stringContaining('planted') as string,
     })
     expect(() => secretsSettings({ ...options, [option]: value })).toThrow(expected)
-    // The kwargs do not hold the path of their own file.
+    // The kwargs do not contain the path of their own file.
     if (option !== 'kwargsFile') expect(() => kwargs({ [option]: value })).toThrow(expected)
   })
 
-  it('refuses versions that it cannot read', () => {
+  it('rejects versions that it cannot parse', () => {
     expect(() => secretsSettings({ ...options, airflowVersion: 'latest' })).toThrow(
       expect.objectContaining({ code: 'airflow-version-unreadable' }),
     )
@@ -125,7 +125,7 @@ describe('backendKwargs', () => {
     expect(JSON.stringify(kwargs({ providerVersion, caCert })).includes('"session":null')).toBe(isNeeded)
   })
 
-  it('holds exactly what is needed', () => {
+  it('contains only the required keys', () => {
     expect(kwargs()).toEqual({
       url: 'https://vault.example.com:8200',
       auth_type: 'approle',
@@ -138,11 +138,11 @@ describe('backendKwargs', () => {
       config_path: null,
       use_team_secrets_path: false,
     })
-    // Older providers would pass it on to hvac, which does not know this keyword.
+    // Older providers would pass this keyword to hvac, which does not support it.
     expect(kwargs({ providerVersion: '4.5' })).not.toHaveProperty('use_team_secrets_path')
   })
 
-  it('adds what is not the default', () => {
+  it('adds non-default options', () => {
     expect(kwargs({ authMount: 'team/approle', namespace: 'a/b', caCert: '/ca.pem' })).toMatchObject({
       auth_mount_point: 'team/approle',
       namespace: 'a/b',
@@ -153,7 +153,7 @@ describe('backendKwargs', () => {
     expect(kwargs({ caCert: '/ca.pem', skipVerify: true })).toMatchObject({ verify: false })
   })
 
-  it('does not show its secret when printed, and the settings have none', () => {
+  it('hides its secret when printed, and the settings contain no secret', () => {
     const text = inspect([backendKwargs({ ...options, ...credentials }), secretsSettings(options)], {
       depth: 9,
       showHidden: true,
@@ -161,7 +161,7 @@ describe('backendKwargs', () => {
     expect(text).not.toMatch(/planted-value|a-role-id/)
   })
 
-  it('refuses empty credentials', () => {
+  it('rejects empty credentials', () => {
     expect(() => backendKwargs({ ...options, ...credentials, roleId: '' })).toThrow(
       expect.objectContaining({ option: 'roleId' }),
     )

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { shippedProvider } from './shipped-provider.ts'
 
-// The rows of 2.8.1 and 2.9.2 are what their constraint files pin.
+// The rows for 2.8.1 and 2.9.2 are the versions pinned in those releases' constraint files.
 it.each([
   ['2.0.1', '2.0.0'],
   ['2.8.1', '3.6.0'],

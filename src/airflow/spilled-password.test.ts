@@ -19,7 +19,7 @@ it.each([
   'mssql://co?rp=etl:canary@db',
   'http://tok?canary@api',
   'http://https://etl:12?canary@api',
-])('refuses %s, which Airflow accepts, and quotes nothing of it', (uri) => {
+])('rejects %s, which Airflow accepts, without quoting any of it', (uri) => {
   expect(() => parseConnectionUri('a', sensitive(uri))).not.toThrow()
   const refusal = expect.objectContaining({
     code: 'airflow-uri',

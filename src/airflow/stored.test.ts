@@ -26,7 +26,7 @@ it('stores the eight fields by their names', () => {
   })
 })
 
-it('leaves out what is empty, but not a port of 0', () => {
+it('omits empty fields, but not a port of 0', () => {
   const stored = storedConnection({
     connId: 'x',
     connType: '',
@@ -39,7 +39,7 @@ it('leaves out what is empty, but not a port of 0', () => {
   expect(stored.reveal()).toEqual({ port: 0 })
 })
 
-it('stores a variable as text under "value", empty or not', () => {
+it('stores a variable as a string under "value", even if it is empty', () => {
   expect(storedVariable(sensitive('')).reveal()).toEqual({ value: '' })
   expect(storedVariable(sensitive('{"a": 1}')).reveal()).toEqual({ value: '{"a": 1}' })
 })

@@ -8,7 +8,7 @@ import { formatConnectionUri, parseConnectionUri } from './uri.ts'
 
 const parse = (uri: string): Connection => parseConnectionUri('x', sensitive(uri))
 
-/** A connection without its absent fields and with its secrets in clear. */
+/** Returns the connection's defined fields, with its secrets in plaintext. */
 function shown({ connId, password, extra, ...rest }: Connection): Record<string, unknown> {
   expect(connId).toBe('x')
   const all = { ...rest, password: password?.reveal(), extra: extra?.reveal() }
@@ -52,7 +52,7 @@ describe('parseConnectionUri', () => {
       'aws://AK:se%2Fcret@/?__extra__=%7B%22a%22%3A1%7D',
       { connType: 'aws', host: '', login: 'AK', password: 'se/cret', schema: '', extra: { a: 1 } },
     ],
-    // Odd URIs: this is what Airflow's own code makes of them.
+    // Unusual URIs, with the results that Airflow's own parser gives.
     ['POSTGRESQL://h', { connType: 'postgres', host: 'h', schema: '' }],
     ['sqlite://u@%2FTmp%2FX.db:1', { connType: 'sqlite', host: '/Tmp/X.db', login: 'u', port: 1, schema: '' }],
     ['  ', { connType: '', host: '', schema: '' }],
@@ -76,7 +76,7 @@ describe('parseConnectionUri', () => {
     ['', 'airflow-uri'],
     ['x://h?__extra__=%5B1%5D', 'airflow-extra'],
     ['x://h?__extra__=pass-ss', 'airflow-extra'],
-  ])('refuses %j with %s', (uri, code) => {
+  ])('rejects %j with %s', (uri, code) => {
     const failure = (): unknown => {
       try {
         return parse(uri)
@@ -89,7 +89,7 @@ describe('parseConnectionUri', () => {
     expect(inspect(failure(), { depth: 9 })).not.toMatch(/pass?[#/-]?ss/)
   })
 
-  it('throws only AirflowFormatError, which repeats nothing of the text', () => {
+  it('throws only AirflowFormatError, which never quotes the input', () => {
     fc.assert(
       fc.property(fc.stringMatching(/^[a-z:/@#?[\]%&=.0-9-]{0,40}$/), (rest) => {
         try {
@@ -127,15 +127,15 @@ describe('formatConnectionUri', () => {
     expect(uri(connection)).toBe(text)
   })
 
-  it.each(['', 'Http', 'my type', '1x', 'é'])('refuses the type %j', (connType) => {
+  it.each(['', 'Http', 'my type', '1x', 'é'])('rejects the type %j', (connType) => {
     expect(() => uri({ connType })).toThrow(expect.objectContaining({ code: 'airflow-uri-inexpressible' }))
   })
 
-  it('refuses half a surrogate pair', () => {
+  it('rejects a lone surrogate', () => {
     expect(() => uri({ login: '\uD83D' })).toThrow(expect.objectContaining({ code: 'airflow-uri-inexpressible' }))
   })
 
-  it('is read back as the same connection', () => {
+  it('round-trips to the same connection', () => {
     const text = fc.string({ unit: 'binary', minLength: 1 })
     const option = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
       fc.option(arbitrary, { nil: undefined })

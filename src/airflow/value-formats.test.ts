@@ -89,7 +89,7 @@ describe('any other value', () => {
 describe('a Fernet key', () => {
   const [a = '', b = ''] = [0xfb, 1].map((byte) => Buffer.alloc(32, byte).toString('base64'))
 
-  it('names the bad key of a list by its position', () => {
+  it('identifies an invalid key in a list by its position', () => {
     expect(fernetKeyProblems(['value'], sensitive(`${a}, ${b}`))).toEqual([])
     expect(fernetKeyProblems(['value'], sensitive(`${a},${b.slice(0, -1)}`))).toMatchObject([
       { severity: 'error', text: 'is not a valid Fernet key (key 2 of 2)' },
@@ -102,7 +102,7 @@ describe('a Fernet key', () => {
     [a, `${b},${a}`, false],
     [a, a.replaceAll('+', '-').replaceAll('/', '_'), false],
     ['never-valid', a, false],
-  ])('%#: is dropped or kept', (before, after, isDropped) => {
+  ])('%#: detects whether a change drops a key', (before, after, isDropped) => {
     expect(dropsFernetKey(sensitive(before), sensitive(after))).toBe(isDropped)
   })
 })

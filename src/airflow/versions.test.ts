@@ -16,7 +16,7 @@ describe('providerOf', () => {
     expect(providerOf(version)).toEqual({ version, generation, requestsPerLookup, requestsPerRepeat })
   })
 
-  it.each(['', '4', 'latest', '4.8.x', '4.8.4rc1', '-4.8'])('%j cannot be read', (version) => {
+  it.each(['', '4', 'latest', '4.8.x', '4.8.4rc1', '-4.8'])('%j cannot be parsed', (version) => {
     expect(() => providerOf(version)).toThrow(expect.objectContaining({ code: 'airflow-version-unreadable' }))
   })
 

@@ -57,7 +57,7 @@ it('rejects --dry-run on a subcommand that would ignore it', async () => {
   await expect(parsed).rejects.toThrow('`plenum sync trigger` does not support --dry-run')
 })
 
-it('has no other word than --overwrite for overwriting', () => {
+it('uses only --overwrite as the flag for overwriting', () => {
   const visible = ALL.flatMap(({ name, options }) =>
     optionsOf(options).flatMap(({ hidden, long }) => (hidden ? [] : `${name} ${long}`)),
   )

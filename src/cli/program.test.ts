@@ -9,11 +9,11 @@ import { COMMAND_SYNONYMS } from './suggestions.ts'
 const newProgram = (): Promise<Command> => buildProgram([], process, () => undefined)
 const names = [...Object.values(COMMANDS).map(({ name }) => name), 'completion']
 
-it('the help has each command in one group', () => {
+it('the help lists each command in exactly one group', () => {
   expect(HELP_GROUPS.flatMap(({ commands }) => commands).toSorted()).toEqual(names.toSorted())
 })
 
-it('synonyms lead to commands, and hide none', () => {
+it('synonyms point to existing commands, and shadow none', () => {
   expect(COMMAND_SYNONYMS.filter(([ours]) => !names.includes(ours))).toEqual([])
   expect(COMMAND_SYNONYMS.flatMap(([, theirs]) => theirs.split(' ')).filter((word) => names.includes(word))).toEqual([])
 })

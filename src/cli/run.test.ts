@@ -20,7 +20,7 @@ async function plenum(line, env = {}, terminal = {}) {
 
 afterEach(() => vi.unstubAllEnvs())
 
-it('keeps the environments and streams of concurrent runs apart', async () => {
+it('isolates the environments and streams of concurrent runs', async () => {
   const [level, format] = await Promise.all([
     plenum('server', { VAULT_LOG_LEVEL: 'loud' }),
     plenum('server --json', { VAULT_LOG_FORMAT: 'xml' }),
@@ -37,12 +37,12 @@ it("ignores the process's variables, and prefers an option to its variable", asy
   expect(stderr).toContain("unknown command 'start'")
 })
 
-it('names the variable that conflicts with an option', async () => {
+it('reports which variable conflicts with an option', async () => {
   const { stderr } = await plenum('agent --role airflow', { PLENUM_CREDENTIALS: '/nowhere' })
   expect(stderr).toContain("environment variable 'PLENUM_CREDENTIALS' cannot be used with option '--role <name>'")
 })
 
-it('gives each handler its own environment, also for CI annotations', async () => {
+it('gives each handler its own environment, including for CI annotations', async () => {
   const hub = mkdtempSync(join(tmpdir(), 'plenum-run-'))
   onTestFinished(() => rmSync(hub, { recursive: true }))
   writeFileSync(join(hub, 'plenum.yaml'), 'version: [\n')
@@ -60,7 +60,7 @@ it.each([
   [{ NO_COLOR: '1' }, { isTTY: true }, false],
   [{ TERM: 'dumb' }, { isTTY: true }, false],
   [{ FORCE_COLOR: '1' }, {}, false],
-])('decides on colours from %j and %j', async (env, terminal, isColored) => {
+])('decides whether to use colour from %j and %j', async (env, terminal, isColored) => {
   expect((await plenum('plot', env, terminal)).stderr.includes('\u001b[')).toBe(isColored)
 })
 
@@ -77,7 +77,7 @@ it('writes help and completion to the given streams', async () => {
   expect(console.log).toBe(log)
 })
 
-it('leaves the environment out of a JSON document that repeats the options', async () => {
+it('omits the process environment from a JSON document that includes the options', async () => {
   const io = createIo({ VAULT_TOKEN: 'canary' })
   createScreen({ argv: [], io, json: true, color: false }).document({ options: { yes: true, processEnv: io.env } })
   expect(JSON.parse(await text(io.stdout.end()))).toEqual({ formatVersion: 1, options: { yes: true } })

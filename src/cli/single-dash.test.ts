@@ -28,7 +28,7 @@ it.each([
     ['server', '-dev=perhaps'],
     ['server', '--dev=perhaps'],
   ],
-  // Commander would read `-dev-ha` as `-d -e v-ha`, and start another server than was asked for.
+  // Commander would parse `-dev-ha` as `-d -e v-ha`, and start a different server from the one requested.
   [
     ['server', '-dev-ha'],
     ['server', '--dev-ha'],

@@ -1,4 +1,7 @@
-/** A hub with a pipeline, in which team cranes has one secret of each sort and team barges does what it is told. */
+/**
+ * A hub with a CI pipeline and two teams. Team cranes has one secret of each kind, and the test controls what team
+ * barges does.
+ */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -32,7 +35,7 @@ export class TwoTeams {
   }
   readonly #tokens = new Map<string, string>()
   #login: Record<string, string> = {}
-  /** The ids that barges has declared in a merge. */
+  /** The ids that team barges has declared in a merged change. */
   readonly #declared = new Set<string>()
 
   private constructor(provider: string) {
@@ -88,13 +91,13 @@ export class TwoTeams {
     execFileSync('sh', ['-ec', `git init -q -b main; ${commit}; git remote add origin .`], { cwd: folder })
   }
 
-  /** Returns whether Vault accepted it. */
+  /** Attempts a write with the CI token of team barges. Returns whether Vault accepted the write. */
   async writeAsBarges(write: Write): Promise<boolean> {
     const { name, target } = this.#hub
     const send = async (path: string, body: object): Promise<boolean> =>
       (await target.request('POST', `${name}/${path}`, { token: this.#tokens.get('ci-barges') ?? '', body })).status <
       300
-    // docs/teams.md: the owner of a shared id may write that one path in the folder of the other team.
+    // As docs/teams.md describes, the owner of a shared id may write that id's path in the other team's folder.
     if (write.kind !== 'catalog' && write.path.includes('/cranes/') && this.#declared.has(idOf(write.path)))
       if (!UNDECLARED.some((id) => id === idOf(write.path))) return false
     if (write.kind === 'delete') return send(`delete/${write.path}`, { versions: [1, 2, 3, 4, 5, 6, 7, 8, 9] })
@@ -114,7 +117,7 @@ export class TwoTeams {
   }
 
   runPipeline({ file, declaresLater }: Merge): Promise<Ran> {
-    // An id that barges has declared and then gives up is handed over, as it should be.
+    // If barges declares an id and later drops it, the id is transferred. That is intended.
     for (const id of Object.keys(file.connections)) this.#declared.add(id)
     if (declaresLater && !this.#declared.has(LATER)) this.#cranes[LATER] = http({ generate: {} })
     this.#saveFiles(file)
@@ -131,7 +134,7 @@ export class TwoTeams {
     return [...SECRETS, ...passwords, this.#login['PLENUM_SECRET_ID'] ?? '']
   }
 
-  /** Every version of every path in the mount that a role or a person of barges gets. */
+  /** Returns every version of every path in the mount that a role or member of team barges can read. */
   async allThatBargesReads(): Promise<string> {
     const { target, name } = this.#hub
     const paths = await listAllSecrets(target.client, name, '', { concurrency: 4 })
@@ -149,7 +152,10 @@ export class TwoTeams {
     return texts.join('\n')
   }
 
-  /** The metadata of each entry of cranes, which shows any new or deleted version and any mark, and the policies of its readers. */
+  /**
+   * Returns the metadata of each entry of team cranes and the policies of its readers. The metadata shows any new or
+   * deleted version and any mark.
+   */
   async stateOfCranes(): Promise<Record<string, unknown>> {
     const { target, name } = this.#hub
     const paths = [...Object.keys(this.#cranes), ...UNDECLARED].map((id) => `${AT}/cranes/${id}`)

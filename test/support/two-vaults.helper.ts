@@ -1,4 +1,7 @@
-/** A hub whose `dev` is a test server and whose `prod` is the server of `target.helper.ts`, behind a proxy that can fail. */
+/**
+ * A hub with two Vaults: `dev` is a test server, and `prod` is the server from `target.helper.ts` behind a proxy that
+ * can inject failures.
+ */
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -21,7 +24,7 @@ let work: string
 let hubs = 0
 let onDone: ((method: string) => void) | undefined
 
-/** Call it at the top of a file. */
+/** Registers the hooks that start both Vaults. Call this at the top of a test file. */
 export function useTwoVaults(): void {
   beforeAll(async () => {
     dev = await startTestServer({ mount: null, audit: false })
@@ -51,7 +54,7 @@ export class TwoVaults {
   readonly name: string = prod.unique(`two${(hubs += 1)}`)
   readonly folder: string = mkdtempSync(join(work, 'hub-'))
 
-  /** `rest` is YAML that goes on below the `vault` of prod. */
+  /** `rest` is YAML that is appended under the `vault` key of prod. */
   constructor(rest: string) {
     this.put(
       'plenum.yaml',
@@ -85,7 +88,7 @@ environments:
     return this
   }
 
-  /** What keeps a plan from being quiet. */
+  /** Returns everything that the plan reports: changes, drift, and blocked or missing entries. */
   async pending(environment: Environment): Promise<unknown[]> {
     const { changes, drifted, blocked, missing } = await plenum.planHub(this.open(environment), HOW)
     return [...changes, ...drifted, ...blocked, ...missing]
@@ -99,7 +102,7 @@ environments:
     return clean(await plenum.compareEnvironments([this.open('dev'), this.open('prod')], HOW))
   }
 
-  /** Promotes while prod loses the answer to one write. After an `outage` all later answers are lost too. */
+  /** Promotes while the response to one write to prod is lost. With `outage`, all later responses are lost too. */
   async promoteLosing(
     write: number,
     loss: 'answer' | 'outage',
@@ -126,18 +129,21 @@ environments:
     })
   }
 
-  /** `api` is `data`, `metadata`, `delete` or `destroy`. Paths are below `airflow/`. */
+  /**
+   * Sends a POST to the KV mount. `api` is `data`, `metadata`, `delete` or `destroy`, and `path` is relative to
+   * `airflow/`.
+   */
   async post(environment: Environment, api: string, path: string, body: Json): Promise<void> {
     await clientOf(environment).request('POST', `${this.name}/${api}/airflow/${path}`, { body })
   }
 
-  /** Gives a variable a version for each text. */
+  /** Writes one version of a variable for each character of `texts`. */
   async write(environment: Environment, id: string, texts: string): Promise<void> {
     for (const text of texts)
       await this.post(environment, 'data', `variables/${id}`, { data: { value: CANARY + text } })
   }
 
-  /** The reverse of `write`. */
+  /** Returns the characters that `write` stored, one for each version of the variable. */
   async texts(environment: Environment, id: string): Promise<string> {
     return (await this.versions(environment, `variables/${id}`))
       .map(({ value }) => (value as string).replace(CANARY, ''))
@@ -155,7 +161,7 @@ environments:
     )
   }
 
-  /** Whether this policy of the hub may read a path in prod. */
+  /** Returns whether the hub's policy `policy` may read `path` in prod. */
   async mayRead(policy: string, path: string): Promise<boolean> {
     const made = await prod.request('POST', 'auth/token/create', {
       body: { policies: [`plenum-${this.name}-${policy}`] },
@@ -164,7 +170,7 @@ environments:
     return (await prod.request('GET', `${this.name}/data/${path}`, { token })).status !== 403
   }
 
-  /** Works in prod with a token that has only this policy of the hub. */
+  /** Runs `job` with a prod token that has only the hub's policy `policy`. */
   async as<T>(policy: string, job: () => Promise<T>, displayName?: string): Promise<T> {
     const made = await prod.request('POST', 'auth/token/create', {
       body: { policies: [`plenum-${this.name}-${policy}`], ...(displayName && { display_name: displayName }) },

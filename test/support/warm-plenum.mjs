@@ -1,7 +1,8 @@
 /**
- * A process that runs one command line of `plenum` after another, for `runPlenum` in plenum.helper.ts. Each command gets
- * the arguments, folder, environment and input that a process of its own would have, and is over when such a process
- * would end: when nothing is left to wait for. Output goes to the real descriptors 1 and 2, which the parent reads.
+ * A long-lived process that runs `plenum` commands one after another, for `runPlenum` in plenum.helper.ts. Each command
+ * gets the arguments, folder, environment and input that a separate process would have. It finishes when a separate
+ * process would exit: when the event loop is empty. Output goes to the real file descriptors 1 and 2, which the parent
+ * reads.
  */
 import { syncBuiltinESMExports } from 'node:module'
 import { Readable } from 'node:stream'
@@ -14,7 +15,7 @@ const LINGER_MS = 20_000
 const [node, , main] = process.argv
 let count = 0
 
-// Some commands make the heap small, which would slow down all that follow.
+// Some commands limit the heap size, which would slow down all later commands.
 v8.setFlagsFromString = () => undefined
 syncBuiltinESMExports()
 
@@ -35,7 +36,7 @@ function leave() {
   return status
 }
 
-/** Node ends with 13 when it has nothing left to wait for and the entry point has not finished. */
+/** Exits with status 13, as Node does when the event loop is empty before the entry point has finished. */
 function neverReturned() {
   process.exit(13)
 }
@@ -45,7 +46,7 @@ async function run(command) {
   process.channel.unref()
   process.once('beforeExit', neverReturned)
   count += 1
-  // The query makes Node evaluate the entry point again. What it imports stays loaded.
+  // The query string makes Node evaluate the entry point again. The modules that it imports stay cached.
   await import(`${pathToFileURL(main).href}?${count}`)
   const lingering = setTimeout(() => process.send({ open: process.getActiveResourcesInfo() }), LINGER_MS).unref()
   process.off('beforeExit', neverReturned).once('beforeExit', () => {

@@ -1,28 +1,31 @@
 /**
- * Sends requests as bytes, because `fetch` would tidy them: dot segments, verbs that it does not know, broken headers,
- * pieces of a message. Over plain TCP, to a server that speaks HTTP/1.1.
+ * Sends raw HTTP/1.1 requests over plain TCP. `fetch` would normalize what these tests need to send: dot segments,
+ * unknown methods, malformed headers and partial messages.
  */
 import { connect } from 'node:net'
 
 export interface WireAnswer {
   readonly status: number
-  /** Lines of the head, as they came. */
+  /** The status line and headers, as received. */
   readonly head: string
   readonly body: string
 }
 
 export interface WireOptions {
-  /** Pause after each piece, in ms. 0: the next piece goes out as soon as the kernel has taken the one before. */
+  /**
+   * The pause after each piece, in ms. With 0, the next piece is sent as soon as the kernel has accepted the previous
+   * piece.
+   */
   readonly betweenMs?: number
-  /** Ends when this many whole answers have come, or the peer closes. Default 1. */
+  /** Stop after this many complete responses, or when the peer closes the connection. Default: 1. */
   readonly answers?: number
-  /** Also ends when nothing has come for this long, in ms. Default 20,000. */
+  /** Also stop when no data has arrived for this long, in ms. Default: 20,000. */
   readonly quietMs?: number
 }
 
 /**
- * Sends the pieces on one connection and returns the answers. A piece that is a list of pieces goes out only when all
- * that went out before it has been answered.
+ * Sends the pieces on one connection and returns the responses. A nested list of pieces is sent only after all earlier
+ * requests have received a response.
  */
 export async function exchange(
   address: string,
@@ -50,7 +53,7 @@ export async function exchange(
       arrived()
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {
-      // The peer closed while something was still on its way to it.
+      // The peer closed the connection while data was still being sent.
       if (error.code === 'ECONNRESET' || error.code === 'EPIPE') end()
       else reject(error)
     })
@@ -76,7 +79,7 @@ export async function exchange(
   })
 }
 
-/** Finds the whole answers in what has come. Those of an interim status (100) do not count. */
+/** Parses the complete responses in the received bytes, skipping interim (100) responses. */
 function answersIn(bytes: Buffer): WireAnswer[] {
   const answers: WireAnswer[] = []
   let at = 0
@@ -97,14 +100,14 @@ function answersIn(bytes: Buffer): WireAnswer[] {
 
 export interface WireRequest {
   readonly method: string
-  /** The request target as it goes out. */
+  /** The request target, sent verbatim. */
   readonly target: string
   readonly token: string
   readonly headers?: readonly string[]
   readonly body?: string
 }
 
-/** The text of one request, with its Content-Length. */
+/** Builds the text of one request, including its Content-Length. */
 export function message({ method, target, token, headers = [], body }: WireRequest): string {
   const lines = [
     `${method} ${target} HTTP/1.1`,
@@ -116,7 +119,7 @@ export function message({ method, target, token, headers = [], body }: WireReque
   return `${lines.join('\r\n')}\r\n\r\n${body ?? ''}`
 }
 
-/** Sends one request and returns its answer. @throws Error when there is none */
+/** Sends one request and returns the response. @throws Error if there is no response */
 export async function ask(address: string, request: WireRequest): Promise<WireAnswer> {
   const [answer] = await exchange(address, [message(request)])
   if (answer === undefined) throw new Error(`no answer to ${request.method} ${request.target}`)

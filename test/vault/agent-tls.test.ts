@@ -1,4 +1,4 @@
-/** `plenum agent` in front of a Vault that has TLS and demands a client certificate. */
+/** `plenum agent` in front of a Vault that uses TLS and requires a client certificate. */
 import { once } from 'node:events'
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
@@ -16,7 +16,7 @@ import { startVaultWithTls } from '../support/real-server.helper.ts'
 const CANARY = 'planted-behind-tls'
 const PATIENT = { timeout: 60_000, interval: 100 }
 
-it('needs its folder alone, and takes a server with another certificate for an outage', async () => {
+it('needs only its credential folder, and treats a server with a different certificate as an outage', async () => {
   const work = mkdtempSync(join(tmpdir(), 'plenum-agent-tls-'))
   onTestFinished(() => rmSync(work, { recursive: true }))
   const hub = hubFolder(join(work, 'hub'))

@@ -1,6 +1,6 @@
 /**
- * Airflow logs in to a real Vault with the identity that its platform gives it. `plenum` makes the role, and the
- * VaultBackend of a real Airflow reads with a token from a file.
+ * Airflow logs in to a real Vault with its platform identity. `plenum` creates the role, and a real Airflow's
+ * VaultBackend reads secrets using a token from a file.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -57,7 +57,7 @@ async function run(place: Place, args: readonly string[], token = vault.token) {
   return { status, said }
 }
 
-/** What a task of Airflow gets for the connection, with the settings that Plenum wrote. */
+/** Returns the connection that an Airflow task gets with the settings that Plenum wrote. */
 async function readAsAirflow({ hub, home }: Place, settings = 'airflow.prod.env'): Promise<string> {
   const airflowHome = join(home, 'airflow')
   mkdirSync(airflowHome, { recursive: true })
@@ -74,7 +74,10 @@ async function tokenWith(policy: string): Promise<string> {
   return String(field(made, 'auth', 'client_token'))
 }
 
-/** The operator's login reads the entry back, which is not enough to pass a check or to empty the source. */
+/**
+ * Imports without Airflow's token. The entry is read back with the operator's login, which is not enough to pass a
+ * check or to empty the source.
+ */
 async function importsWithoutToken(place: Place): Promise<void> {
   const { hub } = place
   const [source, file] = [join(hub, 'old.env'), join(hub, 'plenum.yaml')]
@@ -92,7 +95,7 @@ async function importsWithoutToken(place: Place): Promise<void> {
   writeFileSync(file, declared)
 }
 
-it('logs in with a JWT: only the declared subject, and without a stored credential', async () => {
+it('logs in with a JWT, only as the declared subject and without a stored credential', async () => {
   const issuer = makeIssuer()
   const tokenFile = join(work, 'jwt/token')
   const write = (sub: string): void => writeFileSync(tokenFile, issuer.token({ sub, aud: AUDIENCE }))
@@ -117,7 +120,7 @@ it('logs in with a JWT: only the declared subject, and without a stored credenti
   const up = await run(place, ['up', '--yes'])
   expect(up.said).toContain('1 of 1 Airflow lookups succeeded')
   expect(up.status, up.said).toBe(0)
-  // Airflow's role has no secret_id here, and that of CI still has to last its 90 days.
+  // Airflow's role has no secret ID here, but the CI role's secret ID must still last 90 days.
   expect(field(await vault.request('GET', 'sys/auth/approle/tune'), 'data', 'max_lease_ttl')).toBe(90 * 86_400)
 
   const credentials = join(place.run, 'credentials/prod/airflow')
@@ -129,7 +132,7 @@ it('logs in with a JWT: only the declared subject, and without a stored credenti
   expect(ci.status, ci.said).toBe(0)
   expect(ci.said).not.toMatch(/may not read|not allowed to read|cannot read the record/)
 
-  // As where Airflow runs: plenum.yaml and the token are there, the credentials of others are not.
+  // Simulate the machine that Airflow runs on: it has plenum.yaml and the token, but no credentials of other roles.
   rmSync(join(place.run, 'credentials'), { recursive: true })
   const there = await run(place, ['verify'])
   expect(there.said).toContain('1 of 1 Airflow lookups succeeded')
@@ -143,7 +146,7 @@ it('logs in with a JWT: only the declared subject, and without a stored credenti
   expect(await readAsAirflow(place)).not.toContain(PASSWORD)
 })
 
-it('logs in as the service account of a pod, and keeps the AppRole until the new role is there', async () => {
+it("logs in as a pod's service account, and keeps the AppRole until the new role exists", async () => {
   const issuer = makeIssuer()
   const certificate = certify(work, 'cluster')
   const cluster = await startTokenReviews(certificate)
@@ -187,7 +190,7 @@ it('logs in as the service account of a pod, and keeps the AppRole until the new
   }
 })
 
-it("gives each team's workers a login of their own, which admits no other team", async () => {
+it("gives each team's workers their own login, which rejects other teams", async () => {
   const issuer = makeIssuer()
   const place = newPlace()
   const subject = (who: string): string => `system:serviceaccount:airflow:${who}`

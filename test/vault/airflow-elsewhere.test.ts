@@ -1,4 +1,4 @@
-/** An Airflow on another machine, or in a container, of a Vault that has TLS and demands a client certificate. */
+/** Airflow on another machine or in a container, with a Vault that uses TLS and requires a client certificate. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -53,13 +53,13 @@ afterAll(async () => {
   rmSync(hub, { recursive: true })
 })
 
-it("gives every role's folder the CA certificate, and no key of the CA", () => {
+it("writes the CA certificate, but not the CA key, to every role's folder", () => {
   const roles = readdirSync(credentials)
   expect(roles).toEqual(expect.arrayContaining(['airflow', 'ci', 'monitor', 'project-shop', 'sync']))
   for (const role of roles) expect(read(role, 'ca.pem'), role).toBe(String(server.certificate))
 })
 
-it("names no path of this machine in Airflow's settings", async () => {
+it("puts no local paths in Airflow's settings", async () => {
   const kwargs = { verify: '/etc/plenum/airflow/ca.pem', cert: '/etc/plenum/airflow/client.pem' }
   expect(JSON.parse(read('airflow', 'backend_kwargs.json'))).toMatchObject(kwargs)
   const texts = [read('airflow', 'airflow.env')]
@@ -83,7 +83,7 @@ it("verifies with a real Airflow on the operator's machine", async ({ skip }) =>
   expect(stdout + stderr).toContain('return the same result in the real VaultBackend')
 })
 
-it('serves the compose example of docs/reference/existing-vault.md', async ({ skip }) => {
+it('works with the Compose example in docs/reference/existing-vault.md', async ({ skip }) => {
   skip(NO_COMPOSE !== undefined || !hasPython, NO_COMPOSE ?? 'Airflow is not installed')
   const page = readFileSync(join(import.meta.dirname, '../../docs/reference/existing-vault.md'), 'utf8')
   const example = parse(/^services:\n[^`]+/m.exec(page)?.[0] ?? '')
@@ -94,7 +94,7 @@ it('serves the compose example of docs/reference/existing-vault.md', async ({ sk
   expect(variables).toEqual({ key: CANARY })
 })
 
-it("fails to verify while a reader's copy lacks Vault's CA, until `up` has updated it", async () => {
+it("fails to verify while a client's ca.pem lacks Vault's CA, until `up` updates it", async () => {
   const { certificate: old } = certify(hub, 'old')
   for (const role of ['airflow', 'project-shop', 'monitor']) writeFileSync(join(credentials, role, 'ca.pem'), old)
   const { stdout, stderr } = await plenum('verify', 1)
@@ -105,7 +105,7 @@ it("fails to verify while a reader's copy lacks Vault's CA, until `up` has updat
   for (const role of readdirSync(credentials)) expect(read(role, 'ca.pem'), role).toBe(String(server.certificate))
 })
 
-it('adds a new CA of the cluster to the folders that have the old one', async () => {
+it("adds the cluster's new CA to the folders that contain the old CA", async () => {
   const ca = () => readFileSync(join(hub, 'cluster/prod/ca.pem'), 'utf8').trim()
   await plenum('cluster config --node 127.0.0.1')
   const old = ca()
@@ -115,7 +115,7 @@ it('adds a new CA of the cluster to the folders that have the old one', async ()
   expect(read('airflow', 'ca.pem')).toBe(`${ca()}\n${old}`)
 })
 
-it('refuses a path that Airflow would read differently', async () => {
+it('rejects a path that Airflow would interpret differently', async () => {
   const text = readFileSync(join(hub, 'plenum.yaml'), 'utf8')
   for (const path of ['~/plenum', 'plenum', '/home/$USER']) {
     writeFileSync(join(hub, 'plenum.yaml'), text.replace('/etc/plenum', path))

@@ -1,6 +1,4 @@
-/**
- * Checks what Plenum's client makes of the answers of a real server when something is missing, refused or too large.
- */
+/** Checks how Plenum's client interprets a real server's responses when something is missing, denied or too large. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import {
   enableAuth,
@@ -25,7 +23,7 @@ afterAll(() => vault.close())
 
 const IS_OPENBAO = process.env['PLENUM_TEST_SERVER'] === 'openbao'
 
-it('a malformed token is reported as refused', async () => {
+it('a malformed token is reported as denied', async () => {
   const client = new VaultClient({
     address: vault.address,
     tokens: staticToken(sensitive('HVS.MALFORMED')),
@@ -35,7 +33,7 @@ it('a malformed token is reported as refused', async () => {
   await client.close()
 })
 
-it('a namespace that does not exist is reported as such, or the server is known to ignore it', async () => {
+it('a nonexistent namespace is reported, or the server is detected as ignoring namespaces', async () => {
   const { address, token } = vault
   const client = new VaultClient({ address, tokens: staticToken(sensitive(token)), namespace: 'nowhere' })
   const outcome = await client.request('GET', 'sys/mounts').then(
@@ -62,7 +60,7 @@ it.for<[string, Record<string, string | string[]>]>([
   await expect(written).rejects.toMatchObject({ code: 'vault-too-large', effect: 'none' })
 })
 
-it('a token that may not list the mounts can still look up those that it has access to', async () => {
+it('a token that cannot list mounts can still look up the mounts that it has access to', async () => {
   const { client, address, unique } = vault
   const approle = unique('approle')
   await enableAuth(client, approle, { type: 'approle' })

@@ -1,6 +1,6 @@
 /**
- * Only the active node of HashiCorp Vault writes an audit log. One real node stands for a cluster here: it becomes active
- * a second time, and its log is cut into the files that a failover leaves.
+ * Only the active node of HashiCorp Vault writes an audit log. These tests simulate a cluster with one real node: the
+ * node becomes active a second time, and its log is split into the files that a failover would leave.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -36,7 +36,7 @@ beforeAll(async () => {
 })
 afterAll(() => c.stop())
 
-/** The gaps that the review, the monitor and the other commands report. */
+/** Returns the gaps that the review, the monitor and the other commands report. */
 async function gapsOf(...names: string[]): Promise<string[]> {
   const auditLog = names.map((name) => c.at(name))
   const { signal } = c.how()
@@ -62,7 +62,7 @@ it('reports that the log of the active node is stale', async () => {
   expect(await gapsOf('first', 'idle')).toEqual(everywhere('since the active node took over'))
 })
 
-it('knows the uses of credentials only since the failover if a log is missing', async () => {
+it('reports credential use only since the failover if a log is missing', async () => {
   const read = (...names: string[]) =>
     readHubLogs(
       c.hub,

@@ -1,6 +1,6 @@
 /**
- * `plenum admin terraform`. The module is applied only where `PLENUM_TEST_TERRAFORM_PLUGINS` names a folder with the provider
- * hashicorp/vault, because the test downloads nothing.
+ * Tests `plenum admin terraform`. The test downloads nothing, so the module is applied only if
+ * `PLENUM_TEST_TERRAFORM_PLUGINS` points to a folder that contains the hashicorp/vault provider.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -38,13 +38,13 @@ function terraform(line: string): void {
   expect(status, stdout + stderr).toBe(0)
 }
 
-it('is formatted as Terraform formats it', async ({ skip }) => {
+it('passes `terraform fmt -check`', async ({ skip }) => {
   skip(NO_TERRAFORM, 'Terraform is not installed')
   await print(' --offline --with-people --with-backup')
   expect(hub.administer('terraform', ['fmt', '-check', '-diff'])).toMatchObject({ status: 0, stdout: '' })
 })
 
-it('sets the hub up, keeps a revocation, and removes a project', async ({ skip }) => {
+it('sets up the hub, preserves a revocation, and removes a project', async ({ skip }) => {
   skip(
     NO_TERRAFORM || PLUGINS === undefined,
     'needs Terraform, and its Vault provider in PLENUM_TEST_TERRAFORM_PLUGINS',

@@ -10,7 +10,7 @@ import { field, type Target } from '../support/target.helper.ts'
 
 export class ConfinedHub {
   readonly place: Place = newPlace()
-  /** The operator's, once `signIn` has run. */
+  /** The operator's token. Set by `signIn`. */
   token: string | undefined
   readonly vault: Target
   readonly name: string
@@ -20,7 +20,7 @@ export class ConfinedHub {
     this.name = name
   }
 
-  /** `more` has further keys of the environment's `vault`. */
+  /** Declares the hub. `more` contains extra keys for the environment's `vault`. */
   declare(projects: object, { teams = 'together', more = {} }: { teams?: string; more?: object } = {}): this {
     const { name } = this
     const hub = {
@@ -41,7 +41,7 @@ export class ConfinedHub {
     return plenum(this.place, line.split(' '), { env: { ...token, ...env }, ...(input === undefined ? {} : { input }) })
   }
 
-  /** Returns stdout. */
+  /** Runs a command that must succeed, and returns its stdout. */
   async ok(...args: Parameters<ConfinedHub['run']>): Promise<string> {
     const { status, stdout, stderr } = await this.run(...args)
     if (status !== 0) throw new Error(`plenum ${args[0]} exited with ${status}:\n${stdout}${stderr}`)
@@ -67,7 +67,7 @@ export class ConfinedHub {
     if (status !== 0) throw new Error(`the script exited with ${status}:\n${stderr}`)
   }
 
-  /** Logs in as a role, with a secret ID that `token` issues. Default: the administrator's. */
+  /** Logs in as a role, with a secret ID issued using `token` (default: the administrator's token). */
   async loginAs(role: string, token?: string): Promise<string> {
     const path = `auth/approle/role/plenum-${this.name}-${role}`
     const how = token === undefined ? {} : { token }
@@ -86,7 +86,7 @@ export class ConfinedHub {
 /** Text that a shell or Terraform would evaluate. */
 export const HOSTILE: string = `it's "x", $(touch run) \`touch run\` \${a} $\${b} %{if} %%{c} \\n\nEOF\nEOT\n\b##[x] ü`
 
-/** Enables a JWT method, and returns the `airflow_auth` for it. */
+/** Enables a JWT auth method and returns the matching `airflow_auth` setting. */
 export async function hostileLogin(vault: Target, publicKey: string): Promise<object> {
   await vault.request('POST', 'sys/auth/jwt', { body: { type: 'jwt' } })
   await vault.request('POST', 'auth/jwt/config', { body: { jwt_validation_pubkeys: [publicKey] } })

@@ -1,4 +1,7 @@
-/** A hub on a Vault that other teams share: the administrator runs what `plenum admin` prints, and no token of the hub can change a policy. */
+/**
+ * A hub on a Vault that is shared with other teams. The administrator runs the script that `plenum admin` prints, and
+ * none of the hub's tokens can change a policy.
+ */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -45,16 +48,16 @@ afterAll(async () => {
 })
 
 describe('the first setup', () => {
-  it('enables AppRole without lockout, and with room for the secret IDs of CI', async () => {
+  it("enables AppRole without lockout, and with a maximum TTL long enough for CI's secret IDs", async () => {
     expect(await tuning()).toMatchObject({ max_lease_ttl: 90 * 86_400, user_lockout_disable: true })
   })
 
-  it('is refused a second time, because it knows nothing of what has happened since', async () => {
+  it('refuses to run a second time, because it would ignore later changes', async () => {
     const again = hub.administer('sh', [], await hub.ok('admin --offline'))
     expect(again).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('already set up') })
   })
 
-  it("leaves existing mounts alone, and keeps users' text as it is", async () => {
+  it('leaves existing mounts alone, and preserves user-supplied text exactly', async () => {
     const airflow_auth = await hostileLogin(vault, makeIssuer().publicKey)
     const body = { max_lease_ttl: '2400h', user_lockout_config: { lockout_disable: false } }
     await vault.request('POST', 'sys/auth/approle/tune', { body })
@@ -70,14 +73,14 @@ describe('the first setup', () => {
     expect(existsSync(join(other.place.home, 'run'))).toBe(false)
   })
 
-  it("does not replace somebody else's policy", async () => {
+  it('does not replace a policy that someone else created', async () => {
     await writePolicy(vault.client, 'plenum-taken-sync', 'path "x" { capabilities = ["read"] }')
     const other = new ConfinedHub(vault, 'taken').declare({ risk: RISK })
     expect(other.administer('sh', [], await other.ok('admin --offline')).status).toBe(1)
     expect(await policiesOf('-taken-')).toEqual(['plenum-taken-sync'])
   })
 
-  it('stops if somebody else has entries in its folders, until the administrator agrees', async () => {
+  it('stops if its folders contain entries from someone else, until the administrator confirms', async () => {
     await vault.request('POST', 'hubs/data/late/v/theirs', { body: { data: { value: 'x' } } })
     const other = new ConfinedHub(vault, 'late').declare({ tide: RISK })
     const setup = await other.run('admin --offline')
@@ -88,7 +91,7 @@ describe('the first setup', () => {
     })
     expect(await policiesOf('-late-')).toEqual([])
 
-    // The same run shows that a script outlasts a rate limit.
+    // This run also checks that the script survives a rate limit.
     const quota = 'sys/quotas/rate-limit/slow'
     const body = { path: 'auth/approle/role/plenum-late-*', rate: 3, interval: '3s' }
     expect((await vault.request('POST', quota, { body })).status).toBe(204)
@@ -103,7 +106,7 @@ describe('the first setup', () => {
     })
   })
 
-  it('is not needed by a hub that is not confined, whose plan says what the operator can do', async () => {
+  it('is not needed for an unconfined hub, whose plan shows what the operator can do', async () => {
     const open = new ConfinedHub(vault, 'open').declare({ risk: RISK }, { more: { confined: false } })
     open.token = vault.token
     expect(await open.ok('plan')).toMatch(/plenum-open-operator\s+anyone .* administer the WHOLE Vault/)
@@ -138,9 +141,9 @@ describe('a confined token', () => {
     ...['sys/mounts', 'sys/auth', 'sys/audit', 'sys/storage/raft/snapshot', 'secret/data/theirs'].map(
       (path) => `GET ${path}`,
     ),
-    // The backup role reads what other teams have.
+    // The backup role can read other teams' data.
     'POST auth/approle/role/plenum-quay-backup/secret-id',
-    // The hub quay-b, whose names begin like this one's.
+    // Paths of the hub quay-b, whose names have the same prefix as this hub's names.
     'GET sys/policies/acl/plenum-quay-b-operator',
     'GET auth/approle/role/plenum-quay-b-operator/role-id',
     'POST auth/approle/role/plenum-quay-b-operator/secret-id',
@@ -149,7 +152,7 @@ describe('a confined token', () => {
   ]
 
   it.each(['operator', 'ci', 'sync', 'airflow', 'project-trading', 'rotate'])(
-    'of %s, which the operator can issue, changes no policy and reads nothing of others',
+    "for %s, which the operator can issue, cannot change policies or read other teams' data",
     async (role) => {
       const token = await hub.loginAs(role, hub.token)
       expect(await statusOf(token, 'GET auth/token/lookup-self')).toBe(200)
@@ -188,7 +191,7 @@ describe('a confined token', () => {
     expect(await stored('quay/v/saved')).toEqual({ value: 'in the UI' })
   })
 
-  it('says that it cannot see lockouts', async () => {
+  it('reports that it cannot see lockouts', async () => {
     expect((await hub.run('credentials')).stderr).toContain('cannot see lockouts')
     expect((await hub.run('credentials', { env: { VAULT_TOKEN: vault.token } })).stderr).not.toContain('lockouts')
   })
@@ -203,7 +206,7 @@ describe('a confined token', () => {
     await hub.ok('credentials renew')
   })
 
-  it('applies in a pipeline', async () => {
+  it('can apply from a pipeline', async () => {
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', ...args], { cwd: hub.place.hub })
     hub.declare({ trading: { ...TRADING, variables: { ...TRADING.variables, merged: 'yes' } } })
@@ -222,7 +225,7 @@ describe('a confined token', () => {
   })
 })
 
-describe('a change of policies or roles', () => {
+describe('a change to policies or roles', () => {
   async function expectBlocked(what: RegExp, token = hub.token ?? ''): Promise<void> {
     const env = { VAULT_TOKEN: token }
     const planned = await hub.run('plan --exit-code', { env })
@@ -254,7 +257,7 @@ describe('a change of policies or roles', () => {
     await hub.ok('plan --exit-code')
   })
 
-  it('only warns while the policies are those from before the index', async () => {
+  it('only warns if the policies predate the index', async () => {
     for (const name of (await policiesOf('plenum-quay-')).filter((one) => !one.includes('quay-b-')))
       await writePolicy(vault.client, name, withoutIndexRules((await readPolicy(vault.client, name)) ?? ''))
     expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
@@ -263,7 +266,7 @@ describe('a change of policies or roles', () => {
     })
   })
 
-  it('only warns while the policies are those from before the role read', async () => {
+  it('only warns if the policies predate the `read` role', async () => {
     for (const name of (await policiesOf('plenum-quay-')).filter((one) => !one.includes('quay-b-'))) {
       const blocks = (await readPolicy(vault.client, name))?.split('\n\n') ?? []
       const older = withoutIndexRules(blocks.filter((block) => !block.includes('acl/plenum-quay-read')).join('\n\n'))
@@ -281,13 +284,13 @@ describe('a change of policies or roles', () => {
     })
   })
 
-  it("is refused where it would end Airflow's role before Airflow has new settings", async () => {
+  it("is refused if it would remove Airflow's role before Airflow has new settings", async () => {
     const ran = await hub.declare({ trading: TRADING }, { teams: 'apart' }).run('admin')
     hub.declare({ trading: TRADING })
     expect(ran).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('[teams-interruption]') })
   })
 
-  it('is noticed when somebody has changed a role or an optional policy by hand', async () => {
+  it('is detected when a role or an optional policy was changed by hand', async () => {
     await vault.request('POST', 'auth/approle/role/plenum-quay-sync', { body: { token_ttl: 60 } })
     const rules = await readPolicy(vault.client, 'plenum-quay-rotate')
     await writePolicy(vault.client, 'plenum-quay-rotate', `${rules}\npath "x" { capabilities = ["read"] }`)
@@ -297,8 +300,8 @@ describe('a change of policies or roles', () => {
   })
 })
 
-describe('taking access away', () => {
-  it('revokes in two steps, rotates only after the denial, and lifts through the administrator', async () => {
+describe('revoking access', () => {
+  it('revokes in two steps, rotates only after access is denied, and needs the administrator to lift', async () => {
     const [service, airflow] = [await hub.loginAs('project-trading'), await hub.loginAs('airflow')]
     const reads = () =>
       Promise.all([
@@ -333,7 +336,7 @@ describe('taking access away', () => {
     await hub.ok('up --yes')
   })
 
-  it('keeps the denial of a role with batch tokens until they have expired', async () => {
+  it('keeps denying a role with batch tokens until the tokens have expired', async () => {
     const script = (await hub.run('revoke role:airflow --yes')).stdout
     hub.execute(script)
     const refused = await hub.run('revoke role:airflow --lift --yes')
@@ -347,7 +350,7 @@ describe('taking access away', () => {
     await hub.ok('up --yes')
   })
 
-  it('reports a revocation everywhere while it waits for the administrator, and issues no credentials', async () => {
+  it('reports a pending revocation in every command, and issues no credentials meanwhile', async () => {
     const unfinished = 'role:airflow is NOT finished'
     await hub.ok('monitor setup')
     const script = (await hub.run('revoke role:airflow --yes')).stdout
@@ -378,7 +381,7 @@ describe('taking access away', () => {
     await hub.ok('revoke signing --lift --yes')
   })
 
-  it("prints the commands that end the tokens of a retired secret ID, and no other's", async () => {
+  it('prints commands that revoke only the tokens of a retired secret ID', async () => {
     const others = await hub.loginAs('sync')
     const role = 'auth/approle/role/plenum-quay-sync'
     const issued = await vault.request('POST', `${role}/secret-id`, { body: { metadata: '{"serial":"ab12"}' } })
@@ -397,7 +400,7 @@ describe('taking access away', () => {
     ])
   })
 
-  it('leaves people to the administrator', async () => {
+  it('leaves user management to the administrator', async () => {
     const add = 'people add ada --right edit --project trading --yes'
     expect(await hub.run(add)).toMatchObject({ status: 1, stderr: expect.stringContaining('plenum-quay-edit-trading') })
     await hub.ok(add, { env: { VAULT_TOKEN: vault.token } })
@@ -410,7 +413,7 @@ describe('taking access away', () => {
   })
 })
 
-it("works with teams apart, and deletes a team's role only after its entries have moved", async () => {
+it("works with `teams: apart`, and deletes a team's role only after its entries have moved", async () => {
   const wire = { generate: {}, share_with: ['yard'] }
   const apart = new ConfinedHub(vault, 'apart')
   apart.declare({ cranes: { variables: { wire } }, yard: RISK }, { teams: 'apart' })

@@ -1,4 +1,4 @@
-/** Access for groups of OIDC, with sign-ins through a local issuer. */
+/** Access for OIDC groups, with sign-ins through a local issuer. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type AccessChange, changeGroup, listEntries, listPeople } from '../../src/index.ts'
 import {
@@ -38,7 +38,10 @@ afterAll(() => issuer.close())
 
 const change = (name: string, what: AccessChange) => changeGroup(hub.open(), name, what, { ...agreeing(), url: PAGE })
 
-/** The redirect to the page is read and not followed. Gives `refused` in place of a token. */
+/**
+ * Signs in as a member of `group` and returns the token, or `refused`. The redirect to the web UI is parsed, not
+ * followed.
+ */
 async function signIn(
   group: string,
   email = 'member@example.com',
@@ -63,7 +66,7 @@ it('creates no role or group in a dry run', async () => {
   expect(await findGroup(hub.target.client, { name: 'previewed', accessor })).toBeUndefined()
 })
 
-it('admits members alone, and changes and takes their rights while they are signed in', async () => {
+it('admits only members, and changes and revokes their permissions while they are signed in', async () => {
   const name = '/Data/Trading desk'
   await change(name, EDIT)
   expect((await change(name, EDIT)).outcome).toBe('unchanged')
@@ -86,7 +89,7 @@ it('admits members alone, and changes and takes their rights while they are sign
   await expect(change(name, { kind: 'remove' })).rejects.toMatchObject({ code: 'people-unknown' })
 })
 
-it('leaves a group that exists as it was, with what it got while the question was open', async () => {
+it('preserves an existing group, including policies added while the prompt was open', async () => {
   const { client } = hub.target
   const id = await createGroup(client, { name: 'platform', metadata: { owner: 'it' } })
   await createGroupAlias(client, id, { name: 'admins', accessor })
@@ -104,7 +107,7 @@ it('leaves a group that exists as it was, with what it got while the question wa
   })
 })
 
-it('keeps what an administrator has set in the role, which gives no policy itself', async () => {
+it("preserves an administrator's settings in the role, which grants no policy itself", async () => {
   await change('first', EDIT)
   await writeRole(hub.target.client, 'oidc', own, { oidc_scopes: ['teams'], bound_claims_type: 'glob' })
   await change('second', EDIT)
@@ -117,7 +120,7 @@ it('keeps what an administrator has set in the role, which gives no policy itsel
   })
 })
 
-it("refuses a pattern, and does not take over somebody else's group of the same name", async () => {
+it("rejects a pattern, and does not take over someone else's group of the same name", async () => {
   await createGroup(hub.target.client, { name: `${own}-oidc-taken`, metadata: {} })
   await expect(change('taken', EDIT)).rejects.toMatchObject({ code: 'people-name-taken' })
   await expect(change('*', EDIT)).rejects.toMatchObject({ code: 'call-wrong' })

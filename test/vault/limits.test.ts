@@ -35,7 +35,7 @@ function plenum({ folder, target }: EntriesHub, line: string, env: Record<string
 }
 
 async function post({ target }: EntriesHub, path: string, body: object): Promise<void> {
-  // A new mount refuses requests for a moment.
+  // A new mount briefly rejects requests.
   await target.client.request('POST', path, { body: JSON.parse(JSON.stringify(body)) })
 }
 
@@ -99,7 +99,7 @@ describe('delete_version_after', () => {
     expect(stderr).toContain('delete_version_after=0s')
   })
 
-  it('does not count a version as deleted in its last minute', async () => {
+  it('does not treat a version as deleted in the last minute before it expires', async () => {
     const hub = await smallHub().edit('{ generate: {} }', '{ generate: {} }, rotate: { by: generate }').up()
     await post(hub, `${hub.name}/config`, { delete_version_after: '55s' })
     for (const line of ['rotate broker --yes', 'show broker'])
@@ -108,7 +108,7 @@ describe('delete_version_after', () => {
     expect((await plenum(hub, 'rotate')).stdout).toContain('missing from Vault')
   })
 
-  it("is cleared by the manual's script with a confined operator's token, or the script fails", async ({ skip }) => {
+  it("is cleared by the docs' script with a confined operator's token, or the script fails", async ({ skip }) => {
     const { target, folder } = smallHub()
     skip(findProgramOutside('jq', folder, process.env) === undefined, 'jq is not installed')
     const hub = new ConfinedHub(target, 'quay').declare({ yard: { connections: { db: { conn_type: 'http' } } } })
@@ -129,7 +129,7 @@ describe('delete_version_after', () => {
       expect(field(await target.request('GET', `hubs/data/${path}`), 'data', 'metadata', 'deletion_time')).toBe('')
   })
 
-  it('never makes apply replace a generated password, unless it is told to overwrite', async () => {
+  it('never causes apply to replace a generated password, unless overwrite is set', async () => {
     const hub = await smallHub().up()
     const { password } = (await hub.read('connections/broker')) as { password: string }
     const expire = async () => {
@@ -147,7 +147,7 @@ describe('delete_version_after', () => {
     await hub.write('connections/broker', { conn_type: 'http', host: 'broker', password })
     await expire()
     await expectBlocked()
-    // With the setting still on, an undeleted version expires again, at a time that does not show why.
+    // While the setting is on, an undeleted version expires again, and its deletion time does not reveal the cause.
     await post(hub, `${hub.name}/undelete/${BROKER}`, { versions: [2] })
     await expire()
     const { data } = (await hub.target.request('GET', `${hub.name}/metadata/${BROKER}`)).json
@@ -174,7 +174,7 @@ describe('delete_version_after', () => {
       )
   })
 
-  it('does not let a revoked value return when its record has expired', async () => {
+  it('does not allow a revoked value to be reused after its record has expired', async () => {
     const hub = await smallHub().up()
     const record = `plenum/${hub.name}/revoked/airflow/trading`
     await post(hub, `${hub.name}/metadata/${record}`, { delete_version_after: '1s' })
@@ -185,7 +185,7 @@ describe('delete_version_after', () => {
   })
 })
 
-it('a rotation that fails halfway says that the value may have changed', async () => {
+it('a rotation that fails halfway reports that the value may have changed', async () => {
   const key = '{ generate: {}, rotate: { by: generate }, shared: true }'
   const hub = new EntriesHub().declare({ projects: `trading: { variables: { key: ${key} } }` })
   await hub.apply()
@@ -203,7 +203,7 @@ it('a mistyped token gets no advice about the embedded server', async () => {
   expect(stderr).not.toMatch(/embedded|plenum down/)
 })
 
-it('a value above the limit for a string is blocked in the plan, and refused by set as not saved', async ({ skip }) => {
+it('a value over the string limit is blocked by plan, and rejected by set as not saved', async ({ skip }) => {
   const hub = await smallHub().up()
   skip(hub.target.isOlderVault, 'Vault 1.19.0 has no JSON limits')
   // Vault counts a quote as two bytes.
@@ -214,12 +214,12 @@ it('a value above the limit for a string is blocked in the plan, and refused by 
   expect(changes).toEqual([])
   expect(blocked[0]?.text).toMatch(/^too large to save: \d+ bytes, .*max_json_string_value_length/)
   expect(await hub.put('large.txt', 'x'.repeat(600_000)).pending()).toEqual(['update variable:symbols'])
-  // The catalog escapes a value once more.
+  // The catalog escapes the value a second time.
   hub.edit('{ file: large.txt }', `'${large.slice(300_000)}'`)
   await expect(hub.apply()).rejects.toThrow('the catalog of project trading is too large, so nothing was saved')
 })
 
-it('custom metadata that Vault would refuse is found before anything is written', async () => {
+it('custom metadata that Vault would reject is detected before anything is written', async () => {
   const hub = await smallHub().up()
   const others = Object.fromEntries(Array.from({ length: 63 }, (_, at) => [`key-${at}`, 'v']))
   await post(hub, `${hub.name}/metadata/${BROKER}`, { custom_metadata: others })
@@ -250,7 +250,7 @@ describe('a namespace that the server ignores', () => {
     expect(await readPolicy(hub.target.client, `plenum-${hub.name}-airflow`)).toBeUndefined()
   })
 
-  it('only warns a hub that is there already, whose reads are still found in the audit log', async () => {
+  it('only causes a warning for an existing hub, whose reads are still found in the audit log', async () => {
     const hub = smallHub()
     const log = join(hub.folder, 'audit.log')
     await enableAuditDevice(hub.target.client, { name: 'file', type: 'file', options: { file_path: log } })
@@ -276,7 +276,7 @@ describe('a namespace that the server ignores', () => {
 })
 
 describe('a rate limit quota', () => {
-  it('slows commands down, and fails none', async () => {
+  it('slows commands down without failing them', async () => {
     const hub = await smallHub().up()
     await post(hub, `sys/quotas/rate-limit/${hub.name}`, { path: `${hub.name}/`, rate: 10 })
     hub.edit('symbols: AAPL', Array.from({ length: 6 }, (_, at) => `symbol_${at}: x`).join('\n    '))
@@ -284,7 +284,7 @@ describe('a rate limit quota', () => {
       expect(await plenum(hub, line), line).toMatchObject({ status: 0 })
   })
 
-  it('that is used up is reported as such: never as missing, denied or fine', async () => {
+  it('is reported when exhausted, and never mistaken for missing, denied or fine', async () => {
     const hub = await smallHub().up()
     await post(hub, `sys/quotas/rate-limit/${hub.name}`, { path: `${hub.name}/`, rate: 1, interval: '1h' })
     await hub.read('connections/broker')

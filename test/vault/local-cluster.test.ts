@@ -9,7 +9,7 @@ import { silent } from '../../src/core/runtime/observer.ts'
 import { freeNodes } from '../support/nodes.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
 
-it('starts and stops a node with the `vault` of this machine, and says how to install one', async () => {
+it('starts and stops a node with the local `vault` binary, and explains how to install it', async () => {
   const base = mkdtempSync(join(tmpdir(), 'plenum-local-'))
   const where = { environment: 'prod', dir: join(base, 'cluster') }
   writeClusterFiles(await planClusterFiles({ ...where, server: 'vault', node: await freeNodes(1) }))

@@ -1,4 +1,4 @@
-/** AppRole lockout on a real Vault. The tests follow one another: the first ones enable the auth method. */
+/** AppRole lockout on a real Vault. The tests must run in order, because the first tests enable the auth method. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -50,7 +50,7 @@ async function warningsOfApply(hub: TeamsHub, token: string): Promise<unknown[]>
   return codes
 }
 
-it('turns lockout off on a method that it enables, with the policy of the operator role too', async () => {
+it("disables lockout on an auth method that it enables, even with only the `operator` role's policy", async () => {
   const hub = await declared().up()
   await failFiveTimes(hub)
   expect(await logIn(hub, held(hub, 'airflow'))).toBe(200)
@@ -61,7 +61,7 @@ it('turns lockout off on a method that it enables, with the policy of the operat
   expect(await isOff(hub)).toBe(true)
 })
 
-it('only warns if the policies are those of an older release', async () => {
+it('only warns if the policies are from an older release', async () => {
   const hub = await declared().up()
   const name = `plenum-${hub.name}-operator`
   const rules = (await readPolicy(hub.target.client, name))?.split('\n\n') ?? []
@@ -76,7 +76,7 @@ it('only warns if the policies are those of an older release', async () => {
   expect(await isOff(hub)).toBeUndefined()
 })
 
-it('leaves an existing method alone, warns before `retire` asks, and gives unlock commands that work', async () => {
+it('leaves an existing method alone, warns before `retire` prompts, and prints working unlock commands', async () => {
   const hub = await declared().up()
   expect(await isOff(hub)).toBeUndefined()
   const operator = { VAULT_TOKEN: await tokenWith(hub, `plenum-${hub.name}-operator`) }
@@ -102,7 +102,7 @@ it('leaves an existing method alone, warns before `retire` asks, and gives unloc
   }
 })
 
-/** A hub whose logins are counted. */
+/** Creates a hub behind a proxy that counts logins. */
 async function counted(vault: object = {}) {
   const hub = await declared().up()
   const seen = { logins: 0 }
@@ -115,7 +115,7 @@ async function counted(vault: object = {}) {
   return { hub, seen, address: between.address }
 }
 
-it('sends a refused secret ID once, however often a supervisor restarts the process', async () => {
+it('sends a rejected secret ID only once, however often a supervisor restarts the process', async () => {
   const { hub, seen, address } = await counted()
   const good = held(hub, 'project-shop')
   mkdirSync(dirname(hub.file('monitor', 'role_id')))
@@ -134,7 +134,7 @@ it('sends a refused secret ID once, however often a supervisor restarts the proc
   expect((await plenum(hub, exec, env)).status).toBe(0)
 })
 
-it('keeps a running service from locking its role, and takes its new secret ID at once', async () => {
+it('stops a running service from locking its role, and picks up its new secret ID immediately', async () => {
   const hub = await declared().up()
   const role = `auth/approle/role/plenum-${hub.name}-project-shop`
   await hub.target.request('POST', role, { body: { token_num_uses: 1 } })
@@ -152,7 +152,7 @@ it('keeps a running service from locking its role, and takes its new secret ID a
   await expect.poll(() => secrets.get('api', 'key'), { timeout: 20_000 }).toBe('new')
 })
 
-it("does the same for sync's login", async () => {
+it('stops sync from locking its role, and picks up its new secret ID immediately', async () => {
   const { hub, seen } = await counted()
   const good = held(hub, 'sync')
   writeFileSync(hub.file('sync', 'secret_id'), 'retired')
@@ -167,7 +167,7 @@ it("does the same for sync's login", async () => {
   for (const client of clients) expect((await lookupSelf(client)).policies).toContain(`plenum-${hub.name}-sync`)
 })
 
-it('tries a refused login of the operator once, however many roles `verify` has to explain', async () => {
+it("tries the operator's rejected login only once, however many roles `verify` has to diagnose", async () => {
   const { hub, seen } = await counted({ auth: { approle: { role_id: { env: 'ROLE' }, secret_id: { env: 'SECRET' } } } })
   for (const role of ['airflow', 'project-shop']) writeFileSync(hub.file(role, 'secret_id'), 'retired')
   const { status } = await plenum(hub, 'verify', { VAULT_TOKEN: '', ROLE: held(hub, 'ci').role_id, SECRET: 'retired' })

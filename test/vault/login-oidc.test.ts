@@ -1,4 +1,4 @@
-/** `plenum login --oidc` on HashiCorp Vault, with a local issuer. The test plays the browser. */
+/** `plenum login --oidc` on HashiCorp Vault, with a local issuer. The test acts as the browser. */
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
@@ -26,7 +26,7 @@ afterAll(() => issuer.close())
 const plenum = (command: string, env = {}) =>
   runPlenum(command.split(' '), { cwd: hub.folder, env: { HOME: home, ...env } })
 
-/** It ends only after the redirect has arrived. */
+/** Creates a fake browser that exits only after the redirect has arrived, and returns the `BROWSER` variable for it. */
 function browser() {
   const file = join(home, 'browser')
   writeFileSync(file, `#!${process.execPath}\nfetch(process.argv[2]).then(() => setTimeout(() => {}, 300))\n`, {
@@ -35,7 +35,7 @@ function browser() {
   return { BROWSER: file }
 }
 
-it('logs a member in through the browser, and repeats that by default', async () => {
+it('logs a member in through the browser, and uses the same method next time', async () => {
   issuer.signInAs('pat@example.com', ['desk'])
   expect((await plenum('login --oidc', browser())).stderr).toMatch(
     /Finish the login in your browser[^]*as pat@example.com: read in trading/,
@@ -50,12 +50,12 @@ it('logs a member in through the browser, and repeats that by default', async ()
   expect(await plenum('logout')).toMatchObject({ status: 0, stderr: expect.stringContaining('Logged out') })
 })
 
-it('names a missing role or method', async () => {
+it('reports a missing role or auth method', async () => {
   expect((await plenum('login --oidc-role none')).stderr).toContain('no OIDC role none')
   expect((await plenum('login --oidc --mount none')).stderr).toContain('no OIDC auth method at auth/none')
 })
 
-it("prints the address without a browser, ignores another login's redirect, and stops at Ctrl-C", async () => {
+it("prints the URL if there is no browser, ignores another login's redirect, and stops on Ctrl-C", async () => {
   const login = startPlenum(['login', '--oidc'], { cwd: hub.folder, env: { HOME: home } })
   onTestFinished(() => void login.child.kill('SIGKILL'))
   await vi.waitFor(() => expect(login.stderr()).toContain(`in a browser:\n${issuer.address}/authorize`), 60_000)

@@ -1,4 +1,7 @@
-/** The settings for Astro, Amazon MWAA and Cloud Composer, with HashiCorp Vault behind TLS. No service is involved. */
+/**
+ * The settings for Astro, Amazon MWAA and Cloud Composer, with HashiCorp Vault behind TLS. The real services are not
+ * contacted.
+ */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,7 +18,7 @@ import { freePort } from '../ports.helper.ts'
 import { previewIn } from '../support/dry-run.helper.ts'
 
 const CANARY = 'planted-for-a-service'
-/** Only the settings name it. Nothing connects to it. */
+/** A host name that appears only in the settings. Nothing connects to it. */
 const HOST = 'vault.plenum.test'
 const FILES = { astro: 'astro/variables.env', mwaa: 'mwaa/options.json', composer: 'composer/flags.json' }
 const hub = mkdtempSync(join(tmpdir(), 'plenum-managed-'))
@@ -83,7 +86,7 @@ it('keeps the credentials in a dry run of up', async () => {
   expect(preview.match(/^would \w+/gm)).toEqual(['would refresh'])
 })
 
-it.each(Object.entries(FILES))('puts the secret ID for %s into a private file alone', async (service, file) => {
+it.each(Object.entries(FILES))('writes the secret ID for %s only to a private file', async (service, file) => {
   const { stdout, stderr } = await plenum(`airflow config ${service}`)
   expect(stdout).toContain(`.plenum/credentials/prod/airflow/${file}`)
   expect(stderr).toMatch(/sets celery\.broker_url itself[^]*have not been tested against the service/)
@@ -133,7 +136,7 @@ it("lets a real Airflow read a connection with MWAA's options and startup script
   expect(await backend.ask('connection', 'till')).toMatchObject({ password: { str: CANARY } })
 })
 
-it('rewrites the files at a renewal, keeps the old secret ID, and warns until told to load them', async () => {
+it('rewrites the files on renewal, keeps the old secret ID, and warns until the load steps are shown', async () => {
   const changed = 'the settings for Amazon MWAA have changed'
   expect((await plenum('up --yes')).text).not.toContain(changed)
   const old = read('secret_id')
@@ -152,7 +155,7 @@ it('rewrites the files at a renewal, keeps the old secret ID, and warns until to
   )
 })
 
-it('finishes an adoption only on the word that the service has the settings', async () => {
+it('finishes adoption only once the user confirms that the service has the settings', async () => {
   writeFileSync(join(hub, 'main.tf'), 'resource "aws_mwaa_environment" "shop" {}\n')
   expect((await plenum('adopt --yes --allow-dirty', 1)).text).toContain('plenum airflow config mwaa -e prod')
   expect((await plenum('adopt --yes --allow-dirty --wired')).text).toContain('cannot check the settings in Amazon MWAA')

@@ -1,6 +1,6 @@
 /**
- * Stands in for a company's OIDC provider, on 127.0.0.1. It shows no form: whoever is sent to it counts as the person of
- * `signInAs`, and is redirected back at once with a code that works once.
+ * A fake company OIDC provider on 127.0.0.1. It shows no login form: every visitor is treated as the user set by
+ * `signInAs`, and is immediately redirected back with a single-use code.
  */
 import assert from 'node:assert/strict'
 import { createPublicKey, randomUUID } from 'node:crypto'
@@ -15,7 +15,7 @@ const CLIENT = 'vault'
 
 export interface OidcIssuer {
   readonly address: string
-  /** Until this is called, everybody is turned away with `access_denied`. */
+  /** Sets the user who signs in. Until this is called, every sign-in fails with `access_denied`. */
   signInAs(email: string, groups: readonly string[]): void
   close(): Promise<void>
 }
@@ -75,8 +75,8 @@ export async function startOidcIssuer(): Promise<OidcIssuer> {
 }
 
 /**
- * Does what a Vault's administrator has done before Plenum comes: enables `auth/oidc` and connects it to the issuer.
- * `changeGroup` then makes the hub's role and gives a group access.
+ * Enables `auth/oidc` and connects it to the issuer, as a Vault administrator would before Plenum is set up.
+ * `changeGroup` then creates the hub's role and grants a group access.
  */
 export async function configureOidc(target: Pick<Target, 'request'>, { address }: OidcIssuer): Promise<void> {
   const writes = {

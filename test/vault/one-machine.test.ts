@@ -1,6 +1,6 @@
 /**
- * Runs the commands of docs/operate/single-server.md with HashiCorp's `vault` command, on a `plenum server` that has the
- * guide's certificate and configuration. The test replaces the machine's paths, the port and what a person types.
+ * Runs the commands in docs/operate/single-server.md with HashiCorp's `vault` CLI, against a `plenum server` that uses
+ * the guide's certificate and configuration. The test substitutes the paths, the port and the interactive input.
  */
 import { execFile, spawnSync } from 'node:child_process'
 import {

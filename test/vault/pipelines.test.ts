@@ -34,7 +34,7 @@ beforeAll(async () => {
   await runner.start()
   writeFileSync(join(work, 'issuer.pem'), issuer.publicKey)
   writeFileSync(join(work, '.gitconfig'), '[user]\nname = test\nemail = test@example.com\n')
-  // The tarball starts the built command, so that `npm ci` needs no registry.
+  // The tarball only launches the built CLI, so `npm ci` needs no registry.
   mkdirSync(join(work, 'package'))
   writeFileSync(join(work, 'package/package.json'), '{ "name": "plenum", "version": "0.1.0", "bin": "start" }')
   writeFileSync(join(work, 'package/start'), `#!/bin/sh\nexec ${PLENUM_IN_SHELL} "$@"\n`)
@@ -45,7 +45,7 @@ afterAll(async () => {
   await vault.close()
 })
 
-/** Runs commands as the administrator, in the repository of this hub. */
+/** Runs a script as the administrator, in the repository of `hub`. */
 async function as(hub: string, script = '', token = vault.token): Promise<string> {
   const tools = `plenum() { ${PLENUM_IN_SHELL} "$@"; }; vault() { "${PROGRAMS.vault}" "$@"; }`
   const { isOk, log } = await shell(join(work, hub), `${tools}\n${script}`, {
@@ -116,7 +116,7 @@ const STRANGERS: Record<Run['system'], Texts[]> = {
 describe.each([
   { system: 'github', setUp: github, folder: '.github/workflows', schema: 'github-workflows' },
   { system: 'gitlab', setUp: gitlab, folder: '.gitlab', schema: 'gitlab-ci' },
-] as const)('the pipeline of $system', ({ system, setUp, folder, schema }) => {
+] as const)('the $system pipeline', ({ system, setUp, folder, schema }) => {
   const name = `plenum-${system}-prod`
   const at = { system, origin: join(work, system), file: `${folder}/${name}.yml`, values: VALUES }
   const db = `${system}/connections/trading_db`
@@ -130,14 +130,14 @@ describe.each([
     )
   })
 
-  it('is valid by its schema', async ({ skip }) => {
+  it('validates against its schema', async ({ skip }) => {
     if (findProgramOutside('check-jsonschema', work, process.env) === undefined)
       skip('check-jsonschema is not installed')
     const files = system === 'gitlab' ? `${at.file} .gitlab-ci.yml` : at.file
     expect(await as(system, `check-jsonschema --builtin-schema vendor.${schema} ${files}`)).toContain('ok')
   })
 
-  it('comments the plan of a branch once, and leaves the comments of others alone', async () => {
+  it("posts a branch's plan as a single comment, and leaves other users' comments alone", async () => {
     const other = { body: `### Plan of \`${name}\``, user: { type: 'User' }, author: { id: 9 } }
     runner.comments.splice(0, Infinity, ...Array.from({ length: 100 }, (_, id) => ({ ...other, id })))
     const summary = '1 to add, 1 to change, 1 to delete'
@@ -148,7 +148,7 @@ describe.each([
     expect(await stored(db)).toMatchObject({ host: 'planted-host' })
   })
 
-  it('lets the token of a branch read no value and write nothing', async () => {
+  it("does not let a branch's token read values or write anything", async () => {
     const claims = { ...claimsOf({ ...at, event: 'request' }), aud: name }
     const role = `plenum-${system}-pipeline-plan`
     const token = String(field(await login(system, role, claims), 'auth', 'client_token'))
@@ -164,7 +164,7 @@ describe.each([
     expect((await login(system, role, { ...claims, ...STRANGERS[system][0] })).status).toBe(400)
   })
 
-  it('admits no other repository, branch or event to the apply', async () => {
+  it('rejects any other repository, branch or event for the apply job', async () => {
     const claims = { ...claimsOf({ ...at, event: 'push' }, name), aud: name }
     const role = `plenum-${system}-pipeline-apply`
     expect((await login(system, role, claims)).status).toBe(200)
@@ -185,14 +185,14 @@ describe.each([
     expect(ran['apply']?.log).toContain('letter case')
   })
 
-  it('only checks the pull request of a fork', async () => {
+  it('runs only the check job for a pull request from a fork', async () => {
     const ran = await jobs({ ...at, event: 'fork' })
     expect(ran).toEqual({ check: passed('Vault was not queried') })
     expect(ran['check']?.log).not.toContain('(version')
     expect(await jobs({ ...at, event: 'fork', only: 'plan' })).toEqual({ plan: failed('pipeline-fork') })
   })
 
-  it('applies the merge, and not the commit before it that runs at the same time', async () => {
+  it('applies the merge, but not the previous commit whose job runs concurrently', async () => {
     await as(system, 'git branch -f main change')
     const push = { ...at, event: 'push', values: { ...VALUES, TRADING_KEY: 'planted-second' } } as const
     const [newest, older] = await Promise.all([jobs(push), jobs({ ...push, commit: 'origin/main~1' })])
@@ -209,7 +209,7 @@ const onGithub = (hub: string, scope = 'prod') =>
     event: 'push',
   }) as const
 
-it("applies one team's project alone, with roles that the operator makes and takes away", async () => {
+it("applies only one team's project, with roles that the operator creates and removes", async () => {
   await repository('walls', 'apart')
   await as('walls', `plenum apply -e prod --yes; ${COMMIT}`)
   const operator = await vault.request('POST', 'auth/token/create', { body: { policies: ['plenum-walls-operator'] } })
@@ -243,7 +243,7 @@ describe('a pipeline with AppRole', () => {
     await as('plain', `${approle}plenum apply -e prod --yes; ${COMMIT}; git update-ref refs/remotes/origin/main main`)
   })
 
-  it('applies, but not with a secret that nobody has set', async () => {
+  it('applies, but fails if a secret is not set', async () => {
     const role = 'auth/approle/role/plenum-plain-ci'
     const values = {
       RISK_KEY: 'planted-new',
@@ -254,12 +254,12 @@ describe('a pipeline with AppRole', () => {
     expect(await jobs({ ...at, values: { ...VALUES, ...values } })).toEqual({ apply: passed('1 to change') })
   })
 
-  it('tells of a variable that the workflow does not pass', async () => {
+  it('reports a variable that the workflow does not pass', async () => {
     expect(await as('plain', offline)).toContain('no changes found')
     expect(await as('plain', `sed -i s/RISK_KEY/NEW_KEY/ plenum.yaml; ! ${offline}`)).toContain('does not pass NEW_KEY')
   })
 
-  it('installs no Plenum from a registry', async () => {
+  it('does not install Plenum from a registry', async () => {
     await as('plain', `sed -i 's|file:vendor|${vault.address}|' package-lock.json; ${COMMIT}`)
     expect(await jobs(at)).toEqual({ apply: failed('has to come from its tarball') })
     await expect(write('plain', {})).rejects.toThrow('does not install Plenum from a tarball')
@@ -271,7 +271,7 @@ function write(hub: string, options: Partial<WritePipelineOptions>, environment 
   return writePipeline(open, { system: 'github', mayReplace: () => Promise.resolve(false), ...options })
 }
 
-it('takes no value from a file for a variable that CI lacks', async () => {
+it('does not fall back to a .env file for a variable that is missing in CI', async () => {
   await repository('sample')
   writeFileSync(join(work, 'sample/.env'), 'TRADING_KEY=change-me\nRISK_KEY=change-me\n')
   const open = openHub({ hub: join(work, 'sample'), environment: 'prod' }, silent)
@@ -280,7 +280,7 @@ it('takes no value from a file for a variable that CI lacks', async () => {
   )
 })
 
-it('writes nothing for wrong input, and replaces a file only with a yes', async () => {
+it('writes nothing for invalid input, and replaces a file only after confirmation', async () => {
   await repository('wrong')
   await as('wrong', COMMIT)
   await expect(write('wrong', {})).rejects.toThrow('name of this repository')

@@ -1,15 +1,15 @@
 /**
- * Stands in for the platform that gives Airflow an identity: signs tokens (JWT) with a key of its own, and answers an
- * auth method that asks the API of a Kubernetes cluster whose token it was given.
+ * A fake of the platform that gives Airflow an identity. It signs JWTs with its own key, and serves the Kubernetes
+ * TokenReview API that Vault's auth method calls to identify a token.
  */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { createServer } from 'node:https'
 import type { TestCertificate } from '../support/certificate.helper.ts'
 
 export interface Issuer {
-  /** PEM. */
+  /** The public key, in PEM format. */
   readonly publicKey: string
-  /** A token with these claims, good for an hour. */
+  /** Signs a token with these claims, valid for one hour. */
   token(claims: Readonly<Record<string, unknown>>): string
 }
 
@@ -26,7 +26,7 @@ export function makeIssuer(): Issuer {
   }
 }
 
-/** The claims in the token of a pod. */
+/** Returns the claims of a pod's service account token. */
 export function podClaims(namespace: string, account: string): Readonly<Record<string, unknown>> {
   const uid = `uid-of-${account}`
   return {
@@ -42,7 +42,9 @@ export interface Cluster {
   close(): Promise<void>
 }
 
-/** The one call of the cluster's API that Vault makes: it believes each token whose text says that it is a pod's. */
+/**
+ * Serves TokenReview, the only Kubernetes API that Vault calls. It accepts any token that claims to belong to a pod.
+ */
 export async function startTokenReviews({ certificate, key }: TestCertificate): Promise<Cluster> {
   const server = createServer({ cert: certificate, key }, (request, response) => {
     const chunks: Buffer[] = []

@@ -1,6 +1,7 @@
 /**
- * Stands in for GitHub and GitLab. It picks the jobs of a pipeline by their conditions, and runs their steps in a fresh
- * clone. A job gets a token only if the file asks for one, and the values only if it names an environment.
+ * A fake GitHub and GitLab runner. It selects a pipeline's jobs by their conditions and runs their steps in a fresh
+ * clone. A job gets a token only if the pipeline file requests one, and gets the secret values only if it specifies an
+ * environment.
  */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -42,7 +43,7 @@ export interface Run {
   readonly file: string
   readonly event: 'push' | 'request' | 'fork'
   readonly values?: Texts
-  /** Runs this job alone, whatever its condition says, and with the packages that `origin` has installed. */
+  /** Run only this job, regardless of its condition, and with the packages installed in `origin`. */
   readonly only?: string
   readonly commit?: string
 }
@@ -110,7 +111,7 @@ export class Runner {
     this.#server.close()
   }
 
-  /** A pull request is the branch `change`, one commit ahead of main. */
+  /** Runs the pipeline's jobs. A pull request is simulated by the branch `change`, one commit ahead of main. */
   async run(run: Run): Promise<Record<string, Ran>> {
     const clone = mkdtempSync(join(work, 'job-'))
     await shell(

@@ -1,6 +1,6 @@
 /**
- * Opening a backup changes nothing outside. The Vault here has a transit seal, audit devices, and later another team's
- * database engine on a real PostgreSQL. The tests follow one another.
+ * Opening a backup must have no external side effects. The Vault in these tests has a transit seal, audit devices, and
+ * later another team's database engine on a real PostgreSQL. The tests must run in order.
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -38,7 +38,7 @@ import { PROGRAMS } from '../support/real-server.helper.ts'
 
 const canIsolate = spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', '--proc', '/proc', 'true']).status === 0
 const NO_SANDBOX = 'needs bubblewrap and user namespaces'
-/** A PATH with the shell's tools that a node needs, and without `bwrap`, `vault` and `bao`. */
+/** Returns a PATH that has the shell tools that a node needs, but not `bwrap`, `vault` or `bao`. */
 const barePath = () => c.at('bin')
 
 let transit: Nodes
@@ -120,7 +120,7 @@ afterAll(async () => {
   await transit.stop()
 })
 
-it('stores a backup as untested without a program, and neither downloads one nor trusts the cache', async () => {
+it('stores a backup untested if there is no server binary, and uses no download or cached binary', async () => {
   const trap = `#!/bin/sh\n: > ${c.at('was-run')}\n`
   mkdirSync(c.at('cache/plenum'), { recursive: true })
   for (const file of ['bin/python3', 'cache/plenum/bao-2.7.2']) writeFileSync(c.at(file), trap, { mode: 0o755 })
@@ -135,7 +135,7 @@ it('stores a backup as untested without a program, and neither downloads one nor
   expect(existsSync(c.at('was-run'))).toBe(false)
 })
 
-it('tests a snapshot with KV alone without a sandbox, and uses none of its audit devices', async () => {
+it('tests a KV-only snapshot without a sandbox, and uses none of its audit devices', async () => {
   let connections = 0
   const collector = createServer((socket) => {
     connections += 1
@@ -149,7 +149,7 @@ it('tests a snapshot with KV alone without a sandbox, and uses none of its audit
   await root.request('POST', 'sys/mounts/old', { body: { type: 'kv' } })
   await root.request('POST', 'old/config', { body: { a: 'b' } })
   const { entries } = await readRaftSnapshot((await snapshotNow()).snapshot, 'KV alone')
-  // A login that may not list the mounts recognises all but KV version 1.
+  // A login that cannot list the mounts still recognises every engine except KV version 1.
   expect(
     activeParts(
       entries.map(({ key }) => key),
@@ -164,7 +164,7 @@ it('tests a snapshot with KV alone without a sandbox, and uses none of its audit
   expect(audited()).toEqual(before)
 })
 
-it('finds a snapshot that was changed together with its plain checksums', async () => {
+it('detects a snapshot that was modified along with its plaintext checksums', async () => {
   const fetched = await snapshotNow()
   const { state } = await readRaftSnapshot(fetched.snapshot, 'original')
   const tar = gunzipSync(fetched.snapshot)
@@ -176,7 +176,7 @@ it('finds a snapshot that was changed together with its plain checksums', async 
   await expect(open()).rejects.toThrow('does not match its sealed checksums')
 })
 
-it('keeps a database engine from its database, over TCP and over a Unix socket', async ({ skip }) => {
+it('blocks a database engine from reaching its database, over TCP or a Unix socket', async ({ skip }) => {
   skip(!canIsolate, NO_SANDBOX)
   const database = await startPostgres()
   onTestFinished(() => database.stop())
@@ -196,7 +196,8 @@ it('keeps a database engine from its database, over TCP and over a Unix socket',
   const before = await users()
   expect(before).toHaveLength(2)
 
-  // The root token makes the engine connect at once, as it would by itself when a static role is due.
+  // Use the root token to make the engine connect immediately, as it would on its own when a static role is due for
+  // rotation.
   await inScratch({ ...(await snapshotNow()), login: undefined }, async (scratch) => {
     const connect = (name: string) =>
       scratch.request('POST', `database/config/${name}`, { body: { verify_connection: true }, retry: false })
@@ -206,7 +207,7 @@ it('keeps a database engine from its database, over TCP and over a Unix socket',
   expect(await users()).toEqual(before)
 })
 
-it('names that engine before it asks to restore everything', async ({ skip }) => {
+it('warns about the database engine before prompting for a full restore', async ({ skip }) => {
   skip(!canIsolate, NO_SANDBOX)
   const said: string[] = []
   const { outcome } = await restoreBackup(hubWith(), {
@@ -225,7 +226,9 @@ it('names that engine before it asks to restore everything', async ({ skip }) =>
   ])
 })
 
-it('refuses to open that snapshot without a sandbox, and still stores backups', async ({ skip }) => {
+it('refuses to open a snapshot with a database engine without a sandbox, but still stores backups', async ({
+  skip,
+}) => {
   skip(!canIsolate, NO_SANDBOX)
   const bare = { PATH: barePath() }
   const refusal = /the database engine at database\/.*cannot be isolated because bubblewrap/s

@@ -4,10 +4,13 @@ import { explore } from '../simulation/explore.helper.ts'
 import { startRealServers } from '../simulation/real-servers.helper.ts'
 import { Tally } from '../simulation/report.helper.ts'
 
-/** It takes a backup and restores it in both ways. After a change to the steps, another seed may be needed. */
+/**
+ * This seed creates a backup and restores it both in full and by entry. If the steps change, a different seed may be
+ * needed.
+ */
 const SEED = 23
 
-it('keeps the invariants on a real Vault', { timeout: 900_000 }, async () => {
+it('maintains the invariants on a real Vault', { timeout: 900_000 }, async () => {
   const tally = new Tally()
   const report = await explore(SEED, { tally, real: await startRealServers(), shrinkMs: 120_000 })
   if (report !== undefined) expect.fail(report)

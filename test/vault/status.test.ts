@@ -1,4 +1,4 @@
-/** `plenum status` on a company's Vault: the operator, a teammate, no login and no server. */
+/** `plenum status` on a company's Vault: as the operator, as a teammate, without a login and without a server. */
 import { readFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
 import type { StatusSection } from '../../src/features/monitor/model/status.ts'
@@ -21,7 +21,7 @@ function run(line: string, token = operator) {
   return runPlenum(line.split(' '), { cwd: hub.folder, env })
 }
 
-/** The exit status, and each section that is not ok with its findings. */
+/** Returns the exit status, and the findings of each section that is not ok. */
 async function status(token?: string): Promise<Record<string, unknown>> {
   const { status: exit, stdout } = await run('status --json', token)
   const sections: StatusSection[] = JSON.parse(stdout).sections
@@ -42,7 +42,7 @@ beforeAll(() => {
   hub = new TeamsHub().declare().edit('day: monday', 'day: monday\n    tide: { external: true }')
 })
 
-it('says that a hub is not set up yet', async () => {
+it('reports that a hub is not set up yet', async () => {
   expect(await status(hub.target.token)).toEqual({
     exit: 1,
     ...unchecked(...INSIDE),
@@ -54,7 +54,7 @@ it('says that a hub is not set up yet', async () => {
   operator = await tokenWith('operator')
 })
 
-it('advises commands that fix a change in Vault, a deletion and a destroyed secret ID', async () => {
+it('suggests commands that fix drift, a deletion and a destroyed secret ID', async () => {
   expect(await status()).toEqual(HEALTHY)
   await hub.write('variables/trading/symbols', { value: 'by hand' })
   await hub.target.request('DELETE', `${hub.name}/data/airflow/variables/analytics/tide`)
@@ -72,13 +72,13 @@ it('advises commands that fix a change in Vault, a deletion and a destroyed secr
   expect(await status()).toEqual(HEALTHY)
 })
 
-it('tells a teammate what their role does not show, and reports no problem', async () => {
+it('shows a teammate which sections their role cannot check, and reports no problem', async () => {
   const reader = await tokenWith('read-analytics')
   expect(await status(reader)).toEqual({ exit: 0, ...unchecked(...INSIDE) })
   expect((await run('status', reader)).stdout).toMatch(/\(read in analytics\), expires in [^]*7 of 10 in Vault/)
 })
 
-it("calls nothing ok that a pipeline's login may not see", async () => {
+it("does not report a section as ok if a pipeline's login cannot see it", async () => {
   expect(await status(await tokenWith('ci'))).toMatchObject({
     exit: 0,
     ...unchecked('credentials', 'rotations', 'backup'),

@@ -1,6 +1,6 @@
 /**
- * Three nodes of HashiCorp Vault with TLS and Shamir shares, from `cluster config --server vault` to a restore after all
- * are lost. The leader dies during `init` and `harden`. The tests follow one another.
+ * A three-node HashiCorp Vault cluster with TLS and Shamir shares, from `cluster config --server vault` to a restore
+ * after all nodes are lost. The leader dies during `init` and `harden`. The tests must run in order.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
@@ -25,7 +25,7 @@ beforeAll(async () => {
 })
 afterAll(() => c.stop())
 
-/** Returns the output of a command that has to succeed. */
+/** Runs a command that must succeed, and returns its output. */
 async function plenum(line: string, input = '', key = SHOP_KEY): Promise<string> {
   const env = { ...process.env, PLENUM_VAULT: PROGRAMS.vault, SHOP_KEY: key }
   const { status, stdout, stderr } = await runPlenum([...line.split(' '), '-e', 'prod'], { cwd: c.at('.'), env, input })
@@ -53,7 +53,7 @@ it('finishes an init whose node died, and joins a node that has no retry_join', 
     .toHaveLength(3)
 })
 
-it('finds a standby whose disk is full, while writes go on', async ({ skip }) => {
+it('detects a standby whose disk is full, while writes continue', async ({ skip }) => {
   skip(process.platform !== 'linux', 'prlimit needs Linux')
   const whenWell = () => clusterStatus(c.hub, { ...c.how(), waitMs: PATIENT.timeout })
   const root = staticToken(await firstRootToken(c.hub, c.how()))
@@ -62,7 +62,7 @@ it('finds a standby whose disk is full, while writes go on', async ({ skip }) =>
   const pid = readFileSync(c.at(`cluster/prod/vault-${at + 1}/server.pid`), 'utf8').trim()
   execFileSync('prlimit', ['--pid', pid, '--fsize=0'])
   await c.ask((client) => writePolicy(client, 'any', 'path "any" { capabilities = ["read"] }'), root)
-  // It usually goes on answering, but it ends if it has to vote or to apply an earlier entry.
+  // The node usually keeps responding, but it exits if it has to vote or apply an earlier log entry.
   await expect
     .poll(async () => (await clusterStatus(c.hub, c.how())).errors.map(({ message }) => message).join(), PATIENT)
     .toContain(nodes[at]?.address)
@@ -71,7 +71,7 @@ it('finds a standby whose disk is full, while writes go on', async ({ skip }) =>
   expect((await whenWell()).errors).toEqual([])
 })
 
-it('hardens across the death of the leader, and reports that node', async () => {
+it('finishes hardening after the leader dies, and reports the dead node', async () => {
   const dead = (await clusterStatus(c.hub, c.how())).nodes.findIndex(({ state }) => state === 'active')
   const approve = () => c.nodes.kill(`vault-${dead + 1}`).then(() => true)
   expect(await failureOf(hardenCluster(c.hub, { ...c.how(), approve }))).toMatch(/^(?:none|cluster-not-hardened)/)
@@ -85,7 +85,7 @@ it('hardens across the death of the leader, and reports that node', async () => 
   ])
 })
 
-it('serves the hub, warns of no standby, and reviews access across a failover', async () => {
+it('serves the hub, does not warn about standbys, and reviews access across a failover', async () => {
   for (const name of NODES) await c.nodes.start(name)
   await plenum(`cluster unseal ${HOLDERS}`)
   expect(await plenum('up --yes')).toContain('1 of 1 Airflow lookups succeeded')
@@ -109,7 +109,7 @@ it('serves the hub, warns of no standby, and reviews access across a failover', 
   expect(review).not.toMatch(/^unused +plenum-keys-airflow/m)
 })
 
-it('reports an unfinished restore without a token, and does not depend on a session that has ended', async () => {
+it('reports an unfinished restore without a token, and works after the session has been revoked', async () => {
   writeUnfinishedRestore(c.hub, { name: 'backup', isInstalled: true, events: [], revoked: [] })
   vi.stubEnv('VAULT_TOKEN', 'hvs.ended')
   const blind = await clusterStatus(c.hub, c.how())

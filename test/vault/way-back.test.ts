@@ -1,4 +1,4 @@
-/** The way back to a root token on HashiCorp Vault 2, which asks for a token before it generates one. */
+/** Regaining a root token on HashiCorp Vault 2, which requires a token before it generates a root token. */
 import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/features/index.ts'
@@ -8,7 +8,7 @@ import { keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
 
 const GENERATE = 'root-token --generate --identity a.key --identity c.key'
 
-it('gives a root token to an administrator, and to the shares alone by following its advice', async ({ skip }) => {
+it('generates a root token for an administrator, or from the shares alone by following the hint', async ({ skip }) => {
   const c = await keyedCluster(1, { server: 'vault', seal: 'shamir' })
   onTestFinished(() => c.stop())
   await initCluster(c.hub, c.how())

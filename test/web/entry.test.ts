@@ -1,4 +1,6 @@
-/** The entry screen: what it shows without a read, how it reveals secrets, and what is beside the form. */
+/**
+ * The entry screen: what it shows without reading the value, how it reveals secrets, and the panels next to the form.
+ */
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -123,7 +125,7 @@ it('shows the type, host and port of every kind of connection without reading it
   expect(await row(person, 'Login')).toMatch(/^Login\s+Hidden\s+plenum.yaml declares app$/)
 })
 
-it('never saves or copies a shortened host, keeps the summary, and can correct a wrong one', async () => {
+it('never saves or copies a truncated host, preserves the summary, and can correct a wrong summary', async () => {
   const before = (await hub.read('connections/hook')) as object
   const person = await as('edit', 'connections/hook')
   await person.press('Copy as', 'YAML for plenum.yaml')
@@ -168,7 +170,7 @@ it('shows settings without any secret, and reveals one secret at a time for a mi
   expect(await inputs(person, 'Host', 'Password')).toEqual(['late-db', ''])
 })
 
-it('reveals variables and service secrets to a reader, and nothing to a person who may only replace', async () => {
+it('reveals variables and service secrets to the `read` role, but not to the `replace` role', async () => {
   const reader = await as('read-trading', 'projects/trading/exchange')
   await reader.inspects('Secrets hidden')
   await reader.press('Reveal key')
@@ -187,7 +189,7 @@ it('reveals variables and service secrets to a reader, and nothing to a person w
   expect(await replacer.page.getByRole('button', { name: /^(?:Reveal|Show settings|Copy Pass|Test)/ }).count()).toBe(0)
 })
 
-it('lists the DAGs that use an entry, and tells unused from not known', async () => {
+it('lists the DAGs that use an entry, and distinguishes unused from unknown', async () => {
   const person = await as('read', 'connections/orders')
   await person.sees('8 DAGs')
   expect(await section(person, 'Used by')).toMatch(/load_1\s+dags\/load_1.py:4.*Show 3 more\s+DAG code scanned \w/s)
@@ -237,7 +239,7 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   await operator.sees('Danger: this value of password was revoked.')
 })
 
-it('names the version that was tested, and drops the result when there is a newer one', async () => {
+it('shows which version was tested, and drops the result when a newer version exists', async () => {
   const server = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   await once(server, 'listening')
@@ -252,7 +254,7 @@ it('names the version that was tested, and drops the result when there is a newe
   expect(await section(person, 'Airflow')).not.toContain('tested just now')
 })
 
-it('shows an unfinished rotation, and says what a hub without an index cannot know', async () => {
+it('shows an unfinished rotation, and explains what is unknown without an index', async () => {
   const path = indexPath(hub.name, 'trading')
   const published = String(field(await call('GET', `data/${path}`), 'data', 'data', 'json'))
   const publish = (json: string) => call('POST', `data/${path}`, { data: { json } })

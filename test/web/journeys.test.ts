@@ -1,4 +1,6 @@
-/** What people come to the web page for, by keyboard alone. Runs against the embedded server or any Vault or OpenBao. */
+/**
+ * The main user journeys in the web UI, using only the keyboard. Runs against the embedded server, Vault or OpenBao.
+ */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -29,7 +31,7 @@ async function as(policy: string, path = 'entries') {
   return visit(`${ui.address}/ui/${path}`, { token })
 }
 
-describe('with teams together', () => {
+describe('with `teams: together`', () => {
   beforeAll(() => start('together'))
 
   it('adds a Postgres connection from a URI, which real Airflow reads', async ({ skip, onTestFinished }) => {
@@ -68,7 +70,7 @@ describe('with teams together', () => {
     expect(JSON.stringify(await airflow.ask('connection', 'project_trading_orders'))).toContain(`${CANARY}/ä`)
   })
 
-  it('shows a reader the values, and no control that writes', async () => {
+  it('shows a read-only user the values, but no controls for editing', async () => {
     await hub.write('connections/project_trading_odd', { conn_type: 'mysql', username: 'app' })
     const person = await as('read-trading')
     const writing = person.page.getByRole('button', { name: /New entry|Paste|Delete\b|Generate|Add|Restore|Rename/ })
@@ -86,7 +88,7 @@ describe('with teams together', () => {
     expect(await writing.count()).toBe(0)
   })
 
-  it('tells why a look-up fails, and mends it', async () => {
+  it('explains why a lookup fails, and fixes it', async () => {
     await hub.write('connections/risk_ledger', { conn_type: 'mysql', username: CANARY })
     const person = await as('operator', 'dev/look-up/connection/risk-ledger')
     await person.press('Look up risk_ledger')
@@ -99,7 +101,7 @@ describe('with teams together', () => {
     expect(await hub.read('connections/risk_ledger')).toEqual({ conn_type: 'mysql', login: CANARY })
   })
 
-  it('changes one password, tells who did, and restores the one before', async () => {
+  it('changes a password, shows who changed it, and restores the previous version', async () => {
     const before = await hub.read('connections/warehouse')
     const person = await as('edit', 'dev/connections/broker')
     await person.inspects('From BROKER_PASSWORD')
@@ -141,7 +143,7 @@ describe('with teams together', () => {
     })
   })
 
-  it('signs the operator in by a link that works once, and shows who can read', async () => {
+  it('signs the operator in with a single-use link, and shows who has read access', async () => {
     const link = (await ui.handOver())?.link.reveal() ?? ''
     const person = await visit(link)
     await person.press('Access')
@@ -156,7 +158,7 @@ describe('with teams together', () => {
   })
 })
 
-describe('with teams apart', () => {
+describe('with `teams: apart`', () => {
   beforeAll(() => start('apart'))
 
   it('lets a new person see one project, and replace a shared password without reading it', async () => {
@@ -200,7 +202,7 @@ describe('with teams apart', () => {
     await person.sees('Secrets of tradingreplace')
   })
 
-  it('looks up as a task of one team, and deletes an entry with its copy', async () => {
+  it("runs a lookup as one team's task, and deletes an entry along with its copy", async () => {
     await hub.write('variables/trading/limit', { value: 'older' })
     await hub.edit('symbols: AAPL', 'limit: { external: true, share_with: [analytics] }').up()
     await hub.write('variables/trading/limit', { value: CANARY })
@@ -227,7 +229,7 @@ describe('with a catalog that its team has forged', () => {
   const CONNECTIONS = 'airflow/connections'
   let original: { entries: object[] }
 
-  /** Writes as the pipeline of analytics, whose catalog comes first. */
+  /** Writes with the CI token of analytics, whose catalog comes first. */
   async function asTeam(path: string, data: object): Promise<void> {
     const token = await hub.tokenOf('ci-analytics')
     expect((await hub.target.request('POST', `${hub.name}/data/${path}`, { token, body: { data } })).status).toBe(200)
@@ -279,7 +281,7 @@ describe('with a catalog that its team has forged', () => {
     expect(await hub.read('connections/analytics/broker')).toEqual({ conn_type: 'http' })
   })
 
-  it("neither replaces nor plants a copy that the team's policy lacks", async () => {
+  it("neither replaces nor creates a copy that the team's policy does not cover", async () => {
     await asTeam(`${CONNECTIONS}/analytics/logs`, { conn_type: 'http', password: 'mine' })
     await forge([claim('logs', 'analytics', ['shared', 'trading']), claim('planted', 'analytics', ['trading'])])
     const before = await hub.read('connections/shared/logs')
@@ -288,7 +290,7 @@ describe('with a catalog that its team has forged', () => {
     await person.sees(/copies cannot be verified and will not be updated: \S+shared\/logs, \S+trading\/logs/)
     await person.save(2)
     expect(await hub.read('connections/shared/logs')).toEqual(before)
-    // A local list has only what plenum.yaml declares, so it has no link to this.
+    // The local list shows only the entries in plenum.yaml, so it has no link to the planted entry.
     await person.page.goto(person.page.url().replace('/logs?', '/planted?'))
     await person.type('Connection type', 'http')
     await person.enter('Password', CANARY)
@@ -296,7 +298,7 @@ describe('with a catalog that its team has forged', () => {
     expect(await hub.read('connections/trading/planted')).toBe(404)
   })
 
-  it('shows the other projects when it is damaged, or when its folder has a name that cannot be requested', async () => {
+  it('shows the other projects if it is damaged, or its folder has a name that cannot be requested', async () => {
     await asTeam('airflow/variables/analytics/.;/x', { value: 'a' })
     await forge([])
     const first = await as('operator')
@@ -310,7 +312,7 @@ describe('with a catalog that its team has forged', () => {
   })
 })
 
-it("leaves no value in a file of the hubs or of Plenum's configuration, but for the .env files that had it", () => {
+it("leaves no value in the hubs' or Plenum's configuration files, except the original .env files", () => {
   const files = readdirSync(dirname(hub.folder), { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
   const holding = files.filter(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(CANARY))
   expect(new Set(holding.map(({ name }) => name))).toEqual(new Set(['.env']))

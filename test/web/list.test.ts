@@ -1,4 +1,4 @@
-/** The list of entries: what it shows, how old that is, and how many requests it takes. */
+/** The entry list: what it shows, how fresh the data is, and how many requests it makes. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
@@ -54,7 +54,10 @@ beforeAll(async () => {
   ;({ address } = await serve(hub.open()))
 })
 
-/** `isPlain` takes `detailed-metadata` away, so that both servers answer as HashiCorp Vault does. */
+/**
+ * Opens the list, signed in with `policy`. `isPlain` disables `detailed-metadata`, so that both servers respond as
+ * HashiCorp Vault does.
+ */
 async function as(
   policy: string,
   { isPlain, listsAfter }: { isPlain?: true; listsAfter?: Promise<void> } = {},
@@ -72,7 +75,9 @@ async function as(
 const names = ({ page }: Visitor) => page.locator('[data-row]').allInnerTexts()
 const cell = ({ page }: Visitor, id: string, column: string) =>
   page.locator(`[role=row]:has([data-row][title="${id}"]) .${column}`).innerText()
-/** Such as `metadata broker`. With teams apart, a folder is named after its team. */
+/**
+ * Returns the per-entry requests, such as `metadata broker`. With `teams: apart`, each folder is named after its team.
+ */
 const perEntry = ({ requests }: Visitor) =>
   requests.flatMap(
     (one) =>
@@ -117,7 +122,7 @@ it('shows types, writers, rotation and DAGs, searches them, and keeps deleted en
   expect([perEntry(person), person.reads]).toEqual([[], []])
 })
 
-it("shows a person with one project that project's undeclared entries, also those added since the apply", async () => {
+it("shows a single-project user that project's undeclared entries, even those added since the apply", async () => {
   const writer = await as('edit-trading')
   await writer.key('n')
   await writer.type('Name', 'project_trading_fresh')
@@ -139,7 +144,7 @@ it("shows a person with one project that project's undeclared entries, also thos
   expect(perEntry(person)).toEqual(['metadata project_trading_fresh', 'subkeys project_trading_fresh'])
 })
 
-it('says how old the index is, finds outside changes on Refresh, and keeps them', async () => {
+it("shows the index's age, finds external changes on Refresh, and remembers them", async () => {
   const index = await storedIndex('trading')
   await store(indexPath(hub.name, 'trading'), { ...index, at: index.at - 3 * 3_600_000 })
   await hub.write('connections/broker', { conn_type: 'ftp', password: CANARY })
@@ -160,7 +165,7 @@ it('says how old the index is, finds outside changes on Refresh, and keeps them'
   expect(await names(person)).toEqual(['broker', 'ledger'])
 })
 
-it('loads again when the tab regains focus after a while', async () => {
+it('reloads when the tab regains focus after a while', async () => {
   const person = await as('review')
   await hub.write('variables/late', { value: CANARY })
   await person.page.evaluate(`Date.now = () => ${Date.now() + 120_000}; dispatchEvent(new Event('focus'))`)
@@ -168,7 +173,7 @@ it('loads again when the tab regains focus after a while', async () => {
   expect(person.reads).toEqual([])
 })
 
-it('names the DAGs before a deletion, and shows what DAGs need and Vault lacks', async () => {
+it('lists the DAGs before a deletion, and shows entries that DAGs need but Vault lacks', async () => {
   const person = await as('operator')
   const missing = () => person.page.getByRole('region', { name: 'Missing entries' }).innerText()
   await person.sees('1 lookup uses an id that is only known at run time')
@@ -188,7 +193,7 @@ it('names the DAGs before a deletion, and shows what DAGs need and Vault lacks',
   await person.sees('Secrets hidden')
 })
 
-it("takes from a project's index only valid rows about its own entries, and survives a damaged one", async () => {
+it("uses only valid rows about a project's own entries from its index, and survives a damaged index", async () => {
   const [trading, analytics] = [await storedIndex('trading'), await storedIndex('analytics')]
   const [own] = analytics.entries
   const claims = trading.entries.map((row) => ({ ...row, uses: [{ file: 'forged.py', line: 1, dags: ['forged'] }] }))
@@ -204,7 +209,7 @@ it("takes from a project's index only valid rows about its own entries, and surv
   expect(person.requests.filter((one) => one.includes('sys/x'))).toEqual([])
 })
 
-it('checks the rows in view where no index is published, and says what completes the list', async () => {
+it('checks the visible rows if no index is published, and shows how to complete the list', async () => {
   for (const project of ['trading', 'analytics', '_hub'])
     await hub.target.request('DELETE', `${hub.name}/metadata/${indexPath(hub.name, project)}`)
   const person = await as('review', { isPlain: true })
@@ -216,7 +221,7 @@ it('checks the rows in view where no index is published, and says what completes
   ])
 })
 
-it('takes as many requests for 120 entries as for 4, and returns from an entry to the same place', async () => {
+it('makes as many requests for 120 entries as for 4, and returns from an entry to the same position', async () => {
   const variables = (count: number) => Array.from({ length: count }, (_, index) => `v${100 + index}: x`).join(', ')
   const browse = async (count: number) => {
     await hub.declare({ projects: `trading: { variables: { ${variables(count)} } }` }).up()
@@ -243,7 +248,7 @@ it('takes as many requests for 120 entries as for 4, and returns from an entry t
   }
 })
 
-it('checks at most 100 of the entries that the index lacks, and says that the rest are unchecked', async () => {
+it('checks at most 100 entries that are missing from the index, and marks the rest as unchecked', async () => {
   await store(indexPath(hub.name, 'trading'), { ...(await storedIndex('trading')), entries: [] })
   const person = await as('review', { isPlain: true })
   await person.sees('20 entries in dev changed since the last apply')
@@ -254,7 +259,7 @@ it('checks at most 100 of the entries that the index lacks, and says that the re
   await person.press('Refresh', 'Issues 0')
 })
 
-it('opens a large hub from its index, and says so, while the folders are still being listed', async () => {
+it('shows a large hub from its index, with a notice, while the folders are still being listed', async () => {
   const path = catalogPath(hub.name, 'trading')
   const catalog: Catalog = JSON.parse(
     String(field(await hub.target.request('GET', `${hub.name}/data/${path}`), 'data', 'data', 'json')),
@@ -280,7 +285,7 @@ it('opens a large hub from its index, and says so, while the folders are still b
   await person.sees('Issues 1001')
 })
 
-it("accepts from a team's index only the paths in that team's folders", () => {
+it("accepts only paths in a team's own folders from that team's index", () => {
   const vault = { mount: 'secret', connections: 'c', variables: 'v', projects: 'p' }
   const catalog = { project: 'ml', vaultName: 'ml', teams: 'apart', vault } as Catalog
   const others = ['c/db', 'c/ml2/db', 'c/shared/db', 'p/trading/key', 'c/ml/../trading/db', 'c/ml/', 'c/ml/a\nb']

@@ -9,7 +9,7 @@ import { AGREEING, serve, useBrowser, visit } from './visitor.helper.ts'
 useTeamsTarget()
 useBrowser()
 
-it('signs a member of a group in, only in the tab that asked, and goes on to the entry', async () => {
+it('signs a group member in, only in the tab that started the sign-in, and continues to the entry', async () => {
   const issuer = await startOidcIssuer()
   onTestFinished(() => issuer.close())
   const hub = await new TeamsHub().declare().up()
@@ -33,7 +33,7 @@ it('signs a member of a group in, only in the tab that asked, and goes on to the
   await person.sees('member@example.com')
   expect(person.page.url()).toBe(`${address}/ui/dev/connections/broker`)
 
-  // A second sign-on goes through a new tab, so that this one keeps its form.
+  // The second sign-in uses a new tab, so that the original tab keeps its form.
   await person.type('Password', 'typed before')
   await hub.target.request('PUT', 'sys/leases/revoke-prefix/auth/oidc', { body: { sync: true } })
   await person.press('Copy as', 'JSON', 'SSO')

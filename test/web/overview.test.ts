@@ -41,7 +41,7 @@ async function tokenOf(env: Environment, role: string): Promise<string> {
   return (await createChildToken(clientOf(env), body)).reveal()
 }
 
-/** Signed in to both environments, on the overview. */
+/** Opens the overview, signed in to both environments. */
 async function inBoth(roles: Record<Environment, string>): Promise<Visitor> {
   const person = await visit(`${address}/ui/overview`, { token: await tokenOf('dev', roles.dev) })
   await person.press('Sign in to prod')
@@ -56,7 +56,7 @@ const marksOf = (person: Visitor, env: Environment) => () =>
     .getByRole('img')
     .evaluateAll((all) => all.map((one) => one.getAttribute('aria-label')))
 
-/** Holds back the requests that wait for it. */
+/** Creates a gate. Requests that await `opened` are delayed until `open` is called. */
 function gate() {
   const target = new EventEmitter()
   return { opened: once(target, 'open'), open: () => target.emit('open') }
@@ -68,19 +68,19 @@ async function landing(person: Visitor, query = ''): Promise<string> {
   return person.page.url().slice(address.length)
 }
 
-it('opens the list while all is well, and says what it has not checked', async () => {
+it('opens on the list if there are no problems, and shows what was not checked', async () => {
   const person = await inBoth({ dev: 'read', prod: 'read' })
   await person.inspects('No problems found')
   expect(await marksOf(person, 'prod')()).toEqual(['OK', 'OK', 'OK', ...Array(4).fill('Not checked')])
   expect(await textOf(person, 'Not checked')()).toContain('Whether connections work')
-  // One line for each apply, and one for each entry that was written by itself.
+  // There is one line for each apply, and one for each entry that was written individually.
   expect((await textOf(person, 'Recent changes')()).match(/6 entries created|partner created/g)).toHaveLength(4)
   expect(await landing(person)).toBe('/ui/entries')
   expect(person.reads).toEqual([])
   expect(person.requests.join()).not.toContain('"readsValues":true')
 })
 
-it('does not let the list wait for a slow status, and marks the link when it has a problem', async () => {
+it('does not block the list on a slow status check, and flags the link if there is a problem', async () => {
   const person = await visit(`${address}/ui/entries`, { token: await tokenOf('dev', 'read') })
   const listed = gate()
   await person.page.route('**/local/dev/status', async (route) => {
@@ -105,7 +105,7 @@ it('runs the full check on request, and never shows a failed check as ok', async
   expect(person.requests.filter((one) => one.includes('"readsValues":true'))).toHaveLength(1)
 })
 
-it('shows the published status with its age where hub.json was saved for another server', async () => {
+it('shows the published status and its age if hub.json was saved for another server', async () => {
   const at = Date.now() - 3.5 * 86_400_000
   const sections = [
     { ...section('credentials', 'none that expire'), at },
@@ -128,12 +128,12 @@ it('shows the published status with its age where hub.json was saved for another
   expect(person.requests.join()).not.toContain('/local/')
 })
 
-it('checks live on Refresh, and keeps what it found after a reload', async () => {
+it('runs a live check on Refresh, and remembers the result after a reload', async () => {
   const person = await inBoth({ dev: 'read', prod: 'read' })
   await person.page.route('**/ui/hub.json', async (route) =>
     route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: undefined } }),
   )
-  // As on HashiCorp Vault, versions then come from the index.
+  // Without `detailed-metadata`, versions come from the index, as they do on HashiCorp Vault.
   await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404, json: {} }))
   await person.sees('No problems found')
   await person.page.reload()
@@ -161,11 +161,11 @@ it('checks live on Refresh, and keeps what it found after a reload', async () =>
 })
 
 it('is the first screen when entries have issues or are missing, and leads to the fix', async () => {
-  // Its own name keeps this change out of the line of the applies.
+  // Use a different display name, so that this change is not grouped with the applies.
   await hub.as('edit', () => hub.set('prod', 'partner', 'login', 'other'), 'editor')
   await hub.post('dev', 'data', 'variables/only_here', { data: { value: `${CANARY}-here` } })
   await hub.post('prod', 'delete', 'variables/legacy', { versions: [1] })
-  // In both, because the first screen waits only briefly for the slower environment.
+  // Change both environments, because the first screen waits only briefly for the slower one.
   for (const env of ['dev', 'prod'] as const) {
     await hub.post(env, 'data', 'variables/a', { data: { value: 'changed' } })
     await hub.apply(env)
@@ -210,7 +210,7 @@ it('compares secrets on request as plenum compare does, and reports what it coul
   )
 })
 
-it('follows plenum.yaml before it is applied, and loads again when the indexes are published', async () => {
+it('reflects plenum.yaml before it is applied, and reloads when the indexes are published', async () => {
   const person = await inBoth({ dev: 'read', prod: 'read' })
   await person.sees('Declared, but deleted in prod')
   let isPublishing = true

@@ -1,4 +1,7 @@
-/** Creates the same entries with `plenum add` and in the web UI, and compares what is stored and what commands say. */
+/**
+ * Creates the same entries with `plenum add` and in the web UI, and compares the stored data and the output of
+ * commands.
+ */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
@@ -25,7 +28,10 @@ async function tokenWith(policy: string): Promise<string> {
   return String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
 }
 
-/** A company's server differs from a local one, for the browser, only in that `hub.json` offers no actions. */
+/**
+ * Opens the web UI, signed in with `policy`. To the browser, a company's server differs from a local one only in that
+ * `hub.json` offers no actions.
+ */
 async function open(policy: string, server: 'local' | 'company'): Promise<Visitor> {
   const person = await visit(`${address}/ui/entries`)
   if (server === 'company') {
@@ -54,7 +60,7 @@ async function add(what: string, input: string): Promise<void> {
 const file = () => join(hub.folder, 'plenum.yaml')
 const declared = (section: string) => parse(readFileSync(file(), 'utf8')).projects.trading[section]
 
-/** The data and the marks, without what says who wrote them, how and when. */
+/** Returns an entry's data and marks, without the details of who wrote them, how and when. */
 async function stored(path: string) {
   const answer = await hub.target.request('GET', `${hub.name}/data/${path}`)
   expect(answer.status, path).toBe(200)
@@ -73,7 +79,7 @@ async function expectSameStored(...paths: string[]): Promise<void> {
     expect(await stored(path.replace('*', 'web'))).toEqual(await stored(path.replace('*', 'cli')))
 }
 
-/** `*` stands for `cli` and `web`. */
+/** Expects each command to produce the same output when `*` is replaced with `cli` and with `web`. */
 async function expectSameOutput(...lines: string[]): Promise<void> {
   for (const line of lines) {
     const output = async (way: string) => {
@@ -111,10 +117,10 @@ const saved = (person: Visitor) => person.page.getByRole('dialog').first().waitF
 const URI = `postgresql://app:${CANARY}%2F@db:5432/orders?sslmode=require`
 const JSON_TEXT = `{"conn_type":"my_api","host":"api","port":"443","login":"","password":"${CANARY}","extra":"{\\"a\\":{\\"b\\":1}}"}`
 
-describe('in a local web UI, with teams apart', () => {
+describe('in a local web UI, with `teams: apart`', () => {
   beforeAll(() => start('apart'))
 
-  it('stores and declares what add does, from a URI, fields, JSON and pasted lines', async () => {
+  it('stores and declares the same as `add`, from a URI, fields, JSON and pasted lines', async () => {
     await add('connection cli_uri', URI)
     await add('connection cli_form --type my_api --host api --extra {"a":{"b":1}} --password-stdin', CANARY)
     await add('connection cli_json', JSON_TEXT)
@@ -165,7 +171,7 @@ describe('in a local web UI, with teams apart', () => {
     expect(person.reads).toEqual([])
   })
 
-  it('removes the declaration with the entry, and puts it back', async () => {
+  it('removes the declaration along with the entry, and restores it', async () => {
     await add('connection gone', URI)
     const person = await visit(`${address}/ui/dev/connections/gone`, { token: await tokenWith('operator') })
     await person.press('Delete')
@@ -180,7 +186,7 @@ describe('in a local web UI, with teams apart', () => {
     expect(declared('connections').gone).toEqual({ external: true })
   })
 
-  it('names the new id of an entry that was renamed while it was edited', async () => {
+  it('shows the new id of an entry that was renamed during editing', async () => {
     await add('variable before', 'x')
     const person = await visit(`${address}/ui/dev/variables/before`, { token: await tokenWith('operator') })
     await person.enter('value', 'y')
@@ -190,7 +196,7 @@ describe('in a local web UI, with teams apart', () => {
     await person.sees('This entry was renamed to after')
   })
 
-  it('refuses and warns as add does', async () => {
+  it('rejects and warns about the same input as `add`', async () => {
     const person = await open('edit-analytics', 'local')
     await person.press('New entry')
     await person.enter('Name', 'WAREHOUSE')
@@ -255,7 +261,7 @@ describe('in a local web UI, with teams apart', () => {
 })
 
 describe('in a company’s web UI', () => {
-  it('works undeclared for a person with one project, fails no pipeline, and is declared by one command', async () => {
+  it('lets a single-project user add an undeclared entry that fails no pipeline and `declare` picks up', async () => {
     await start('together')
     const [cli, web] = ['project_trading_cli_db', 'project_trading_web_db']
     await add(`connection ${cli}`, URI)
@@ -288,7 +294,7 @@ describe('in a company’s web UI', () => {
     for (const { text: said } of after)
       expect(said).toMatch(/created in the web UI and not yet declared in plenum.yaml[^]*plenum declare/)
     expect(after[2]?.text).toContain('(verified)')
-    // The apply has published an index, which now names it instead of the change list.
+    // The apply has published an index that lists the entry, so the change list is no longer needed.
     await hub.target.request('DELETE', `${hub.name}/metadata/plenum/${hub.name}/catalog/trading/changes`)
     expect((await plenum('list', { token })).text).toContain(web)
     await expectSameStored('airflow/connections/project_trading_*_db')
@@ -303,7 +309,7 @@ describe('in a company’s web UI', () => {
     expect((await plenum('declare')).text).toContain('nothing to declare')
   })
 
-  it('writes the team’s copy while teams are moving', async () => {
+  it('writes the team’s copy with `teams: moving`', async () => {
     await start('moving')
     await add('variable cli_limit', CANARY)
     const person = await open('edit', 'company')

@@ -1,4 +1,7 @@
-/** The People screen. It takes the steps of `plenum people`, so these tests cover the browser's part and compare the two. */
+/**
+ * The People screen. It runs the same steps as `plenum people`, so these tests cover the browser's part and compare the
+ * screen with the command.
+ */
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readVaultLog } from '../../src/core/backups/vault-log.ts'
 import { withVault } from '../../src/core/runtime/with-vault.ts'
@@ -131,7 +134,7 @@ describe('on a shared Vault', () => {
     expect((await request('POST', `auth/${mount}/login/desk`, { password: PASSWORD }, '')).status).toBe(400)
   })
 
-  it('leaves the same state in Vault as the command, and keeps policies that others gave', async () => {
+  it('leaves the same state in Vault as the command, and keeps policies that others attached', async () => {
     const stateOf = async (name: string) => {
       const paths = [`auth/${mount}/users/${name}`, `sys/policies/acl/${mount}-person-${name}`]
       const found = await Promise.all(paths.map(async (path) => (await request('GET', path)).json['data']))
@@ -175,7 +178,7 @@ describe('on a shared Vault', () => {
     expect(await isValid(session)).toBe(false)
   })
 
-  it('says which steps of a removal are done when Vault fails, and finishes the rest', async () => {
+  it('shows which steps of a removal are done when Vault fails, and finishes the rest', async () => {
     await command('halfway', REVIEWER)
     const admin = await as('operator')
     await admin.press('Remove halfway', 'Review')
@@ -195,7 +198,7 @@ describe('on a shared Vault', () => {
     expect(log.at(-1)).toMatchObject({ kind: 'removed-person', name: 'halfway' })
   })
 
-  it('is read-only without the permission, and lets nobody change their own user', async () => {
+  it('is read-only without the permission, and does not let users change their own account', async () => {
     const link = (await command('chief', REVIEWER)).link?.url.reveal() ?? ''
     const reviewer = await as('review')
     await reviewer.inspects('chief Personreview all projects')
@@ -218,7 +221,7 @@ describe('on a shared Vault', () => {
     expect(await isValid(token)).toBe(true)
   })
 
-  it('says what to ask the administrator of a confined hub’s Vault', async () => {
+  it('shows what to request from the Vault administrator for a confined hub', async () => {
     const confined = await serve(hub.declare({ vault: { confined: true } }).open())
     onTestFinished(() => void hub.declare({ vault: {} }))
     const person = await visit(`${confined.address}/ui/dev/people`, { token: await tokenWith('review') })
@@ -269,9 +272,9 @@ describe('on a shared Vault', () => {
   })
 })
 
-// Only a hub with its own server can be restored, and has an audit log of its own.
+// Only a hub with its own server can be restored and has its own audit log.
 embeddedOnly(() => {
-  it('keeps a person removed after a restore, and ends the link of a maker who is revoked', async () => {
+  it('keeps a user removed after a restore, and invalidates an invite link whose creator is revoked', async () => {
     const place = newPlace()
     const { how, identity, open } = await backupsOf(place)
     const run = async (line: string) => {
@@ -299,7 +302,7 @@ embeddedOnly(() => {
     })
     await takeBackup(open(), how)
 
-    // `plenum ui` gives the page a child of the person's token.
+    // `plenum ui` gives the web UI a child token of the user's token.
     vi.stubEnv('VAULT_TOKEN', token)
     const admin = await visit((await (await serve(open())).handOver())?.link.reveal() ?? '')
     vi.stubEnv('VAULT_TOKEN', undefined)

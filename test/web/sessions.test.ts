@@ -1,4 +1,6 @@
-/** Sessions over reloads, tabs and restarts, and forms with unsaved changes. Runs on the embedded server and on Vault. */
+/**
+ * Sessions across reloads, tabs and restarts, and forms with unsaved changes. Runs on the embedded server and on Vault.
+ */
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -17,14 +19,14 @@ useBrowser()
 
 let hub: TeamsHub
 let ui: ServedUi
-/** Stands in for a Vault that must get no request. */
+/** The requests received by `stranger`, a fake Vault that must never be contacted. */
 const requests: unknown[] = []
 const stranger = createServer(({ url }, response) => {
   requests.push(url)
   response.end('{}')
 })
 
-/** The same hub, with other environments, in a folder of its own. */
+/** Copies the hub to a new folder with different environments, and returns the folder. */
 function variant(environments: (vaults: { own: object; stranger: object }) => object): string {
   const { folder } = new TeamsHub()
   const declared = parse(readFileSync(join(hub.folder, 'plenum.yaml'), 'utf8'))
@@ -47,7 +49,7 @@ const editor = () => tokenOf(hub, `plenum-${hub.name}-edit-trading`)
 const stored = (page: Page) => page.evaluate<string | null>(`sessionStorage.getItem('plenum-sessions')`)
 const signInScreen = () => `Sign in to ${hub.name}`
 
-/** What a browser does when it reopens a closed tab. */
+/** Restores `sessionStorage` and reloads, as a browser does when it reopens a closed tab. */
 async function restore(person: Visitor, storage: string | null): Promise<void> {
   await person.page.evaluate(`sessionStorage.setItem('plenum-sessions', ${JSON.stringify(storage)})`)
   await person.page.reload()
@@ -65,7 +67,7 @@ beforeAll(async () => {
 })
 afterAll(() => void stranger.close())
 
-it('survives a reload, also while Vault is unavailable, but not a sign-out or damaged storage', async () => {
+it('survives a reload, even while Vault is unavailable, but not a sign-out or damaged storage', async () => {
   const person = await visit(await linkOf(ui))
   await person.sees('Sign out')
   const first = await stored(person.page)
@@ -73,7 +75,7 @@ it('survives a reload, also while Vault is unavailable, but not a sign-out or da
   await expect.poll(() => stored(person.page)).toContain('"replaced":[{')
   const second = await stored(person.page)
   await person.page.route('**/lookup-self', (route) => route.fulfill({ status: 503 }), { times: 1 })
-  // A token without an expiry is stored with null for its times.
+  // A token that never expires is stored with null for `endsAt` and `renewAt`.
   await restore(person, second?.replace(/"endsAt":\d+,"renewAt":\d+/, '"endsAt":null,"renewAt":null') ?? '')
   await person.sees('Sign out')
   expect(await person.page.getByRole('dialog').count()).toBe(0)
@@ -93,7 +95,7 @@ it('survives a reload, also while Vault is unavailable, but not a sign-out or da
   await person.sees('Sign out')
 })
 
-it('never revokes a lent token, and a reopened tab stays signed out, over restarts of plenum ui', async () => {
+it('never revokes a borrowed token, and keeps a reopened tab signed out across restarts of plenum ui', async () => {
   const own = await editor()
   const first = await serveAt(hub.open(), 0)
   const person = await visit(await hub.withToken(own, () => linkOf(first)))
@@ -110,7 +112,7 @@ it('never revokes a lent token, and a reopened tab stays signed out, over restar
   await person.sees(signInScreen())
 })
 
-it('gives no token to another hub of the same name on the same port', async () => {
+it('sends no token to another hub with the same name on the same port', async () => {
   const first = await serveAt(hub.open(), 0)
   const token = await editor()
   const person = await visit(`${first.address}/ui/dev/look-up`, { token })
@@ -129,7 +131,7 @@ it('gives no token to another hub of the same name on the same port', async () =
   expect([sent.filter(Boolean), await stored(person.page)]).toEqual([[], null])
 })
 
-it('signs in to the chosen and all embedded environments with one link, and to no other', async () => {
+it('signs in with one link to the selected and all embedded environments, and to no others', async () => {
   const embedded = { vault: 'embedded' }
   const folder = variant(({ own, stranger: prod }) => ({ dev: own, local: embedded, fresh: embedded, prod }))
   const local = openHub({ hub: folder, environment: 'local', processEnv: { ...process.env, VAULT_TOKEN: '' } }, silent)
@@ -140,7 +142,7 @@ it('signs in to the chosen and all embedded environments with one link, and to n
   await person.inspects('plenum up -e fresh')
   expect(await person.page.locator('form').count()).toBe(0)
 
-  // The link of a second `plenum ui -e local`.
+  // Build the link that a second `plenum ui -e local` would print.
   const wrapped = new URLSearchParams(new URL(await linkOf(served)).hash.slice(1)).get('wrap.local')
   await person.page.goto(`${served.address}/ui/sign-in?env=local#wrap=${wrapped}`)
   await person.page.waitForURL((url) => !url.pathname.includes('sign-in'))
@@ -162,7 +164,7 @@ it('signs in to the chosen and all embedded environments with one link, and to n
   await person.inspects(signInScreen())
 })
 
-it('asks before unsaved changes are lost, and keeps them on no', async () => {
+it('prompts before discarding unsaved changes, and keeps them if the user declines', async () => {
   const person = await visit(`${ui.address}/ui/entries`, { token: await editor() })
   await person.press('broker', 'Entries')
   await person.page.goBack()

@@ -1,4 +1,4 @@
-/** Shared entries in the web UI: for their owners, and for the teams that get them. */
+/** Shared entries in the web UI, as seen by their owners and by the teams that they are shared with. */
 import { expect, it } from 'vitest'
 import type { ServedUi } from '../../src/index.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
@@ -35,9 +35,9 @@ async function as(policy: string, path = 'entries'): Promise<Visitor> {
 const open = ({ page }: Visitor, path: string) => page.goto(`${ui.address}/ui/${path}`)
 const tagged = ({ page }: Visitor) => page.locator('.name:has(.tag) [data-row]').allInnerTexts()
 
-it.for(['together', 'apart'])('shows a team what is shared with it, read-only, with teams %s', async (teams) => {
+it.for(['together', 'apart'])('shows a team the entries shared with it, read-only, with `teams: %s`', async (teams) => {
   await start(teams)
-  // A team's own apply does not see the entries of others, and must keep their details.
+  // A team's own apply cannot see other teams' entries, and must preserve their details.
   await plenum('apply', '--yes', '--project', 'analytics')
   const person = await as('edit-analytics')
   await person.inspects('Versions as of')
@@ -69,7 +69,7 @@ it('reports a copy that missed a change, and none after a normal write', async (
   await person.press('Issues 0', 'All 9')
   expect(await tagged(person)).toEqual(['logs', 'prices', 'limit', 'region'])
 
-  // The same value again: an apply has no copy to write, and must still clear the issue.
+  // Write the same value again. Apply then has no copy to update, but must still clear the issue.
   await hub.write('variables/trading/limit', { value: 'first' })
   const stale = 'The copy for analytics in dev missed a change'
   await person.press('Refresh', 'Issues 1')
@@ -84,7 +84,7 @@ it('reports a copy that missed a change, and none after a normal write', async (
   await open(person, 'entries')
   await person.press('Refresh', 'Issues 0')
 
-  // A later edit reaches the copy, but need not include what that has missed.
+  // A later edit is written to the copy, but it may not include the change that the copy missed.
   await hub.write('variables/trading/limit', { value: 'outside' })
   await open(person, 'dev/variables/limit?project=trading')
   await person.type('value', 'second')
@@ -103,7 +103,7 @@ it('reports a copy that missed a change, and none after a normal write', async (
   expect(await hub.problems()).toEqual([])
 })
 
-it('refuses the id of a shared entry, and gives advice that ends an existing conflict', async () => {
+it('rejects the id of a shared entry, and explains how to resolve an existing conflict', async () => {
   const person = await as('edit-analytics', 'dev/look-up/connection/logs')
   await person.inspects('trading shares it with analytics')
   expect(await person.page.locator('.steps .failed').or(person.page.getByText('Add this')).count()).toBe(0)

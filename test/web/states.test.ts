@@ -1,4 +1,4 @@
-/** The web page with two environments: what it does with values, and when input is bad or Vault fails. */
+/** The web UI with two environments: how it handles values, bad input and Vault failures. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -65,7 +65,7 @@ async function newToken(server = dev, right = 'edit'): Promise<string> {
 
 const at = async (path: string) => visit(`${address}/ui/${path}`, { token: await newToken() })
 
-it('copies values unseen, shows them for a minute, renews the token, and signs all tabs out', async () => {
+it('copies values without showing them, reveals them for a minute, renews the token, signs out all tabs', async () => {
   await call(dev, `${DATA}/db`, { data: { conn_type: 'mysql', host: 'db', login: 'app', password: CANARY } })
   const token = await newToken()
   const person = await visit(`${address}/ui/dev/connections/db`, { token })
@@ -99,7 +99,7 @@ it('copies values unseen, shows them for a minute, renews the token, and signs a
   expect(await call(dev, 'auth/token/lookup', { token })).toContain('bad token')
 })
 
-it('keeps what was typed through bad input, a sealed Vault, an ended token and a race without the right to read', async () => {
+it('keeps input after invalid data, a sealed Vault, a revoked token and a conflict without read access', async () => {
   await call(dev, `${DATA}/api`, { data: { conn_type: 'http' } })
   const token = await newToken()
   const person = await visit(`${address}/ui/dev/connections/api`, { token })
@@ -130,7 +130,7 @@ it('keeps what was typed through bad input, a sealed Vault, an ended token and a
   })
 })
 
-it('pastes a .env file, and tries again only what failed', async () => {
+it('pastes a .env file, and retries only the failed entries', async () => {
   const person = await at('?find=pasted')
   await person.press('Paste .env')
   await person.type(
@@ -156,7 +156,7 @@ it('pastes a .env file, and tries again only what failed', async () => {
   expect(await call(dev, 'secret/data/projects/sales/pasted')).toContain(`{"KEY":"${CANARY}","OTHER":"1"}`)
 })
 
-it('copies to another environment with exact numbers, compares, and goes on when that one fails', async () => {
+it('copies to another environment with exact numbers, compares, and continues if that environment fails', async () => {
   const data = `{"conn_type":"http","extra":{"id":12345678901234567890,"rate":1.0},"password":"${CANARY}"}`
   await call(dev, `${DATA}/rates`, `{"data":${data}}`)
   const person = await at('?find=rates')
@@ -182,7 +182,7 @@ it('copies to another environment with exact numbers, compares, and goes on when
   await person.page.getByText('is sealed').waitFor({ state: 'detached' })
 })
 
-it('asks only for the rows in view without an index or a detailed list, and for all to filter', async () => {
+it('requests only the visible rows without an index or detailed listing, and all rows to filter', async () => {
   await call(dev, 'secret/data/airflow/variables/v249', { data: { '<img src=x>': CANARY } })
   const person = await at('dev/look-up')
   await person.page.route(/\/detailed-metadata\/|\/index\b/, (route) => route.fulfill({ status: 404 }))
@@ -195,7 +195,7 @@ it('asks only for the rows in view without an index or a detailed list, and for 
   await person.sees('<img src=x>')
 })
 
-it('hides neither a change by hand from apply, nor its own from sync', async () => {
+it('does not hide a manual change from apply, or its own changes from sync', async () => {
   await call(dev, `${DATA}/mail`, { data: { conn_type: 'smtp', login: 'by hand', password: CANARY } })
   await call(dev, `${DATA}/moved`, { data: { conn_type: 'smtp' } })
   await call(dev, 'secret/metadata/airflow/connections/moved', {
@@ -213,7 +213,7 @@ it('hides neither a change by hand from apply, nor its own from sync', async () 
   }
 })
 
-it('lets no link lead out of the page, or aim the token at another path', async () => {
+it('does not let a link leave the web UI or send the token to another path', async () => {
   const person = await at('sign-in?to=/v1/sys/health')
   await expect.poll(() => person.page.url().replace(address, '')).toMatch(/^\/ui\/(?:entries|overview)$/)
   const other = await at(`sign-in?to=${encodeURIComponent('/ui/dev/variables/a%2F..%2F..%2Fconnections%2Fmail')}`)
@@ -221,7 +221,7 @@ it('lets no link lead out of the page, or aim the token at another path', async 
   expect(other.requests.filter((one) => one.includes('connections/mail'))).toEqual([])
 })
 
-it('signs in with AppRole, obeys its keys, and keeps a change to an entry that was deleted meanwhile', async () => {
+it('signs in with AppRole, supports shortcuts, and keeps an edit to an entry that was deleted meanwhile', async () => {
   await call(dev, 'secret/data/airflow/variables/gone', { data: { value: 'old' } })
   const role = 'auth/approle/role/plenum-shop-operator'
   const person = await visit(`${address}/ui/dev/variables/gone`)

@@ -1,6 +1,6 @@
 /**
- * A person at the web page, who has a keyboard and no mouse. After each test, every visit is searched for violations of
- * the content security policy, for requests to other places, and for the canary that the tests put into each value.
+ * Simulates a user of the web UI who has a keyboard but no mouse. After each test, every visit is checked for content
+ * security policy violations, requests to other origins, and leaks of the canary that the tests put in each value.
  */
 import assert from 'node:assert/strict'
 import axe from 'axe-core'
@@ -21,7 +21,7 @@ let browser: Browser
 const visitors: Visitor[] = []
 const served: ServedUi[] = []
 
-/** Call it at the top of a file. */
+/** Registers the hooks that start and stop the browser. Call this at the top of a test file. */
 export function useBrowser(): void {
   beforeAll(async () => {
     browser = await startChromium()
@@ -41,7 +41,7 @@ export async function serve(hub: OpenHub): Promise<ServedUi> {
   return ui
 }
 
-/** `issuer` is the one other origin that the tab may go to. */
+/** Opens `address` in a new browser context. `issuer` is the only other origin that the tab may visit. */
 export async function visit(
   address: string,
   { token, issuer }: { token?: string; issuer?: string } = {},
@@ -65,9 +65,9 @@ const SESSION_FIELD =
 
 export class Visitor {
   readonly page: Page
-  /** Such as `GET /v1/…`, with the body behind it. */
+  /** The requests that the page made, such as `GET /v1/…`, each followed by its body. */
   readonly requests: string[] = []
-  /** What the browser has asked before leaving a form, and how the person answers. */
+  /** The prompts that the browser showed before leaving a form. `discards` controls whether the user accepts them. */
   readonly questions: string[] = []
   discards = true
   readonly #faults: string[] = []
@@ -92,7 +92,7 @@ export class Visitor {
     })
   }
 
-  /** The requests that asked for the values of an entry. */
+  /** The requests that read an entry's values. */
   get reads(): string[] {
     return this.requests.filter((one) => /^GET \S+\/data\/(?!plenum\/)/.test(one))
   }
@@ -144,19 +144,22 @@ export class Visitor {
     await this.page.keyboard.insertText(text)
   }
 
-  /** Types, and ends with Enter. */
+  /** Types the text, then presses Enter. */
   async enter(label: string, text: string): Promise<void> {
     await this.type(label, text)
     await this.key('Enter')
   }
 
-  /** Picks an option by its letters. Without one, it ticks a box. */
+  /** Selects an option by typing its text. Without `option`, ticks a checkbox. */
   async choose(label: string, option = ' '): Promise<void> {
     await this.#reach(this.field(label))
     await this.page.keyboard.type(option)
   }
 
-  /** A failure is shown while the other writes still run, and the button ignores a press until they end. */
+  /**
+   * Presses the retry button once it is enabled. A failure is shown while other writes are still running, and the
+   * button ignores presses until they finish.
+   */
   async retry(): Promise<void> {
     await this.#wait(this.page.getByRole('button', { name: 'Retry the rest', disabled: false }))
     await this.press('Retry the rest')
@@ -177,7 +180,7 @@ export class Visitor {
     return this.#wait(this.page.getByText(text).first())
   }
 
-  /** Waits for the text, and fails for any finding of axe-core, in light and in dark. */
+  /** Waits for the text, then fails on any axe-core violation, in both light and dark mode. */
   async inspects(text: string | RegExp): Promise<void> {
     await this.sees(text)
     assert(!(await this.page.content()).includes(CANARY), 'a value is in the document')
@@ -193,7 +196,7 @@ export class Visitor {
     }
   }
 
-  /** Whether the canary is in the document or in one of its fields. */
+  /** Returns whether the canary is in the document or in one of its input fields. */
   async holdsValue(): Promise<boolean> {
     const typed = await this.page.evaluate<string>(
       `[...document.querySelectorAll('input, textarea')].map((one) => one.value).join()`,
@@ -201,7 +204,10 @@ export class Visitor {
     return (typed + (await this.page.content())).includes(CANARY)
   }
 
-  /** The names of the fields in `sessionStorage` that are no part of a session, and the canary if it is there. */
+  /**
+   * Returns anything unexpected in `sessionStorage`: fields that are not part of a session, and items that contain the
+   * canary.
+   */
   async #strayInStorage(): Promise<string[]> {
     const items = await this.page.evaluate<[string, string][]>('Object.entries(sessionStorage)')
     return items.flatMap(([key, text]) => {

@@ -55,7 +55,7 @@ describe('readDsn', () => {
     expect(read(text)).toMatchObject(expected)
   })
 
-  it('takes a relative SQLite path from the working folder', () => {
+  it('resolves a relative SQLite path against the working folder', () => {
     expect(read('sqlite:///airflow.db')).toEqual({ kind: 'sqlite', path: `${process.cwd()}/airflow.db` })
   })
 
@@ -70,7 +70,7 @@ describe('readDsn', () => {
     ['mysql, pymysql', 'mysql+pymysql://h/d?ssl_ca=/ca&ssl_verify_identity=true', 'verify-full'],
     ['mysql, switched off', 'mysql+pymysql://h/d?ssl_disabled=true', 'disable'],
     ['mysql, asked for', 'mysql://h/d?ssl=true', 'require'],
-  ])('knows what is asked of TLS: %s', (_, text, mode) => {
+  ])('detects the TLS mode: %s', (_, text, mode) => {
     expect(read(text)).toMatchObject({ tls: { mode } })
   })
 
@@ -94,7 +94,7 @@ describe('readDsn', () => {
     'sqlite://',
     'sqlite:///:memory:',
     'sqlite:///',
-  ])('refuses %j and shows no piece of it', (text) => {
+  ])('rejects %j without showing any part of it', (text) => {
     const error = attempt(text)
     expect(error).toBeInstanceOf(AirflowDatabaseError)
     expect(error).toMatchObject({ code: 'import-dsn' })
@@ -121,7 +121,7 @@ describe('parseDsn', () => {
     ['postgresql://reader:planted@/airflow?host=a&host=b', 'PostgreSQL at a:5432, b:5432/airflow'],
     ['mysql+mysqldb://reader:planted@db/airflow', 'MySQL at db:3306/airflow'],
     ['sqlite:////home/airflow.db', 'SQLite file /home/airflow.db'],
-  ])('names %s without credentials', (text, label) => {
+  ])('describes %s without credentials', (text, label) => {
     const found = target(text)
     expect(found.label).toBe(label)
     expect(inspect(found, { depth: 9, showHidden: true })).not.toMatch(/planted|reader/)
@@ -139,7 +139,7 @@ describe('parseDsn', () => {
     expect(parseDsn(sensitive('postgresql://h/d'), { schema: '' }).schema).toBeUndefined()
   })
 
-  it('reads whatever SQLAlchemy writes', () => {
+  it('parses any URL that SQLAlchemy writes', () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
     const host = fc.stringMatching(/^[a-z][a-z0-9.-]{0,20}$/)
     const port = fc.integer({ min: 1, max: 65_535 })
@@ -165,7 +165,7 @@ describe('parseDsn', () => {
     )
   })
 
-  it('shows nothing of a password that was not encoded, whatever it is', () => {
+  it('never shows any part of an unencoded password', () => {
     const password = fc.string({ unit: 'grapheme-ascii', maxLength: 12 })
     fc.assert(
       fc.property(password, password, (left, right) => {

@@ -58,7 +58,7 @@ describe('the database', () => {
     expect(await databaseOf(hub)).toBe(expected)
   })
 
-  it('says where it was found and never what it is', async () => {
+  it('reports where the URL was found, but never the URL itself', async () => {
     const found = await settings({ env: { [ENV]: 'postgresql://u:planted@h/airflow', AIRFLOW__CORE__FERNET_KEY: KEY } })
     expect(found.facts).toEqual([
       '/hub/airflow.cfg not found',
@@ -68,14 +68,14 @@ describe('the database', () => {
     expect(inspect(found, { depth: 9 })).not.toMatch(/planted|cw_0x/)
   })
 
-  it('takes the schema', async () => {
+  it('reads the schema', async () => {
     const { target } = await settings({
       cfg: `[database]\nsql_alchemy_conn=${url('h')}\nsql_alchemy_schema = airflow\n`,
     })
     expect(target.schema).toBe('airflow')
   })
 
-  it('refuses what only the secrets backend knows', async () => {
+  it('rejects a URL that is stored in the secrets backend', async () => {
     await expect(settings({ env: { [`${ENV}_SECRET`]: 'conn' } })).rejects.toMatchObject({
       code: 'import-airflow-secret-setting',
     })
@@ -85,7 +85,7 @@ describe('the database', () => {
     })
   })
 
-  it('ends on a variable that names itself', async () => {
+  it('does not loop on a variable that refers to itself', async () => {
     await expect(settings({ env: { [ENV]: '$LOOP', LOOP: '$LOOP$LOOP' } })).rejects.toMatchObject({
       code: 'import-dsn',
     })
@@ -119,7 +119,7 @@ describe('airflow.cfg', () => {
     ['a lone %', 'postgresql://u:planted%40@h/d'],
     ['an unknown name', '%(planted)s'],
     ['itself', '%(sql_alchemy_conn)s'],
-  ])('refuses %s, by name and without the value', async (_, value) => {
+  ])("rejects %s, showing the option's name but not its value", async (_, value) => {
     const error: unknown = await settings({ cfg: `[database]\nsql_alchemy_conn = ${value}\n` }).catch((e: unknown) => e)
     expect(error).toMatchObject({
       code: 'import-airflow-cfg',

@@ -49,11 +49,11 @@ describe('shapeOf', () => {
     ['a revision older than its columns suggest', catalogue([], { revision: 'ccde3e26fe78' }), 'Airflow 2.1', ['2.1']],
     ['a revision of two lines', catalogue([], { revision: '5f2621c13b39' }), 'Airflow 2.10 or 2.11', ['2.10', '2.11']],
     ['an unknown revision', catalogue(['team_name'], { revision: 'x' }), 'Airflow 3.2 or newer', ['3.2', '3.3']],
-  ])('names %s', (_, from, text, lines) => {
+  ])('identifies %s', (_, from, text, lines) => {
     expect(shapeOf(from, ATTEMPT).airflow).toMatchObject({ text, lines })
   })
 
-  it('says how the version is known, and shows no control character of a revision', () => {
+  it('reports how the version was detected, and escapes control characters in a revision', () => {
     expect(shapeOf(catalogue([], { revision: '22ed7efa9da2' }), ATTEMPT).facts).toEqual([
       'Airflow 2.10 (detected from revision 22ed7efa9da2)',
     ])
@@ -62,13 +62,13 @@ describe('shapeOf', () => {
     ])
   })
 
-  it('reads the known columns that are there, and names the others', () => {
+  it('reads the known columns that exist, and lists the unknown columns', () => {
     const shape = shapeOf(catalogue(['x\u001B[31m']), ATTEMPT)
     expect(shape.columns.variable).toEqual(VARIABLE.slice(1))
     expect(shape.facts[1]).toBe('table "connection" has columns that Plenum does not read: "x\\u001b[31m"')
   })
 
-  it('reads the names of teams where rows have only their ids', () => {
+  it('looks up team names if rows have only team ids', () => {
     expect(shapeOf(catalogue(['team_id'], { hasTeams: true }), ATTEMPT).joinsTeams).toBe(true)
     expect(shapeOf(catalogue(['team_id']), ATTEMPT)).toMatchObject({
       joinsTeams: false,
@@ -79,7 +79,7 @@ describe('shapeOf', () => {
   it.each([
     ['import-database-tables', catalogue([], { variable: [] })],
     ['import-database-columns', catalogue([], { connection: ['id'] })],
-  ])('refuses with %s', (code, from) => {
+  ])('fails with %s', (code, from) => {
     expect(() => shapeOf(from, ATTEMPT)).toThrow(expect.objectContaining({ code }))
   })
 })
@@ -87,14 +87,14 @@ describe('shapeOf', () => {
 describe('statements', () => {
   const shape = shapeOf(catalogue(['team_id'], { schema: 'Air"flow', hasTeams: true }), ATTEMPT)
 
-  it('quote names, as schema and key are words of SQL', () => {
+  it('quote identifiers, because schema and key are SQL keywords', () => {
     expect(selectPage('variable', shape, POSTGRES)).toBe(
       'SELECT r."id" AS "id", r."key" AS "key", r."val" AS "val", r."description" AS "description", r."is_encrypted" AS "is_encrypted", r."team_id" AS "team_id", t."name" AS "plenum_team" FROM "Air""flow"."variable" r LEFT JOIN "Air""flow"."team" t ON t."id" = r."team_id" WHERE r."id" > $1 ORDER BY r."id" LIMIT 1000',
     )
     expect(selectPage('connection', shape, MYSQL)).toContain('r.`schema` AS `schema`')
   })
 
-  it('read text as bytes where the driver would lose some', () => {
+  it('read text as bytes if the driver would lose data', () => {
     expect(selectPage('variable', shape, POSTGRES_BYTES)).toContain(`convert_to(r."val"::text, 'SQL_ASCII') AS "val"`)
     expect(selectPage('variable', shape, SQLITE)).toContain('CAST(r."val" AS BLOB) AS "val"')
     expect(selectPage('variable', shape, SQLITE)).toContain('r."is_encrypted" AS')
@@ -110,7 +110,7 @@ describe('rawRow', () => {
   const shape = shapeOf(catalogue(['team_name']), ATTEMPT)
   const cells = { id: 3n, key: 'v', val: Buffer.from('ä\0'), description: null, is_encrypted: 1, team_name: 'trading' }
 
-  it('gives values the same form whatever the driver returns', () => {
+  it('normalizes values regardless of what the driver returns', () => {
     expect(rawRow('variable', cells, shape, textDecoder())).toEqual({
       table: 'variable',
       rowId: 3,
@@ -119,7 +119,7 @@ describe('rawRow', () => {
     })
   })
 
-  it('names columns whose bytes are not text, and gives different bytes different digests', () => {
+  it('lists columns with undecodable bytes, and produces different digests for different bytes', () => {
     const of = (hex: string): unknown =>
       rawRow('variable', { ...cells, val: Buffer.from(hex, 'hex') }, shape, textDecoder())
     expect(of('ff')).toMatchObject({ unreadable: ['val'] })
@@ -127,7 +127,7 @@ describe('rawRow', () => {
     expect(of('ff')).not.toEqual(of('fe'))
   })
 
-  it('decodes again after bytes that it could not', () => {
+  it('keeps decoding after invalid bytes', () => {
     const decode = textDecoder()
     expect(decode(Buffer.from('c3', 'hex'))).toBeUndefined()
     expect(decode(Buffer.from('a'))).toBe('a')
@@ -146,7 +146,7 @@ describe('failureOf', () => {
     [{ code: 'XX000' }, 'import-database-failed'],
     [{ code: 'planted with words' }, 'import-database-failed'],
     [{}, 'import-database-failed'],
-  ])('of %j passes on only the code', (fields, code) => {
+  ])('includes only the code of %j', (fields, code) => {
     const failure = failureOf(thrown(fields), ATTEMPT)
     expect(failure).toMatchObject({ code })
     expect(failure).not.toHaveProperty('cause')
@@ -154,7 +154,7 @@ describe('failureOf', () => {
     expect(failure.message).toContain(ATTEMPT.label)
   })
 
-  it('leaves our own errors as they are', () => {
+  it("returns Plenum's own errors unchanged", () => {
     const own = failed('busy', ATTEMPT)
     expect(failureOf(own, ATTEMPT)).toBe(own)
   })
@@ -164,11 +164,11 @@ describe('failureOf', () => {
     ['PostgreSQL at x', 'write', 'GRANT SELECT, INSERT, UPDATE, DELETE ON "af".connection'],
     ['MySQL at x', 'read', 'GRANT SELECT ON `af`.`connection` TO'],
     ['SQLite file x', 'read', "as Airflow's user"],
-  ] as const)('says what to grant: %s, %s', (label, access, hint) => {
+  ] as const)('suggests what to grant: %s, %s', (label, access, hint) => {
     expect(failed('permission', { label, access, schema: 'af' }).hint).toContain(hint)
   })
 
-  it('takes only what looks like a code for one', () => {
+  it('ignores a value that does not look like an error code', () => {
     expect(codeOf({ code: 7 })).toBeUndefined()
     expect(codeOf({ code: 'a b' })).toBeUndefined()
     expect(codeOf(null)).toBeUndefined()

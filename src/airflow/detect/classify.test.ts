@@ -25,7 +25,7 @@ const CASES: readonly (readonly [name: string, value: string, kind: Classificati
   ['PASSWORD_FILE', '/run/secrets/pw', 'configuration'],
   ['API_TOKEN', '', 'configuration'],
   ['GREETING', 'hello there', 'unknown'],
-  // The name only mentions a secret, or the value can be nothing but a setting.
+  // In these cases the name only mentions a secret, or the value can only be a setting.
   ['ALLOW_EMPTY_PASSWORD', 'yes', 'configuration'],
   ['OAUTH_TOKEN_EXPIRES_MARGIN', '20', 'configuration'],
   ['MAX_TOKENS', '4096', 'configuration'],
@@ -50,11 +50,11 @@ const CASES: readonly (readonly [name: string, value: string, kind: Classificati
 ]
 
 describe('classifyName', () => {
-  it.each(CASES)('judges a value of %s (case %#)', (name, value, kind) => {
+  it.each(CASES)('classifies a value of %s (case %#)', (name, value, kind) => {
     expect(classifyName(name, sensitive(value)).kind).toBe(kind)
   })
 
-  it('never gives a piece of the value as its reason', () => {
+  it('never includes part of the value in its reason', () => {
     const value = fc.string({ minLength: 8, maxLength: 40, unit: fc.constantFrom(...'QZXJ0123456789#') })
     fc.assert(
       fc.property(fc.string({ maxLength: 12 }), value, (name, clear) => {

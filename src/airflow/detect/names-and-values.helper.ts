@@ -1,12 +1,11 @@
 /**
- * Names and values, written like those of real deployments, each with the right answer (model-labelled).
- *
- * Nothing here is a credential. `{a:24}` stands for 24 letters and digits that are made when the table is read, and
- * `{-}` for nothing, so that no tool takes this file for one that leaks.
+ * Names and values modelled on real deployments, each with its expected classification (model-labelled). Nothing here
+ * is a credential. So that secret scanners do not flag this file, values use placeholders: `{a:24}` expands to 24
+ * letters and digits when the table is read, and `{-}` expands to an empty string.
  */
 
 /**
- * `seen` rows were known when the rules were made. `unseen` rows measured the rules before anyone looked at these rows.
+ * `seen` rows were available when the rules were written. `unseen` rows were held out and used to evaluate the rules.
  */
 export type Half = 'seen' | 'unseen'
 

@@ -3,7 +3,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { classifyName } from './index.ts'
 import { ROWS } from './names-and-values.helper.ts'
 
-/** The rows that get a wrong answer. A longer list means a higher error rate (docs/sources/env-file.md). */
+/** The rows that are misclassified. A longer list means a higher error rate (docs/sources/env-file.md). */
 const MISSED: readonly string[] = []
 const TAKEN_FOR_SECRETS = ['PASSWORD_HASHERS', 'TOKENIZER']
 
@@ -14,11 +14,11 @@ function wrong(isSecret: boolean): string[] {
     .map(({ name }) => name)
 }
 
-it('misses no secret that is not in the list', () => {
+it('misses no secrets except the listed ones', () => {
   expect(wrong(true)).toEqual(MISSED)
 })
 
-it('takes no setting for a secret that is not in the list', () => {
+it('mistakes no settings for secrets except the listed ones', () => {
   expect(wrong(false)).toEqual(TAKEN_FOR_SECRETS)
 })
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { mapBounded } from './index.ts'
 
 describe('mapBounded', () => {
-  it('keeps the order of the items and the limit', async () => {
+  it('preserves the order of the items and respects the limit', async () => {
     let running = 0
     let most = 0
     const results = await mapBounded([5, 1, 3, 2, 4], 2, async (ms) => {
@@ -16,7 +16,7 @@ describe('mapBounded', () => {
     expect(most).toBe(2)
   })
 
-  it('starts nothing new after a failure, waits for what runs, and throws the first error', async () => {
+  it('starts nothing new after a failure, waits for running tasks, and throws the first error', async () => {
     const started: number[] = []
     const finished: number[] = []
     const run = mapBounded([0, 1, 2, 3], 2, async (item) => {

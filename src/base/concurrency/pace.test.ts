@@ -8,8 +8,8 @@ function answers(pace: AdaptiveLimit, ms: number, count: number = pace.limit): v
   for (let one = 0; one < count; one += 1) pace.answered(ms)
 }
 
-describe('the pace', () => {
-  it('grows while most of the time is spent on the network, up to the highest limit', () => {
+describe('the adaptive limit', () => {
+  it('grows up to the maximum while most of the time is spent on the network', () => {
     const pace = new AdaptiveLimit(BOUNDS)
     const limits = [1, 2, 3, 4].map(() => {
       answers(pace, 31)
@@ -18,7 +18,7 @@ describe('the pace', () => {
     expect(limits).toEqual([8, 16, 20, 20])
   })
 
-  it('changes only after as many answers as the limit', () => {
+  it('changes only after as many responses as the current limit', () => {
     const pace = new AdaptiveLimit(BOUNDS)
     answers(pace, 31, 3)
     expect(pace.limit).toBe(4)
@@ -26,7 +26,7 @@ describe('the pace', () => {
     expect(pace.limit).toBe(8)
   })
 
-  it('stays when the server is always busy, and is lowered when answers take very long', () => {
+  it('holds steady when the server is always busy, and drops when responses are very slow', () => {
     const pace = new AdaptiveLimit(BOUNDS)
     answers(pace, 30)
     answers(pace, 90)
@@ -38,14 +38,14 @@ describe('the pace', () => {
     expect(pace.limit).toBe(4)
   })
 
-  it('stays at the lowest limit with a near server', () => {
+  it('stays at the minimum with a low-latency server', () => {
     const pace = new AdaptiveLimit(BOUNDS)
     pace.answered(0)
     for (let round = 0; round < 10; round += 1) answers(pace, 12)
     expect(pace.limit).toBe(4)
   })
 
-  it('is halved once for refusals at the same time, and never grows again', () => {
+  it('is halved only once for simultaneous rejections, and never grows again', () => {
     const pace = new AdaptiveLimit(BOUNDS)
     answers(pace, 30)
     for (let one = 0; one < 8; one += 1) pace.refused()
@@ -73,13 +73,13 @@ describe('the pace', () => {
     [4, 100, 4],
     [8, Number.NaN, 8],
     [8, Number.POSITIVE_INFINITY, 6],
-  ])('limit %d, answers take %d times the shortest: the next limit is %d', (limit, stretch, next) => {
+  ])('at limit %d, with responses taking %d times the fastest, the next limit is %d', (limit, stretch, next) => {
     expect(nextLimit(limit, stretch, BOUNDS)).toBe(next)
   })
 })
 
-describe('mapBounded with a bound that changes', () => {
-  it('works on more items when it grows, on fewer when it shrinks, and keeps the order', async () => {
+describe('mapBounded with a changing limit', () => {
+  it('runs more items when the limit grows, fewer when it shrinks, and preserves the order', async () => {
     const bound = { limit: 1 }
     let running = 0
     const seen: number[] = []

@@ -3,8 +3,8 @@ import { KeyedMutex } from './turns.ts'
 
 const later = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-describe('turns', () => {
-  it('run work of one key one after the other, and work of other keys at the same time', async () => {
+describe('KeyedMutex', () => {
+  it('runs tasks with the same key in sequence, and tasks with different keys concurrently', async () => {
     const turns = new KeyedMutex()
     const log: string[] = []
     const work = (name: string) => async () => {
@@ -17,7 +17,7 @@ describe('turns', () => {
     expect(log.indexOf('b1 begins')).toBeLessThan(log.indexOf('a1 ends'))
   })
 
-  it('give an error only to the caller whose work failed', async () => {
+  it('passes an error only to the caller whose task failed', async () => {
     const turns = new KeyedMutex()
     const failing = turns.run('a', () => Promise.reject(new Error('mine')))
     const next = turns.run('a', () => 'fine')

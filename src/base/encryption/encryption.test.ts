@@ -1,4 +1,4 @@
-/** Encrypting for age and PGP keys, and what is said about keys and messages that cannot be used. */
+/** Encryption for age and PGP keys, and the errors for unusable keys and messages. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -41,7 +41,7 @@ describe.each([
   ['age', age],
   ['PGP', pgp],
 ])('%s', (_, holder) => {
-  it.each([true, false])('opens for each recipient and nobody else (armor: %s)', async (armor) => {
+  it.each([true, false])('decrypts for each recipient and no one else (armor: %s)', async (armor) => {
     const [first, second] = [await holder(), await holder()]
     const strangers = [(await age()).file, (await pgp()).file]
     const message = await encryptFor([...first.recipients, ...second.recipients], PLAIN, { armor })
@@ -50,7 +50,7 @@ describe.each([
     expect(await decryptWith({ files: strangers }, message)).toBeUndefined()
   })
 
-  it("needs a key's passphrase, and the whole message", async () => {
+  it("requires the key's passphrase and the complete message", async () => {
     const { recipients, file } = await holder('right')
     const message = await encryptFor(recipients, PLAIN)
     const identities = { files: [file], passphrase: saying('right') }
@@ -62,7 +62,7 @@ describe.each([
     await expect(decryptWith(identities, message.subarray(0, -3))).rejects.toMatchObject({ code: 'encrypted-damaged' })
   })
 
-  it('refuses what is no public key, and does not repeat a private one', async () => {
+  it('rejects anything that is not a public key, and does not echo a private key', async () => {
     const { key, file } = await holder()
     for (const given of [key, file, fileOf(''), 'age1mistyped', join(folder, 'absent')]) {
       const error = await readRecipients(given).catch((thrown: unknown) => thrown)
@@ -72,7 +72,7 @@ describe.each([
   })
 })
 
-it('refuses recipients of both kinds, and none', async () => {
+it('rejects a mix of age and PGP recipients, and an empty list', async () => {
   for (const recipients of [[], [...(await age()).recipients, ...(await pgp()).recipients]])
     await expect(encryptFor(recipients, PLAIN)).rejects.toMatchObject({ code: 'recipient-unusable' })
 })

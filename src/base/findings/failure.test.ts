@@ -11,12 +11,12 @@ class CodedError extends Error {
 }
 
 describe('a failure', () => {
-  it('of a command keeps its hint and its status', () => {
+  it('from a command keeps its hint and exit status', () => {
     const failure = describeFailure(new CommandError('hub-not-found', 'no', { hint: 'do that', status: 2 }))
     expect(failure).toEqual({ problems: [{ code: 'hub-not-found', message: 'no', hint: 'do that' }], status: 2 })
   })
 
-  it('of a lower layer gets the hint for its code', () => {
+  it('from a lower layer gets the hint for its code', () => {
     const call = { method: 'GET', path: 'sys/mounts', address: 'http://127.0.0.1:8200' } as const
     const [problem] = describeFailure(
       new VaultError('vault-sealed', 'GET sys/mounts: 503 Vault is sealed', call),
@@ -24,7 +24,7 @@ describe('a failure', () => {
     expect(problem?.hint).toContain('plenum up')
   })
 
-  it('with a hint of its own keeps that one', () => {
+  it('with its own hint keeps that hint', () => {
     const error = Object.assign(new CodedError('store-full', 'the disk is full'), { hint: 'buy another' })
     expect(describeFailure(error).problems[0]?.hint).toBe('buy another')
   })
@@ -34,7 +34,7 @@ describe('a failure', () => {
     expect(describeFailure(new ProblemsError(problems))).toEqual({ problems, status: 1 })
   })
 
-  it('of the operating system is not called a bug', () => {
+  it('from the operating system is not reported as a bug', () => {
     const error = Object.assign(new CodedError('EACCES', "EACCES: permission denied, open '/x'"), { syscall: 'open' })
     const [problem] = describeFailure(error).problems
     expect(problem?.message).toBe("EACCES: permission denied, open '/x'")
@@ -42,7 +42,7 @@ describe('a failure', () => {
   })
 
   it.each([new TypeError('x is not a function'), new CodedError('ERR_INVALID_ARG_TYPE', 'bad'), 'thrown text'])(
-    'without a code of Plenum is a bug, and the message says so',
+    'without a Plenum error code is reported as a bug',
     (error) => {
       const [problem] = describeFailure(error).problems
       expect(problem?.message).toMatch(/^internal error: /)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { githubAnnotation } from './github-annotation.ts'
 
-it('names the place, and escapes text that looks like a workflow command', () => {
+it('includes the location, and escapes text that looks like a workflow command', () => {
   const at = { file: '/hub/a,b: c.yaml', line: 3, column: 7 }
   const text = '100 % wrong\r\n::add-mask::x'
   expect(githubAnnotation({ severity: 'error', code: 'hub-yaml', at, text })).toBe(

@@ -5,7 +5,7 @@ import { withTables } from './tables.ts'
 const EMPTY = ['# Errors\n', 'Introduction.\n', ...GROUPS.map(({ title }) => `## ${title}\n`)].join('\n')
 
 describe('the tables of docs/errors.md', () => {
-  it('are below the heading of their group', () => {
+  it("are placed under their group's heading", () => {
     const page = withTables(EMPTY)
     expect(page).toContain('\n## Sync\n\n| code | what happened | what to do |\n|---|---|---|\n| `sync-rows-gone` | ')
     expect(page).toContain(
@@ -13,7 +13,7 @@ describe('the tables of docs/errors.md', () => {
     )
   })
 
-  it('are replaced, and what people wrote around them stays', () => {
+  it('are replaced without changing the surrounding text', () => {
     const page = withTables(EMPTY)
     const noted = page
       .replace('## Vault\n', '## Verify\n\nNo codes.\n\n## Vault\n\nOf any Vault.\n')

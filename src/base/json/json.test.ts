@@ -12,7 +12,7 @@ import {
   stringifyJson,
 } from './index.ts'
 
-/** The offset of the refusal; fails when the text is accepted. */
+/** Returns the offset of the syntax error in `text`. Throws if the text is accepted. */
 function refusedAt(text: string): number {
   try {
     parseJson(text)
@@ -34,7 +34,7 @@ function limitOf(text: string, limits: Partial<JsonLimits> = {}): keyof JsonLimi
 }
 
 describe('parseJson against JSON.parse', () => {
-  it('reads what JSON.parse reads', () => {
+  it('parses what JSON.parse parses', () => {
     fc.assert(
       fc.property(fc.json({ maxDepth: 5 }), fc.constantFrom(0, 1, '\t'), (text, indent) => {
         const document = JSON.stringify(JSON.parse(text), null, indent)
@@ -46,7 +46,7 @@ describe('parseJson against JSON.parse', () => {
     )
   })
 
-  it('refuses what JSON.parse refuses, for documents with one character changed', () => {
+  it('rejects what JSON.parse rejects, for documents with one character changed', () => {
     const broken = fc.tuple(
       fc.json({ maxDepth: 3 }),
       fc.nat(),
@@ -73,7 +73,7 @@ describe('parseJson against JSON.parse', () => {
 
 describe('numbers', () => {
   it.each(['-0', '1.10', '1e3', '1E3', '1.0', '12345678901234567890', '-0.0', '0e0', '1e400', '0.1000'])(
-    'keeps the text of %s',
+    'preserves the text of %s',
     (text) => {
       const value = parseJson(text)
       expect(value).toBeInstanceOf(ExactNumber)
@@ -82,14 +82,14 @@ describe('numbers', () => {
   )
 
   it.each(['0', '-1', '1.5', '9007199254740991', '123456789012345', '1e+21', '1e-7', '0.1'])(
-    'makes a JavaScript number of %s',
+    'parses %s as a JavaScript number',
     (text) => {
       expect(parseJson(text)).toBe(Number(text))
       expect(stringifyJson(parseJson(text))).toBe(text)
     },
   )
 
-  it('keeps the text of every number', () => {
+  it('preserves the text of every number', () => {
     const digits = fc.stringMatching(/^-?(0|[1-9][0-9]{0,20})(\.[0-9]{1,20})?([eE][+-]?[0-9]{1,3})?$/)
     fc.assert(
       fc.property(digits, (text) => {
@@ -99,7 +99,7 @@ describe('numbers', () => {
   })
 
   it.each(['01', '-', '+1', '.5', '1.', '1e', '1e+', '0x1', 'NaN', 'Infinity', '--1', '-01', '1_0'])(
-    'refuses %s',
+    'rejects %s',
     (text) => {
       expect(() => parseJson(text)).toThrow(JsonSyntaxError)
     },
@@ -116,7 +116,7 @@ describe('strings', () => {
   ])('reads %s', (text, value) => expect(parseJson(text)).toBe(value))
 
   it.each(['"a\nb"', '"\u0000"', '"\u001f"', '"', '"\\', '"\\x41"', '"\\u12"', '"\\u12g4"', "'a'", '"\\u 123"'])(
-    'refuses %j',
+    'rejects %j',
     (text) => {
       expect(() => parseJson(text)).toThrow(JsonSyntaxError)
     },
@@ -139,7 +139,7 @@ describe('long strings with escapes', () => {
   )
   const long = fc.array(pieces, { minLength: 200, maxLength: 600, size: 'max' }).map((all) => all.join(''))
 
-  it('are what JSON.parse makes of them', () => {
+  it('are parsed as JSON.parse parses them', () => {
     fc.assert(
       fc.property(long, (text) => {
         expect(parseJson(`["${text}"]`)).toEqual(JSON.parse(`["${text}"]`))
@@ -147,7 +147,7 @@ describe('long strings with escapes', () => {
     )
   })
 
-  it('are refused where they are wrong, as short ones are', () => {
+  it('are rejected at the invalid character, like short strings', () => {
     fc.assert(
       fc.property(long, fc.constantFrom('\\x', '\\u12g4', '\n', '\u0000'), long, (before, wrong, after) => {
         const from = before.length + 1
@@ -157,7 +157,7 @@ describe('long strings with escapes', () => {
     )
   })
 
-  it('end where they end', () => {
+  it('end at their closing quote, and respect the size limit', () => {
     const text = '\\n'.repeat(300)
     expect(parseJson(`{"a":"${text}","b":"${text}"}`)).toEqual({ a: '\n'.repeat(300), b: '\n'.repeat(300) })
     for (const open of [`"${text}`, `"${text}\\`, `"${text}\\"`]) expect(() => parseJson(open)).toThrow(JsonSyntaxError)
@@ -167,7 +167,7 @@ describe('long strings with escapes', () => {
 
 describe('stringifyJson', () => {
   it('writes what JSON.stringify writes', () => {
-    // Through JSON once, so that -0 is 0 and `__proto__` a plain key.
+    // Round-trip through JSON first, so that -0 becomes 0 and `__proto__` becomes a plain key.
     fc.assert(
       fc.property(fc.json(), (text) => {
         const value: unknown = JSON.parse(text)
@@ -176,7 +176,7 @@ describe('stringifyJson', () => {
     )
   })
 
-  it('writes kept text as it is', () => {
+  it('writes raw JSON and exact numbers verbatim', () => {
     expect(stringifyJson({ a: new RawJson('{"x":1.10}', parseJson), b: [new ExactNumber('1e3')] })).toBe(
       '{"a":{"x":1.10},"b":[1e3]}',
     )
@@ -186,21 +186,21 @@ describe('stringifyJson', () => {
     expect(stringifyJson('\u0001"\\\ud800')).toBe('"\\u0001\\"\\\\\\ud800"')
   })
 
-  it('refuses a number that JSON cannot hold', () => {
+  it('rejects a number that JSON cannot represent', () => {
     expect(() => stringifyJson([Number.NaN])).toThrow(RangeError)
   })
 
-  it('writes long lists as the built-in function does, and numbers among them as they came', () => {
+  it('writes long lists as JSON.stringify does, and preserves exact numbers in them', () => {
     const texts = Array.from({ length: 100 }, (_, n) => `\u0001"\ud800${n}`)
     expect(stringifyJson(texts)).toBe(JSON.stringify(texts))
     expect(stringifyJson([...texts, new ExactNumber('1.10')])).toBe(`${JSON.stringify(texts).slice(0, -1)},1.10]`)
   })
 })
 
-describe('S55: keys that JavaScript knows are ordinary data', () => {
+describe('S55: keys that are special in JavaScript are ordinary data', () => {
   const text = '{"__proto__":{"admin":true},"constructor":1,"toString":"x","hasOwnProperty":null}'
 
-  it('are read, kept, and written again', () => {
+  it('are preserved when parsed and serialized', () => {
     const value = parseJson(text) as Record<string, unknown>
     expect(Object.getPrototypeOf(value)).toBeNull()
     expect(Object.keys(value)).toEqual(['__proto__', 'constructor', 'toString', 'hasOwnProperty'])
@@ -208,13 +208,13 @@ describe('S55: keys that JavaScript knows are ordinary data', () => {
     expect(stringifyJson(value as never)).toBe(text)
   })
 
-  it('never reach the prototype of anything', () => {
+  it('never pollute a prototype', () => {
     parseJson(text)
     expect(({} as Record<string, unknown>)['admin']).toBeUndefined()
   })
 })
 
-describe('S9: documents beyond the limits are refused while reading', () => {
+describe('S9: documents that exceed the limits are rejected during parsing', () => {
   it.each([
     ['a million keys', `{${Array.from({ length: 1_000_000 }, (_, i) => `"k${i}":0`).join(',')}}`, 'objectEntries'],
     ['a hundred thousand levels', '['.repeat(100_000), 'depth'],
@@ -227,7 +227,7 @@ describe('S9: documents beyond the limits are refused while reading', () => {
     ['the same key again and again', `{${'"a":0,'.repeat(20_000)}"a":0}`, 'objectEntries'],
   ] as const)('%s', (_, text, limit) => expect(limitOf(text)).toBe(limit))
 
-  it('accepts what lies exactly on a limit', () => {
+  it('accepts a document that is exactly at a limit', () => {
     expect(limitOf('[[[]]]', { depth: 3 })).toBeUndefined()
     expect(limitOf('[[[]]]', { depth: 2 })).toBe('depth')
     expect(limitOf('{"a":1,"b":2}', { objectEntries: 2 })).toBeUndefined()
@@ -245,12 +245,12 @@ describe('S9: documents beyond the limits are refused while reading', () => {
     expect(Array.isArray(value)).toBe(true)
   })
 
-  it('lets the last of equal keys win', () => {
+  it('uses the last value of a duplicate key', () => {
     expect({ ...(parseJson('{"a":1,"b":2,"a":3}') as object) }).toEqual({ a: 3, b: 2 })
   })
 })
 
-describe('S10: refusals name the place and not the content', () => {
+describe('S10: errors report the position, not the content', () => {
   const planted = 'planted-secret'
 
   it.each([
@@ -266,7 +266,7 @@ describe('S10: refusals name the place and not the content', () => {
     expect(refuse).not.toThrow(planted)
   })
 
-  it('names the offset', () => {
+  it('reports the offset', () => {
     expect(refusedAt('{"a" 1}')).toBe(5)
     expect(refusedAt('[1,]')).toBe(3)
     expect(refusedAt('')).toBe(0)

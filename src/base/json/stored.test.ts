@@ -4,7 +4,7 @@ import { listOf, parseStoredJson } from './stored.ts'
 
 const listed = (item: string, count: number): string => `[${Array.from({ length: count }, () => item).join(',')}]`
 
-it('parses a long list of the shortest findings, and refuses text that would take many times its size', () => {
+it('parses a long list of minimal findings, and rejects text that needs many times its size in memory', () => {
   expect(parseStoredJson(listed('{"file":"a","code":"abc","id":""}', 100_000))).toHaveLength(100_000)
   for (const text of [listed('{}', 200_000), listed('0', 200_000), `${'['.repeat(200_000)}${']'.repeat(200_000)}`, '{'])
     expect(parseStoredJson(text)).toBeUndefined()

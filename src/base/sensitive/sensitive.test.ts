@@ -17,7 +17,7 @@ describe('Sensitive', () => {
     expect(show()).not.toContain('planted-value')
   })
 
-  it('gives its value to reveal() alone', () => {
+  it('exposes its value only through reveal()', () => {
     expect(secret.reveal()).toEqual({ password: 'planted-value' })
     expect(secret.map((value) => value.password.length).reveal()).toBe(13)
   })
@@ -27,7 +27,7 @@ describe('fingerprint', () => {
   const key = fingerprintKey(Buffer.alloc(32, 7))
   const json = fc.jsonValue() as fc.Arbitrary<Json>
 
-  it('is equal exactly for equal JSON', () => {
+  it('is equal if and only if the JSON is equal', () => {
     fc.assert(
       fc.property(json, json, (a, b) => {
         const same = canonicalJson(a) === canonicalJson(b)
@@ -36,12 +36,12 @@ describe('fingerprint', () => {
     )
   })
 
-  it('ignores the order of keys and keeps types apart', () => {
+  it('ignores key order and distinguishes types', () => {
     expect(fingerprint(sensitive({ a: 1, b: 2 }), key)).toBe(fingerprint(sensitive({ b: 2, a: 1 }), key))
     expect(fingerprint(sensitive(1), key)).not.toBe(fingerprint(sensitive('1'), key))
   })
 
-  it('means nothing under another key', () => {
+  it('differs with another key', () => {
     expect(fingerprint(sensitive('x'), key)).not.toBe(fingerprint(sensitive('x'), fingerprintKey()))
   })
 })
@@ -53,12 +53,12 @@ describe('redactor', () => {
     expect(text).toBe('a [sensitive] b [sensitive] c "[sensitive]"')
   })
 
-  it('removes the values before it cuts the text', () => {
+  it('removes the values before truncating the text', () => {
     const redact = redactor([sensitive('planted-value-one')])
     expect(redact('0123456789 planted-value-one', 20)).toBe('0123456789 [sensitiv')
   })
 
-  it('hides a whole text with a piece of a value in it, cut off or encoded in another way', () => {
+  it('hides the whole text if it contains a truncated or differently encoded value', () => {
     const redact = redactor([sensitive('planted "value" number one')])
     expect(redact('request began with planted "value" n')).toBe('[sensitive]')
     expect(redact(`escaped twice: ${JSON.stringify(JSON.stringify('planted "value" number one'))}`)).toBe('[sensitive]')

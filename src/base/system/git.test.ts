@@ -1,4 +1,4 @@
-/** Each safeguard is tested on a real repository in which plain git does run the planted program. */
+/** Each safeguard is tested on a real repository, in which unguarded git would run the planted program. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -19,7 +19,7 @@ function repository() {
     mkdirSync(join(cwd, folder))
     writeFileSync(join(cwd, folder, 'file'), 'text\n')
     for (const args of ['init -q', 'add file', 'commit -qm first']) plain('-C', folder, ...args.split(' '))
-    // Git has to read the file again to know that it is unchanged.
+    // Change the timestamp, so that Git must read the file again to see that it is unchanged.
     utimesSync(join(cwd, folder, 'file'), 1, 1)
   }
   create('')
@@ -40,7 +40,7 @@ it('returns the output on success, and only the status otherwise', () => {
   expect(git('ls-files', ['--error-unmatch', 'file', 'other'], { cwd, env })).toEqual({ status: 1 })
 })
 
-it('takes no git from the repository or from a relative folder of PATH', () => {
+it('does not run a git binary from the repository or from a relative PATH entry', () => {
   const { cwd, env, script, mark, write } = repository()
   write('git', script)
   expect(git('ls-files', [], { cwd, env: { PATH: `.:${cwd}` } })).toEqual({
@@ -68,7 +68,7 @@ it.each([
   ['x', 'process'],
   ['Dotted.Name', 'clean'],
   ['', 'clean'],
-])('runs no filter of the repository: "%s" %s', (name, kind) => {
+])('runs no filter configured in the repository: "%s" %s', (name, kind) => {
   const { plain, program, write, expectGuarded } = repository()
   write('.gitattributes', `file filter=${name}\n`)
   write('.git/included', `[filter "${name}"]\n${kind} = ${program}\nrequired = true\n`)
@@ -76,7 +76,7 @@ it.each([
   expect(expectGuarded('status', '--porcelain', '-uno')).toEqual({ status: 0, stdout: Buffer.alloc(0) })
 })
 
-it("runs no filter of a work tree's own configuration", () => {
+it("runs no filter from a work tree's own configuration", () => {
   const { plain, program, write, expectGuarded } = repository()
   write('.gitattributes', 'file filter=x\n')
   plain('config', 'extensions.worktreeConfig', 'true')
@@ -91,7 +91,7 @@ it.each(['a=b', '\xFF'])('refuses a repository whose filter %j cannot be disable
   expect(expectGuarded('status')).toEqual({ status: null, error: "cannot disable the repository's filters" })
 })
 
-it('runs no filter of a submodule', () => {
+it('runs no filter configured in a submodule', () => {
   const { plain, program, create, write, expectGuarded } = repository()
   create('sub')
   plain('add', 'sub')
@@ -100,7 +100,7 @@ it('runs no filter of a submodule', () => {
   expect(expectGuarded('status').status).toBe(0)
 })
 
-it("applies the user's own filters, without the LFS extensions of the repository", () => {
+it("applies the user's own filters, without the repository's LFS extensions", () => {
   const { cwd, env, mark, plain, write } = repository()
   write('.gitattributes', 'file filter=lfs\n')
   plain('config', '--global', 'filter.lfs.clean', `test -z "$(git config lfs.extension.x.clean)" && touch ${mark}; cat`)

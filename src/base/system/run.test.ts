@@ -20,13 +20,13 @@ it('passes arguments without a shell', async () => {
   expect((await run('printf', ['%s', '$PATH; *'], { env })).stdout).toBe('$PATH; *')
 })
 
-it('keeps error output only on request, and never quotes it in the failure', async () => {
+it('captures stderr only on request, and never quotes it in the failure', async () => {
   const script = 'echo canary >&2; exit 3'
   expect(await sh(script)).toMatchObject({ failure: 'exited with status 3', status: 3, stderr: '' })
   expect(await sh(script, { stderr: 'pipe' })).toMatchObject({ failure: 'exited with status 3', stderr: 'canary\n' })
 })
 
-it('reports the signal that ended a program', async () => {
+it('reports the signal that killed a program', async () => {
   expect(await sh('kill -TERM $$')).toMatchObject({ failure: 'exited with SIGTERM', status: null, signal: 'SIGTERM' })
 })
 
@@ -47,7 +47,7 @@ it('stops a program at the timeout', async () => {
 })
 
 it('lets a stopped program clean up, and kills one that ignores SIGTERM', async () => {
-  // The output trips the limit only once the trap is set.
+  // The output exceeds the limit only after the trap is set.
   const [polite, deaf] = await Promise.all([
     sh('trap "exit 7" TERM; echo ready; while :; do sleep 0.05; done', { maxBytes: 1 }),
     sh('trap "" TERM; echo ready; exec sleep 60', { maxBytes: 1 }),
@@ -56,7 +56,7 @@ it('lets a stopped program clean up, and kills one that ignores SIGTERM', async 
 })
 
 it('returns at the timeout when a child of the program keeps the output open', async () => {
-  // The child ends with its first write after the pipe has closed.
+  // The child exits on its first write after the pipe has closed.
   const result = await sh('(while echo; do sleep 0.05; done) &', { timeoutMs: 100 })
   expect(result.failure).toBe('timed out')
 })

@@ -6,21 +6,21 @@ function counter() {
   return () => ++count
 }
 
-it('returns the first value that is done', async () => {
+it('returns the first value that meets the condition', async () => {
   expect(await waitUntil({ waitMs: 60_000, intervalMs: 1 }, counter(), (count) => count >= 3)).toBe(3)
 })
 
-it('reads once when there is no time, and returns that value', async () => {
+it('reads once if the wait time is 0, and returns that value', async () => {
   expect(await waitUntil({ waitMs: 0 }, counter(), () => false)).toBe(1)
 })
 
-it('gives up when the time is over', async () => {
+it('gives up at the timeout', async () => {
   const start = Date.now()
   expect(await waitUntil({ waitMs: 20, intervalMs: 1 }, () => false)).toBe(false)
   expect(Date.now() - start).toBeGreaterThanOrEqual(20)
 })
 
-it('rejects with the reason of an abort', async () => {
+it('rejects with the abort reason', async () => {
   const controller = new AbortController()
   const options = { waitMs: 60_000, intervalMs: 1, signal: controller.signal }
   await expect(waitUntil(options, () => controller.abort(new Error('interrupted')))).rejects.toThrow('interrupted')

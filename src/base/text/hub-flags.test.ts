@@ -4,22 +4,22 @@ import { createHubFlagInserter } from './hub-flags.ts'
 const HINT =
   '`plenum plan` shows it, `plenum apply --overwrite` writes it; see `plenum apply --help` and `vault status`'
 
-describe('a command that a text names', () => {
+describe('a command mentioned in a message', () => {
   it('is not changed for the default hub and environment', () => {
     expect(createHubFlagInserter({ environment: 'dev' })(HINT)).toBe(HINT)
   })
 
-  it('gets the options for the chosen hub and environment', () => {
+  it('gets the options for the selected hub and environment', () => {
     expect(createHubFlagInserter({ environment: 'prod', hub: '../my hub' })(HINT)).toBe(
       "`plenum plan -e prod --hub '../my hub'` shows it, `plenum apply --overwrite -e prod --hub '../my hub'` writes it; see `plenum apply --help` and `vault status`",
     )
   })
 
-  it('needs no entry in a list', () => {
+  it('does not need to be in a list of known commands', () => {
     expect(createHubFlagInserter({ environment: 'prod' })('`plenum new-command`')).toBe('`plenum new-command -e prod`')
   })
 
-  it('keeps an environment that it names already', () => {
+  it('keeps an environment that it already specifies', () => {
     const text = createHubFlagInserter({ environment: 'prod', hub: 'x' })('`plenum import folder . -e dev`')
     expect(text).toBe('`plenum import folder . -e dev --hub x`')
   })

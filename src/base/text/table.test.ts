@@ -11,7 +11,7 @@ it('escapes control characters', () => {
   expect(table(rows('\u001b[2J|x\ny'))).toEqual(['\\u{1b}[2J  x\\u{a}y'])
 })
 
-it('does not count colours', () => {
+it('does not count colour codes in the width', () => {
   const red = '\u001b[31mx\u001b[39m'
   expect(table(rows(`${red}|1`, 'yy|2'), { colored: true })).toEqual([`${red}   1`, 'yy  2'])
 })

@@ -36,7 +36,7 @@ async function ready(): Promise<void> {
 }
 
 describe('applyPlan', () => {
-  it('writes everything, and each thing after what it depends on', async () => {
+  it('writes everything in dependency order', async () => {
     const report = await execute(at.client, await planFor(at.client, SOME), SOME)
     expect(new Set(report.results.map(({ status }) => status))).toEqual(new Set(['applied']))
     const first = (part: string): number => at.vault.writes.findIndex((one) => one.includes(part))
@@ -83,7 +83,7 @@ describe('applyPlan', () => {
     expect(progress.at(-1)).toBe(1)
   })
 
-  it('keeps what others put into custom_metadata', async () => {
+  it('preserves keys that others added to custom_metadata', async () => {
     await ready()
     at.vault.put(PATH, { value: 'x' }, { 'rotated-by': 'somebody', owner: 'old' })
     const one = sample([VARIABLE])
@@ -116,7 +116,7 @@ describe('applyPlan', () => {
     expect(at.vault.get('airflow/variables/a')).toEqual({ value: 'y' })
   })
 
-  it('deletes what is no longer declared, version by version, and leaves a way back', async () => {
+  it('deletes what is no longer declared, version by version, so that it can be restored', async () => {
     const gone = sample([], { roles: ['airflow'] })
     await execute(at.client, await planFor(at.client, SOME), SOME)
     const before = at.vault.writes.length
@@ -138,10 +138,10 @@ describe('applyPlan', () => {
   })
 })
 
-describe('values that are made', () => {
+describe('values that are set during apply', () => {
   const keeping = sample([{ kind: 'connection', id: 'c', fields: { conn_type: 'http', password: generated } }])
 
-  it('are made once and kept when other fields change', async () => {
+  it('are generated once and kept when other fields change', async () => {
     await execute(at.client, await planFor(at.client, keeping), keeping)
     const made = at.vault.get('airflow/connections/c')?.['password']
     expect(made).toMatch(/^[a-j]{12}$/)
@@ -152,7 +152,7 @@ describe('values that are made', () => {
     expect(at.vault.get('airflow/connections/c')).toEqual({ conn_type: 'http', login: 'l', password: made })
   })
 
-  it('are asked for one at a time, before anything is written, and only when needed', async () => {
+  it('are prompted for one at a time, before anything is written, and only when needed', async () => {
     const asking = sample([
       { kind: 'variable', id: 'a', fields: { value: prompted } },
       { kind: 'variable', id: 'b', fields: { value: prompted } },
@@ -169,7 +169,7 @@ describe('values that are made', () => {
     expect(asked).toBe(2)
   })
 
-  it('fail alone when nobody can be asked, or the answer is empty', async () => {
+  it('fail only their own entry if prompting is not possible or the answer is empty', async () => {
     await ready()
     const asking = sample([{ kind: 'variable', id: 'a', fields: { value: prompted } }, VARIABLE])
     const plan = await planFor(at.client, asking)
@@ -182,7 +182,7 @@ describe('values that are made', () => {
     expect(empty.results[0]).toMatchObject({ status: 'failed', error: { code: 'apply-empty-answer' } })
   })
 
-  it('are checked: one that is cut off fails its entry, and a doubtful one is written with a warning', async () => {
+  it('are validated: a truncated value fails its entry, and a suspect value is written with a warning', async () => {
     await ready()
     const asking = sample(['a', 'b'].map((id) => ({ kind: 'variable', id, fields: { value: prompted } })))
     const answers = ['-----BEGIN PRIVATE KEY-----', '{']
@@ -208,7 +208,7 @@ describe('values that are made', () => {
     expect(isEmptyPlan(await planFor(at.client, chained))).toBe(true)
   })
 
-  it('that come from elsewhere are stored as Airflow reads them', async () => {
+  it('that come from another path are stored in the format that Airflow reads', async () => {
     await ready()
     at.vault.put('elsewhere', { port: '5432', account: { user: 'u', keys: [1] }, limits: { low: 1 } })
     const one = sample([
@@ -238,7 +238,7 @@ describe('values that are made', () => {
     ])
   })
 
-  it('that Airflow could not use are not taken over', async () => {
+  it('that Airflow could not use are not copied', async () => {
     await ready()
     at.vault.put('elsewhere', { key: { not: 'text' } })
     const fields = { conn_type: 'http', password: takenFrom('elsewhere', 'key') }
@@ -249,7 +249,7 @@ describe('values that are made', () => {
 })
 
 describe('when something goes wrong', () => {
-  it('what depends on it is skipped, and everything else goes on', async () => {
+  it('dependent changes are skipped, and everything else continues', async () => {
     at.vault.fault = ({ path }) =>
       path === 'sys/policies/acl/plenum-h-airflow' ? refused(403, 'permission denied') : undefined
     const plan = await planFor(at.client, SOME).catch((error: unknown) => error)
@@ -264,7 +264,7 @@ describe('when something goes wrong', () => {
     })
   })
 
-  it('a new mount that still sets itself up is waited for', async () => {
+  it('apply waits for a new mount that is still initializing', async () => {
     let refusals = 3
     at.vault.fault = ({ url, path }) => {
       if (!path.startsWith('secret/') || refusals === 0) return undefined
@@ -277,7 +277,7 @@ describe('when something goes wrong', () => {
     expect(refusals).toBe(0)
   })
 
-  it('nothing is written below a mount that could not be made', async () => {
+  it('nothing is written under a mount that could not be created', async () => {
     at.vault.fault = ({ path }) => (path === 'sys/mounts/secret' ? refused(403, 'permission denied') : undefined)
     const report = await execute(at.client, await planFor(at.client, SOME), SOME)
     expect(statuses(report)['variable:v']).toBe(
@@ -286,7 +286,7 @@ describe('when something goes wrong', () => {
     expect(at.vault.writes.filter((one) => one.includes('/data/'))).toEqual([])
   })
 
-  it('a role does not hand out a policy of its name that Plenum did not make', async () => {
+  it('a role does not grant a policy of the same name that Plenum did not create', async () => {
     at.vault.policies.set('plenum-h-airflow', 'path "*" { capabilities = ["sudo"] }')
     const plan = await planFor(at.client, SOME)
     expect(plan.drifted).toMatchObject([{ address: 'policy:plenum-h-airflow', reason: 'foreign' }])
@@ -298,7 +298,7 @@ describe('when something goes wrong', () => {
     expect(isEmptyPlan(await planFor(at.client, SOME))).toBe(true)
   })
 
-  it('a write whose answer was lost counts when Vault has our value', async () => {
+  it('a write whose response was lost succeeds if Vault has the new value', async () => {
     at.vault.fault = ({ path, writes }, perform) => {
       if (!writes || !/\/data\/|sys\/mounts|sys\/auth/.test(path)) return undefined
       perform()
@@ -310,7 +310,7 @@ describe('when something goes wrong', () => {
     expect(isEmptyPlan(await planFor(at.client, SOME))).toBe(true)
   })
 
-  it('a write whose answer was lost fails when it did not arrive, and drifts when somebody else was there', async () => {
+  it('a write whose response was lost fails if it never arrived, and is drift if someone else wrote', async () => {
     await ready()
     const one = sample([VARIABLE])
     const plan = await planFor(at.client, one)
@@ -326,7 +326,7 @@ describe('when something goes wrong', () => {
     expect(at.vault.get(PATH)).toEqual({ value: 'theirs' })
   })
 
-  it('a value without its mark is completed by the next apply', async () => {
+  it("a value without Plenum's metadata is completed by the next apply", async () => {
     await ready()
     const one = sample([VARIABLE])
     at.vault.fault = ({ path, writes }) =>
@@ -342,7 +342,7 @@ describe('when something goes wrong', () => {
     expect(at.vault.secrets.get(PATH)?.versions).toHaveLength(1)
   })
 
-  it('an interruption waits for what is under way, begins nothing more, and leaves the rest for the next time', async () => {
+  it('an interruption waits for running writes, starts no more, and leaves the rest for the next apply', async () => {
     const many = sample(Array.from({ length: 30 }, (_, index) => ({ ...VARIABLE, id: `v${index}` })))
     await ready()
     const stop = new AbortController()
@@ -364,7 +364,7 @@ describe('when something goes wrong', () => {
     expect(isEmptyPlan(await planFor(at.client, many))).toBe(true)
   })
 
-  it('a Vault that is gone is given up after a few failures, not after ten thousand', async () => {
+  it('apply gives up on an unavailable Vault after a few failures', async () => {
     const many = sample(Array.from({ length: 200 }, (_, index) => ({ ...VARIABLE, id: `v${index}` })))
     await ready()
     const plan = await planFor(at.client, many)
@@ -388,7 +388,7 @@ describe('when something goes wrong', () => {
     expect(texts).not.toContain('planted')
   })
 
-  it('a plan of another hub changes nothing', async () => {
+  it('a plan for another hub changes nothing', async () => {
     await ready()
     const report = await execute(at.client, await planFor(at.client, sample([VARIABLE])), sample([]))
     expect(report.results).toMatchObject([{ status: 'failed', error: { code: 'apply-other-hub' } }])

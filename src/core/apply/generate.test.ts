@@ -5,7 +5,7 @@ import { ApplyError } from './errors.ts'
 import { generateValue } from './generate.ts'
 
 describe('generateValue', () => {
-  it('has the length and the characters that were asked for', () => {
+  it('uses the requested length and characters', () => {
     const alphabet = fc.uniqueArray(fc.string({ unit: 'grapheme-ascii', minLength: 1, maxLength: 1 }), { minLength: 2 })
     fc.assert(
       fc.property(alphabet, fc.integer({ min: 1, max: 99 }), (characters, length) => {
@@ -16,8 +16,8 @@ describe('generateValue', () => {
     )
   })
 
-  it('favours no character: bytes beyond the last whole round are drawn again', () => {
-    // 256 bytes, each value once, and an alphabet of 100: 56 of them are of no use.
+  it('favours no character: bytes that would cause modulo bias are drawn again', () => {
+    // Each of the 256 byte values occurs once. With an alphabet of 100 characters, 56 of them must be discarded.
     const every = Buffer.from(Array.from({ length: 256 }, (_, index) => index))
     const alphabet = Array.from({ length: 100 }, (_, index) => String.fromCharCode(0x100 + index)).join('')
     const asked: number[] = []
@@ -32,7 +32,7 @@ describe('generateValue', () => {
     expect(asked).toEqual([256, 56])
   })
 
-  it('refuses an alphabet that it cannot draw from', () => {
+  it('rejects an alphabet that it cannot draw from', () => {
     expect(() => generateValue({ length: 8, alphabet: 'aaaa' }, randomBytes)).toThrow(ApplyError)
   })
 })

@@ -25,28 +25,28 @@ function withMount(): void {
 }
 
 describe('readActual', () => {
-  it('asks nothing below a mount that does not exist', async () => {
+  it('makes no request under a mount that does not exist', async () => {
     expect(await read(sample([{ kind: 'variable', id: 'v', fields: { value: 'x' } }]))).toEqual([])
     expect(at.vault.reads).toBe(3)
   })
 
-  it('asks nothing below a mount of another type, and reports its type', async () => {
+  it('makes no request under a mount of another type, and reports its type', async () => {
     at.vault.mounts.set('secret/', { type: 'kv', version: '1' })
     expect(await read(sample([]))).toMatchObject([{ address: 'mount:secret', settings: { type: 'kv', version: '1' } }])
   })
 
-  it('makes one request for each entry that is there, and none for one that is not', async () => {
+  it('makes one request for each existing entry, and none for a missing entry', async () => {
     withMount()
     for (let index = 0; index < 20; index += 1) at.vault.put(`airflow/variables/v${index}`, { value: 'x' })
     const entries = Array.from({ length: 40 }, (_, index) => {
       return { kind: 'variable', id: `v${index}`, fields: { value: 'x' } } as const
     })
     expect((await read(sample(entries))).filter(({ kind }) => kind === 'variable')).toHaveLength(20)
-    // Mounts, auth methods, policies, and a list for each of three folders.
+    // The 6 extra requests are for mounts, auth methods, policies, and a listing of each of the three folders.
     expect(at.vault.reads).toBe(20 + 6)
   })
 
-  it('reads only the metadata of what is neither declared nor ours', async () => {
+  it('reads only the metadata of entries that are neither declared nor managed by this hub', async () => {
     withMount()
     at.vault.put('airflow/variables/theirs', { value: 'x' })
     const asked: string[] = []
@@ -58,7 +58,7 @@ describe('readActual', () => {
     expect(asked.filter((path) => path.includes('theirs'))).toEqual(['secret/metadata/airflow/variables/theirs'])
   })
 
-  it('for one project reads its entries, and of the rest only the metadata of what no project declares', async () => {
+  it('for one project, reads its entries and otherwise only the metadata of undeclared entries', async () => {
     withMount()
     const marks = (project: string) => ({ 'managed-by': 'plenum', hub: 'h', project })
     for (const id of ['own', 'old']) at.vault.put(`airflow/variables/${id}`, { value: 'x' }, marks('p'))
@@ -95,7 +95,7 @@ describe('readActual', () => {
     ])
   })
 
-  it('distinguishes deleted versions from others, and our entries from those of others', async () => {
+  it('distinguishes deleted versions from live ones, and managed entries from unmanaged ones', async () => {
     withMount()
     const ours = { 'managed-by': 'plenum', hub: 'h' }
     at.vault.put('airflow/variables/a', { value: 'x' }, ours)
@@ -110,7 +110,7 @@ describe('readActual', () => {
     ])
   })
 
-  it('keeps no value', async () => {
+  it('retains no value', async () => {
     withMount()
     at.vault.put('airflow/variables/v', { value: 'planted-value' })
     at.vault.put('elsewhere/s', { key: 'planted-value' })
@@ -124,7 +124,7 @@ describe('readActual', () => {
     expect(printed).not.toContain('planted')
   })
 
-  it("takes no other hub's policies and roles for its own, also when their names begin alike", async () => {
+  it("does not mistake another hub's policies and roles for its own, even if their names share a prefix", async () => {
     withMount()
     const other = sample([], { name: 'h-airflow' })
     const mine = sample([], { roles: ['airflow'] })
@@ -142,7 +142,7 @@ describe('readActual', () => {
     ])
   })
 
-  it('sees what a token may see that cannot read the tables of mounts, auth methods and policies, and names the rest', async () => {
+  it('reads what it can with a token that cannot list mounts, auth methods or policies, and reports the rest', async () => {
     withMount()
     at.vault.put('airflow/variables/v', { value: 'x' })
     const one = sample([{ kind: 'variable', id: 'v', fields: { value: 'x' } }], { roles: ['airflow'] })
@@ -161,7 +161,7 @@ describe('readActual', () => {
     expect(plan.changes).toMatchObject([{ action: 'mark', address: 'variable:v' }])
   })
 
-  it('gives no half picture: the first refusal is thrown', async () => {
+  it('throws the first denial instead of returning a partial result', async () => {
     withMount()
     at.vault.put('airflow/variables/v', { value: 'x' })
     at.vault.fault = ({ path }) => (path.includes('data/') ? refused(403, 'permission denied') : undefined)

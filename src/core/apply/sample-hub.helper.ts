@@ -1,4 +1,4 @@
-/** Sample hubs for this folder's tests, made without plenum.yaml, with functions that plan and apply them. */
+/** Sample hubs for this folder's tests, built without plenum.yaml, and functions that plan and apply them. */
 import {
   type DeclaredEntry,
   type Hub,
@@ -19,7 +19,7 @@ export interface SampleEntry {
   readonly kind: EntryKind
   readonly id: string
   readonly external?: boolean
-  /** For each field its value, or how to come by one. */
+  /** Each field's value, or how to obtain it. */
   readonly fields?: Readonly<Record<string, string | number | ResolvedField>>
 }
 
@@ -32,7 +32,7 @@ export interface Sample {
 interface SampleOptions {
   readonly name?: string
   readonly mount?: string
-  /** Roles and policies by the last part of their name. Default: airflow, project-p. */
+  /** The roles and policies to declare, by the last part of their names. Default: airflow, project-p. */
   readonly roles?: readonly string[]
 }
 
@@ -97,7 +97,7 @@ export async function planFor(
   return makePlan(desired, actual, { overwrite, shadowing: [] })
 }
 
-/** Bytes that count up: generated values are known, and differ. */
+/** Returns a fake random source whose bytes count up, so that generated values are predictable but distinct. */
 function counting(): (bytes: number) => Buffer {
   let next = 0
   return (bytes) => Buffer.from(Array.from({ length: bytes }, () => (next = (next + 1) % 200)))
@@ -112,7 +112,7 @@ export async function execute(
   return applyPlan(plan, { client, ...one, concurrency: 8, random: counting(), ...options })
 }
 
-/** The status of each change by its address, with the reason where there is one. */
+/** Returns the status of each change by address, followed by the reason if it has one. */
 export function statuses({ results }: ApplyReport): Record<string, string> {
   return Object.fromEntries(
     results.map(({ address, status, reason }) => [address, reason === undefined ? status : `${status}: ${reason}`]),

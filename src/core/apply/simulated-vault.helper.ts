@@ -1,6 +1,6 @@
 /**
- * A simulated Vault in memory, with as much as this folder's tests need: mounts, policies, AppRoles and KV version 2
- * with check-and-set. `fault` stands between the request and the answer, to lose an answer or refuse at will.
+ * An in-memory Vault with just what this folder's tests need: mounts, policies, AppRoles and KV version 2 with
+ * check-and-set. `fault` intercepts each request, so that a test can drop the response or reject the request.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -22,13 +22,16 @@ interface Secret {
 }
 
 interface Request extends Asked {
-  /** Below `/v1/`, decoded, without the query. */
+  /** The decoded path after `/v1/`, without the query string. */
   readonly path: string
-  /** `true` for everything that changes something. */
+  /** Whether the request is a write. */
   readonly writes: boolean
 }
 
-/** What to answer instead, or undefined to go on. `perform` makes the request and gives its answer. */
+/**
+ * Returns a replacement response, or undefined to handle the request normally. `perform` executes the request and
+ * returns its response.
+ */
 type Fault = (request: Request, perform: () => Answer) => Answer | undefined
 
 const TIME = '2026-01-31T12:00:00Z'
@@ -40,7 +43,7 @@ export class SimulatedVault {
   readonly policies: Map<string, string> = new Map()
   readonly roles: Map<string, Data> = new Map()
   readonly secrets: Map<string, Secret> = new Map()
-  /** Every request that changed something, or would have. */
+  /** Every write request, including those that failed. */
   writes: string[] = []
   reads = 0
   fault: Fault | undefined
@@ -54,7 +57,7 @@ export class SimulatedVault {
     return this.fault?.(request, perform) ?? perform()
   }
 
-  /** Writes as somebody else would. */
+  /** Writes a version directly, as another client would. */
   put(path: string, data: Data, custom?: Record<string, string>): void {
     const secret = this.secrets.get(path) ?? { versions: [], custom: {} }
     secret.versions.push(data)
@@ -62,7 +65,7 @@ export class SimulatedVault {
     this.secrets.set(path, secret)
   }
 
-  /** The newest version; undefined when there is none or it is deleted. */
+  /** Returns the newest version, or undefined if it does not exist or is deleted. */
   get(path: string): Data | undefined {
     const newest = this.secrets.get(path)?.versions.at(-1)
     return newest === 'deleted' ? undefined : newest
@@ -216,5 +219,5 @@ export async function startSimulatedVault(): Promise<Connected> {
   return { vault, client, close: () => server.close() }
 }
 
-/** An answer that never arrives: the connection breaks. */
+/** Simulates a lost response by closing the connection. */
 export const CUT: Answer = (response) => void response.destroy()

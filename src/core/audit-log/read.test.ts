@@ -20,7 +20,7 @@ async function read(options: Parameters<typeof readAuditLogs>[2] = {}) {
   return { times, ...(await readAuditLogs(findLogs(log), ({ time }) => void times.push(time), options)) }
 }
 
-it('reads rotated files oldest first, and one that is being compressed once', async () => {
+it('reads rotated files oldest first, and reads a file that is being compressed only once', async () => {
   const many = Array.from({ length: 9000 }, (_, time) => time)
   writeFileSync(`${log}.2.gz`, gzipSync(many.map((time) => line(time)).join(''), { level: 0 }))
   writeFileSync(`${log}.1`, line(9000, 'ä'.repeat(400_000)))
@@ -30,7 +30,7 @@ it('reads rotated files oldest first, and one that is being compressed once', as
   expect(await read({ since: 9001 })).toMatchObject({ times: [9001], first: 0 })
 })
 
-it('goes on after half a line, and after rotation', async () => {
+it('resumes after a partial line, and after rotation', async () => {
   writeFileSync(log, line(1) + line(2).slice(0, 30))
   const first = await read()
   expect(first).toMatchObject({ times: [1], damaged: [] })
@@ -49,19 +49,19 @@ it.each([
   ['1', line(1).slice(0, 30)],
   ['1', `null\n${line(1)}`],
   ['1.zst', Buffer.from([0x28, 0xb5, 0x2f, 0xfd])],
-])('reports damage in audit.log.%s, and reads on', async (end, content) => {
+])('reports damage in audit.log.%s, and continues reading', async (end, content) => {
   writeFileSync(`${log}.${end}`, content)
   writeFileSync(log, line(9))
   expect(await read()).toMatchObject({ last: 9, damaged: [{ file: `${log}.${end}`, lines: 1 }] })
 })
 
-it('sees no damage in a file that gzip is still writing', async () => {
+it('reports no damage in a file that gzip is still writing', async () => {
   writeFileSync(`${log}.1`, line(1) + line(2))
   writeFileSync(`${log}.1.gz`, gzipSync(line(1) + line(2)).subarray(0, -12))
   expect(await read()).toMatchObject({ times: [1, 2], damaged: [] })
 })
 
-it('unpacks a file that was read before its compression only once more', async () => {
+it('decompresses a file only once if it was read before being compressed', async () => {
   writeFileSync(log, line(1))
   const first = await read()
   writeFileSync(`${log}.1.gz`, gzipSync(line(1)))

@@ -3,7 +3,10 @@ import { type LogWriters, Timeline } from './timeline.ts'
 
 const MINUTE = 60_000
 
-/** Each log has a request every minute of its terms, which are given in minutes. The last node took over at minute 200. */
+/**
+ * Returns the gaps in logs that have one request per minute during their `[from, to]` ranges, given in minutes. The
+ * last node took over at minute 200.
+ */
 function gaps(logs: Record<string, number[][]>, writers: Partial<LogWriters> = {}, since = 0, maxSilence?: number) {
   const timeline = new Timeline(maxSilence)
   for (const [log, terms] of Object.entries(logs))
@@ -13,11 +16,11 @@ function gaps(logs: Record<string, number[][]>, writers: Partial<LogWriters> = {
   return timeline.gaps(all, since * MINUTE).map(({ text }) => text.replaceAll(/1970-01-01T|:00Z/g, ''))
 }
 
-it('accepts logs that follow one another, and a node that was never active', () => {
+it('accepts consecutive logs, and a node that was never active', () => {
   expect(gaps({ a: [[0, 199]], b: [[200, 300]] })).toEqual([])
 })
 
-it('reports a node without a log if there was a failover in the period, however short the silence', () => {
+it('reports a node without a log if the period includes a failover, however short the gap', () => {
   const logs = { a: [[0, 199]], b: [[200, 300]] }
   expect(gaps(logs, { missing: 1 })).toEqual([
     expect.stringMatching(/^missing the logs of 1 of the 3 nodes.* before 03:20/),
@@ -26,14 +29,14 @@ it('reports a node without a log if there was a failover in the period, however 
   expect(gaps(logs, { missing: 1, activeSince: undefined }, 201)).toHaveLength(1)
 })
 
-it('reports the stale copy of a node that was active', () => {
+it("reports a stale copy of a formerly active node's log", () => {
   const logs = { a: [[0, 180]], b: [[200, 300]] }
   expect(gaps(logs)).toEqual([expect.stringContaining('from 03:00 to 03:20')])
   expect(gaps(logs, {}, 0, 30 * MINUTE)).toEqual([])
   expect(gaps({ a: [[0, 199]] })).toEqual(['the logs contain no requests since the active node took over at 03:20'])
 })
 
-it("reports a silence inside one node's log, unless every log spans it or no failover followed", () => {
+it("reports a gap inside one node's log, unless every log spans it or no failover followed", () => {
   const a = [
     [0, 50],
     [70, 199],

@@ -3,7 +3,7 @@ import { misdated, newestFirst, nextSequence } from './order.ts'
 
 const DAY = 86_400_000
 
-it('orders by number, then those of older releases by time, with a future time last', () => {
+it('orders by sequence number, then backups from older releases by time, with a future time last', () => {
   const ordered = [
     { sequence: 2, takenAt: DAY },
     { sequence: 1, takenAt: 900 * DAY },

@@ -23,7 +23,7 @@ writeFileSync(
 const hub = openHub({ hub: folder, environment: 'dev' }, silent)
 const role = roleOf(accessOf(hub.hub), { kind: 'airflow' })
 
-/** Writes Airflow's files for a Vault that is reached like this, and returns the keyword arguments in them. */
+/** Writes Airflow's files for `endpoint`, and returns the keyword arguments that they contain. */
 function kwargsFor(endpoint: Partial<AirflowEndpoint>): Record<string, unknown> {
   const where = { address: 'https://vault', namespace: undefined, caCertFile: undefined, connection: {}, ...endpoint }
   writeAirflowFiles(hub, role, where, { roleId: 'r', secretId: sensitive('s') })
@@ -39,7 +39,7 @@ it('writes the caFile to one file, and the client certificate with its key to an
   expect(statSync(certificate).mode & 0o777).toBe(0o600)
 })
 
-it('keeps the path of `ca_cert` in a folder of an older release', () => {
+it('keeps the `ca_cert` path in a folder written by an older release', () => {
   writeFileSync(airflowCredentialFiles(hub, role).kwargs, JSON.stringify({ verify: '/ca.pem' }, null, 2))
   expect(kwargsFor({ caCertFile: '/ca.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: '/ca.pem' })
   expect(kwargsFor({ caCertFile: '/ca.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: '/ca.pem' })

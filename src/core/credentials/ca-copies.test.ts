@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { addCaToCopies } from './ca-copies.ts'
 
-it('adds a new CA once to the copies that have the old one, and keeps their modes', () => {
+it('adds a new CA once to each copy that contains the old CA, and preserves file modes', () => {
   const hub = mkdtempSync(join(tmpdir(), 'plenum-ca-copies-'))
   onTestFinished(() => rmSync(hub, { recursive: true }))
   const at = (folder: string) => join(hub, '.plenum/credentials', folder, 'ca.pem')

@@ -10,8 +10,8 @@ const info = (expiresAt: number | undefined): SecretIdInfo => ({
   metadata: {},
 })
 
-describe('a secret-id', () => {
-  it('that the role does not know is made anew', () => {
+describe('a secret ID', () => {
+  it('that the role does not recognize is reissued', () => {
     expect(canKeepSecretId(undefined, 0)).toBe(false)
   })
 

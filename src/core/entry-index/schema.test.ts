@@ -22,6 +22,6 @@ it.each([
   ['"parts": 1', '"parts": 1000000'],
   ['"rotatedAt": 1798317600123', '"rotatedAt": 9e15'],
   ['"dags": ["orders"]', '"dags": "orders"'],
-])('refuses an index in which %s became %s', (old, now) => {
+])('rejects an index in which %s is replaced with %s', (old, now) => {
   expect(parsePart(sample('index.json').replace(old, now))).toBeUndefined()
 })

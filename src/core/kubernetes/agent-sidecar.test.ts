@@ -56,7 +56,7 @@ const OWN = {
   },
 }
 
-it("gives each pod the agent of its own role, and keeps the user's items", async () => {
+it("gives each pod an agent for its own role, and keeps the user's variables and containers", async () => {
   const pods = await podsWith(AGENT)
   const values = applied(pods, OWN)
   const [big, cranes] = values.workers.celery.sets
@@ -82,7 +82,7 @@ it('removes the agent again', async () => {
   expect(values).toMatchObject({ scheduler: OWN.scheduler, workers: { extraInitContainers: [{ name: 'fetch' }] } })
 })
 
-it('leaves the pods of single tasks alone', async () => {
+it('leaves per-task pods alone', async () => {
   const { workers } = applied(await podsWith(AGENT), { executor: 'KubernetesExecutor' })
   expect(Object.keys(workers)).toEqual(['celery'])
 })
@@ -90,7 +90,7 @@ it('leaves the pods of single tasks alone', async () => {
 it.each([
   ['an image', 'agent: { ports: { airflow-shared: 8100 } }', undefined, 'agent.image'],
   ["a team's service account", AGENT, '', 'team_auth'],
-])('points no pod at an agent without %s', async (_, agent, teamAuth, hint) => {
+])('does not point any pod at an agent without %s', async (_, agent, teamAuth, hint) => {
   const pods = await podsWith(agent, teamAuth)
   expect(JSON.stringify(applied(pods, {}))).not.toContain('127.0.0.1')
   expect(pods.why.hint).toContain(hint)

@@ -16,7 +16,7 @@ const release = (values, more = {}) => ({ name: 'airflow', airflowVersion: '3.3'
 const wired = (values) =>
   chartChanges(SETUP, release(values)).reduce((all, { keys, value }) => withValue(all, keys, value), values)
 
-it("keeps the user's own set and policy, drops the settings of another login, and then changes nothing", () => {
+it("keeps the user's worker set and policy, drops another login's settings, and is idempotent", () => {
   const own = { name: 'big', queue: 'cranes', replicas: 3, env: [{ name: 'A', value: 'b' }] }
   const values = wired({
     config: { secrets: { backend_kwargs_cmd: 'cat old' } },
@@ -65,7 +65,7 @@ it('removes the workers of a former team, and does not give their account the ce
   expect(nonTeamAccounts(release(values), ['cranes']).slice(-2)).toEqual(['airflow-worker', 'airflow-worker-gpu'])
 })
 
-it('names the accounts that a release has', () => {
+it("lists a release's service accounts", () => {
   const values = {
     executor: 'LocalExecutor',
     scheduler: { serviceAccount: { name: 'own' } },
@@ -87,6 +87,6 @@ it.each([
   [{ config: { kubernetes_executor: { pod_template_file: '/opt/airflow/dags/pod.yaml' } } }, true],
   [{ env: [{ name: 'AIRFLOW__KUBERNETES_EXECUTOR__POD_TEMPLATE_FILE', value: '/pod.yaml' }] }, true],
   [{ podTemplate: 'volumes: {{ toYaml .Values.volumes }}' }, false],
-])('tells whether %j replaces the pod template', (values, isOwn) => {
+])('detects whether %j replaces the pod template', (values, isOwn) => {
   expect(hasOwnPodTemplate({ executor: 'KubernetesExecutor', ...values })).toBe(isOwn)
 })

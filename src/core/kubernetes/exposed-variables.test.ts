@@ -13,7 +13,7 @@ const found = (purpose, teams = 'apart') =>
     ...text.match(/AIRFLOW\w+/g),
   ])
 
-it("fails for a variable with another team's entry, and warns of an undeclared one", () => {
+it("fails for a variable that contains another team's entry, and warns about an undeclared entry", () => {
   const other = ['warning', 'AIRFLOW_VAR_OTHER']
   expect(found({ kind: 'team', project: 'cranes' })).toEqual([other])
   expect(found({ kind: 'team', project: 'ships' })).toEqual([['error', 'AIRFLOW_CONN_CRANES_DB'], other])

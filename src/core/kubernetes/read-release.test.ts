@@ -95,7 +95,7 @@ async function findings(items, setup = DIRECT, stored?: StoredOption) {
   return found.map(({ severity, name, text, hint }) => `${severity} ${name}: ${text} (${hint})`).join('\n')
 }
 
-it("fails if no worker of a team listens to the policy's queue", () => {
+it("fails if none of a team's workers listens to the policy's queue", () => {
   const role = { name: 'team-cranes', purpose: { kind: 'team', project: 'cranes' } }
   const judged = (queues, project = 'cranes') => {
     const workloads = [{ name: 'worker', component: 'worker', role, queues, problems: [] }]
@@ -172,7 +172,7 @@ it.each([
   ['image', {}],
   ['variables', { image: 'etl', env: [{ name: 'AIRFLOW__CORE__PARALLELISM', value: '1' }] }],
   ['ConfigMap', { image: 'etl', envFrom: [{ configMapRef: { name: 'airflow' } }] }],
-])("passes no start script with Airflow's %s and without the settings", async (_, more) => {
+])("does not pass a start script that has Airflow's %s but not Plenum's settings", async (_, more) => {
   const containers = [bare('own', { ...SCRIPT, ...more })]
   const labels = { release: 'workers' }
   expect(await findings([SCHEDULER, deployment('two', containers, { labels })])).toMatch(
@@ -182,7 +182,7 @@ it.each([
   expect(await findings([SCHEDULER, deployment('two', containers, { annotations })])).toBe('')
 })
 
-it("skips the chart's helpers, and reads no Secret of another application", async () => {
+it("skips the chart's helper containers, and does not read another application's Secret", async () => {
   const envFrom = [{ secretRef: { name: 'forbidden' } }, { configMapRef: { name: 'other' } }]
   const others = [
     bare('groomer', { args: ['bash', '/clean-logs'] }),
@@ -218,7 +218,7 @@ it('fails for a missing Secret, ConfigMap or key, unless it is optional', async 
   expect(await findings(schedulerWith({}, pod))).toBe('')
 })
 
-it('fails without a ready pod, unless none is wanted or no controller has run', async () => {
+it('fails without a ready pod, unless replicas is 0 or no controller has run', async () => {
   const of = (status, replicas = 1) => findings(schedulerWith({}, { status, replicas }))
   const started = { observedGeneration: 1, replicas: 1, updatedReplicas: 1 }
   expect(await of({ ...started, conditions: [{ reason: 'ProgressDeadlineExceeded' }] })).toMatch(
@@ -232,7 +232,7 @@ it('fails without a ready pod, unless none is wanted or no controller has run', 
 
 const OF_CHART = { labels: { tier: 'airflow', release: 'airflow' } }
 
-it('gives the advice that fits the chart, or plain manifests', async () => {
+it('gives different advice for the chart and for plain manifests', async () => {
   expect(await findings([deployment('one', [bare('scheduler')], OF_CHART)])).toContain('`plenum adopt`')
   const initContainers = [bare('db')]
   expect(await findings(schedulerWith({}, { initContainers }))).toBe(
@@ -244,7 +244,7 @@ it('gives the advice that fits the chart, or plain manifests', async () => {
   )
 })
 
-it("compares a value that hides an option with Vault's, and shows neither", async () => {
+it("compares a value that overrides an option with Vault's value, and shows neither", async () => {
   const key = (value, pod = {}) => schedulerWith({ env: [{ name: 'AIRFLOW__CORE__FERNET_KEY', value }] }, pod)
   expect(await findings(key('planted'))).toMatch(/^error .* \(the values are equal\) \(remove that setting\)$/)
   expect(await findings(key('planted-old'))).toMatch(/^error .* \(the values differ\) \(store the cluster's value/)

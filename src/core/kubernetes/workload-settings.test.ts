@@ -70,19 +70,19 @@ async function problems(objects: Objects, pod = podWith(), wanted = WITH_TOKEN):
   return found.map(({ severity, text }) => `${severity}: ${text}`).join('\n')
 }
 
-it("accepts Plenum's settings, also with additions that do not change what is read", async () => {
+it("accepts Plenum's settings, even with additions that do not change what is read", async () => {
   expect(await problems({})).toBe('')
   expect(await problems(inline({ timeout: 5 }))).toBe('')
   expect(await problems(inSecret({}), podWith(), WITH_APPROLE)).toBe('')
 })
 
-it('names outdated keyword arguments', async () => {
+it('lists outdated keyword arguments', async () => {
   expect(await problems(inline({ url: 'https://old', connections_path: 'all', namespace: 'other' }))).toBe(
     'error: outdated settings: url, connections_path, namespace',
   )
 })
 
-it('lets a variable win over airflow.cfg, also one from envFrom', async () => {
+it('lets a variable override airflow.cfg, even if it comes from envFrom', async () => {
   const old = { old: { BACKEND_KWARGS: JSON.stringify({ ...KWARGS, kubernetes_role: 'other' }) } }
   const pod = podWith({ envFrom: [{ prefix: 'AIRFLOW__SECRETS__', secretRef: { name: 'old' } }] })
   expect(await problems(old, pod)).toBe('error: the settings are for role other, expected central')
@@ -104,7 +104,7 @@ it('checks the token and the CA that the pod mounts', async () => {
   )
 })
 
-it("passes no AppRole credentials but this machine's, which are the ones that were tried", async () => {
+it("accepts only this machine's AppRole credentials, because only those were tested", async () => {
   const of = (objects: Objects): Promise<string> => problems(objects, podWith(), WITH_APPROLE)
   expect(await of(inSecret({ secret_id: 'planted-old' }))).toMatch(/^unchecked: the pod's secret ID differs/)
   expect(await of(inSecret({ role_id: 'other' }))).toMatch(/^error: the role ID does not belong to role/)
@@ -139,7 +139,7 @@ function withAgent(file: object = {}, more: Partial<Container> = {}, audience = 
   return { spec: { ...spec, initContainers: [{ ...agent, ...more }] } }
 }
 
-it('accepts an agent with the settings of the role', async () => {
+it("accepts an agent with the role's settings", async () => {
   expect(await problems({}, withAgent())).toBe('')
   const { spec } = withAgent({}, { restartPolicy: undefined })
   const containers = [...spec.containers, ...(spec.initContainers ?? [])]
@@ -172,7 +172,7 @@ it.each([
   expect(await problems(objects, pod)).toMatch(new RegExp(`^error: .*${text}`))
 })
 
-it("checks a container's own paths behind an agent, and passes no agent whose settings are unknown", async () => {
+it("checks a container's own paths behind an agent, and does not pass an agent with unknown settings", async () => {
   const moved = { ...WITH_TOKEN, kwargs: { ...KWARGS, connections_path: 'new' } }
   expect(await problems({}, withAgent(), moved)).toBe('error: outdated settings: connections_path')
   expect(await problems({}, withAgent({}, { args: ['agent'] }))).toMatch(/^unchecked: /)

@@ -33,7 +33,7 @@ function desire(one: ResolvedEntry): DesiredEntry {
 }
 
 describe('desiredState', () => {
-  it('has the mount, the auth method, the policies, the roles and the entries', () => {
+  it('contains the mount, the auth method, the policies, the roles and the entries', () => {
     const access = {
       authMount: 'approle',
       policies: new Map([['plenum-h-airflow', 'rules']]),
@@ -60,7 +60,7 @@ describe('desiredState', () => {
     ])
   })
 
-  it('has fingerprints of the values as they are stored, not as plenum.yaml has them', () => {
+  it('fingerprints values in their stored form, not as written in plenum.yaml', () => {
     const fields = new Map([
       ['conn_type', exact('http')],
       ['port', exact('5432')],
@@ -76,7 +76,7 @@ describe('desiredState', () => {
     )
   })
 
-  it('has no fingerprint for a value that is generated, asked for or copied', () => {
+  it('has no fingerprint for a value that is generated, prompted for or copied', () => {
     const fields = new Map<string, ResolvedField>([
       ['a', { kind: 'keep', make: { kind: 'prompt', question: '?' } }],
       ['b', { kind: 'vault', path: 'p', field: 'f' }],
@@ -117,7 +117,7 @@ describe('shadowsOf', () => {
     ])
   })
 
-  it('takes neither comments nor the inside of a value for a name', () => {
+  it('ignores names in comments and inside values', () => {
     const texts = { '/hub/.env': '# AIRFLOW_VAR_KEY=x\nOTHER="\nAIRFLOW_VAR_KEY=x\n"\n' }
     expect(shadowsOf(hub, nowhere, files(texts))).toEqual([])
   })

@@ -21,13 +21,13 @@ it.each<[string, readonly Actual[], string]>([
   ['not enabled', [], 'vault auth enable -path=cluster kubernetes'],
   ['not configured', [method('kubernetes', false)], 'vault write auth/cluster/config'],
   ['of another type', [method('jwt', true)], 'specify the mount of an auth method with the right type'],
-])('an auth method that is %s blocks its roles, and no others', (_, actual, hint) => {
+])('an auth method that is %s blocks only its own roles', (_, actual, hint) => {
   const { blocked, changes } = makePlan([METHOD, NEW, OTHER], actual, OPTIONS)
   expect(blocked.map((one) => one.hint)).toEqual([expect.stringContaining(hint)])
   expect(changes.map(({ address }) => address)).toEqual([OTHER.address])
 })
 
-it('the old role of a reader is deleted once its new role is there', () => {
+it("a client's old role is deleted once its new role exists", () => {
   const there = method('kubernetes', true)
   const first = makePlan([METHOD, NEW], [there, OLD], OPTIONS)
   expect(first.changes.map(({ action, address }) => [action, address])).toEqual([['create', NEW.address]])

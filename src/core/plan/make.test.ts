@@ -17,7 +17,7 @@ function only(plan: Plan): Change {
 }
 
 describe('an entry', () => {
-  it('is created when Vault has none', () => {
+  it('is created when it does not exist in Vault', () => {
     expect(only(makePlan([declared], [], OPTIONS))).toMatchObject({ action: 'create', cas: 0 })
   })
 
@@ -33,13 +33,13 @@ describe('an entry', () => {
     expect([plan.changes, plan.unchanged, isEmptyPlan(plan)]).toEqual([[], 1, true])
   })
 
-  it('is only marked when its values are as declared and nobody has marked it', () => {
+  it('only gets marks when its values are as declared but it has no marks', () => {
     const change = only(planFor(stored(2, { password: 'new' }, { 'rotated-by': 'somebody' })))
     expect(change).toMatchObject({ action: 'mark', cas: 2 })
     expect(change.fields.map(({ field }) => field)).toEqual(['managed-by', 'hub', 'project', 'plenum-version'])
   })
 
-  it('is only marked when an apply was interrupted after it wrote the values', () => {
+  it('only gets marks when an apply was interrupted after writing the values', () => {
     const there = { ...ours(2, { password: 'new' }), version: 3 }
     expect(only(planFor(there))).toMatchObject({
       action: 'mark',
@@ -48,7 +48,7 @@ describe('an entry', () => {
     })
   })
 
-  it('is updated when Plenum wrote the newest version, and the plan says which fields differ', () => {
+  it('is updated when Plenum wrote the newest version, and the plan shows which fields differ', () => {
     const change = only(planFor(ours(3, { password: 'old', login: 'l' })))
     expect(change).toMatchObject({
       action: 'update',
@@ -74,7 +74,7 @@ describe('an entry', () => {
     expect(isEmptyPlan(plan)).toBe(false)
   })
 
-  it('is overwritten when that is asked for, on top of the version that was read', () => {
+  it('is overwritten on request, using the version that was read for check-and-set', () => {
     const plan = planFor(stored(3, { password: 'old' }), declared, OVERWRITE)
     expect(only(plan)).toMatchObject({ action: 'update', cas: 3 })
     expect(plan.drifted).toEqual([])
@@ -83,18 +83,18 @@ describe('an entry', () => {
     })
   })
 
-  it('keeps the value that Vault has for a `keep` field, and gets one where Vault has none', () => {
+  it("keeps Vault's value for a `keep` field, and gets a new value if Vault has none", () => {
     const desired = entry('connection', 'c', { password: undefined, login: 'l' })
     expect(isEmptyPlan(planFor(ours(1, { password: 'any', login: 'l' }), desired))).toBe(true)
     expect(only(planFor(ours(1, { login: 'l' }), desired)).fields).toEqual([{ field: 'password', change: 'added' }])
   })
 
-  it('is deleted when this hub made it and no longer declares it', () => {
+  it('is deleted when this hub created it and no longer declares it', () => {
     const plan = makePlan([], new SimulatedTarget({ [PATH]: ours(5, { password: 'x' }) }).actual(), OPTIONS)
     expect(only(plan)).toMatchObject({ action: 'delete', address: 'connection:c', cas: 5 })
   })
 
-  it('is not deleted in the plan of one project when another project takes a value from it', () => {
+  it('is not deleted by a single-project plan when another project copies a value from it', () => {
     const usedByOthers = new Map([[PATH, 'variable:theirs'] as const])
     const actual = new SimulatedTarget({ [PATH]: ours(5, { password: 'x' }) }).actual()
     expect(makePlan([], actual, { ...OPTIONS, usedByOthers })).toMatchObject({
@@ -103,20 +103,20 @@ describe('an entry', () => {
     })
   })
 
-  it('is listed and never deleted when another hub or nobody has marked it', () => {
+  it('is listed but never deleted when it is unmarked or marked by another hub', () => {
     const target = new SimulatedTarget({ 'variables/a': ours(1, {}, 'another'), 'variables/b': stored(1, {}) })
     const plan = makePlan([], target.actual(), OVERWRITE)
     expect([plan.changes, plan.unmanaged]).toEqual([[], ['variable:a', 'variable:b']])
   })
 
-  it('is listed and never deleted when an import brought it: Vault may hold the only copy', () => {
+  it('is listed but never deleted when it was imported, because Vault may have the only copy', () => {
     const imported = ours(1, { value: 'x' })
     const there = { ...imported, metadata: { ...imported.metadata, source: 'import' } }
     const plan = makePlan([], new SimulatedTarget({ 'variables/a': there }).actual(), OPTIONS)
     expect([plan.changes, plan.unmanaged]).toEqual([[], ['variable:a']])
   })
 
-  it('counts as gone when its newest version is deleted', () => {
+  it('is treated as absent when its newest version is deleted', () => {
     const deleted = {
       'variables/a': { ...ours(1, {}), deleted: true },
       'variables/b': { ...stored(1, {}), deleted: true },
@@ -156,7 +156,7 @@ describe('a field that copies a field of another entry', () => {
     expect(makePlan([a, b], target.actual([a, b]), OPTIONS)).toMatchObject({ changes: [], unchanged: 1 })
   })
 
-  it('can copy from an entry that nobody declares', () => {
+  it('can copy from an undeclared entry', () => {
     const target = new SimulatedTarget({ 'secrets/a': stored(1, { key: 'x' }), 'variables/b': ours(1, { value: 'x' }) })
     expect(makePlan([b], target.actual([b]), OPTIONS)).toMatchObject({ changes: [], unchanged: 1 })
   })
@@ -167,7 +167,7 @@ describe('a field that copies a field of another entry', () => {
     expect(makePlan([made, b], target.actual([made, b]), OPTIONS).changes).toHaveLength(2)
   })
 
-  it('is blocked when its source does not exist, or copies from this field in turn', () => {
+  it('is blocked when its source does not exist, or the copies form a cycle', () => {
     expect(makePlan([b], [], OPTIONS)).toMatchObject({ changes: [], blocked: [{ address: 'variable:b' }] })
     const circle = [
       entry('secret', 'a', { key: { path: 'variables/b', field: 'value' } }),
@@ -189,12 +189,12 @@ describe('mounts, policies and roles', () => {
     settings: { token_policies: ['b', 'a'], token_bound_cidrs: [], token_ttl: 60 },
   }
 
-  it('are created before entries, each after what it needs', () => {
+  it('are created before entries, in dependency order', () => {
     const plan = makePlan([declared, role, policy, auth, mount], [], OPTIONS)
     expect(plan.changes.map(({ kind }) => kind)).toEqual(['mount', 'auth', 'policy', 'role', 'connection'])
   })
 
-  it('are unchanged when Vault has the declared settings, in any order and among others', () => {
+  it('are unchanged when Vault has the declared settings, ignoring order and extra settings', () => {
     const settings = { token_policies: ['a', 'b'], token_bound_cidrs: null, token_ttl: 60, token_type: 'default' }
     const actual: Actual[] = [
       { kind: 'role', address: 'role:r', settings, managed: true },
@@ -203,7 +203,7 @@ describe('mounts, policies and roles', () => {
     expect(makePlan([role, policy], actual, OPTIONS)).toMatchObject({ changes: [], unchanged: 2 })
   })
 
-  it('are changed when Plenum made them, and are drift when it did not', () => {
+  it('are updated if Plenum created them, and reported as drift otherwise', () => {
     const found = (managed: boolean): Actual[] => [
       { kind: 'role', address: 'role:r', settings: { ...role.settings, token_ttl: 61 }, managed },
     ]
@@ -212,7 +212,7 @@ describe('mounts, policies and roles', () => {
     expect(only(makePlan([role], found(false), OVERWRITE))).toMatchObject({ action: 'update' })
   })
 
-  it('a mount of another type blocks the entries below it, also when overwriting is asked for', () => {
+  it('a mount of another type blocks the entries under it, even with overwrite', () => {
     const there: Actual = { kind: 'mount', address: 'mount:kv', settings: { type: 'kv', version: '1' }, managed: false }
     const plan = makePlan([mount, policy, declared], [there], OVERWRITE)
     expect(plan.changes.map(({ address }) => address)).toEqual(['policy:p'])
@@ -227,7 +227,7 @@ describe('mounts, policies and roles', () => {
     expect(plan.blocked).toMatchObject([{ address: 'auth:approle' }])
   })
 
-  it('are deleted after the entries, roles before policies, mounts never', () => {
+  it('are deleted after the entries, roles before policies, and mounts are never deleted', () => {
     const target = new SimulatedTarget({ 'variables/v': ours(1, {}) })
     const settings = { settings: {}, managed: true }
     for (const address of ['mount:kv', 'auth:approle', 'policy:p', 'role:p']) target.settings.set(address, settings)
