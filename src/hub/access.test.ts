@@ -18,7 +18,7 @@ projects:
 const ACCESS = accessOf(HUB)
 const P = 'plenum-example-hub'
 
-/** The rights of a token of this role: the role's policy, and Vault's default policy, which every token has. */
+/** Returns the ACL of a token with this role: the role's policy plus Vault's default policy, which every token has. */
 function aclOf(access: HubAccess, purpose: RolePurpose) {
   const policies = roleOf(access, purpose).policies.map((name) => parsePolicy(name, access.policies.get(name) ?? ''))
   return compileAcl([...policies, parsePolicy(DEFAULT_POLICY, DEFAULT_POLICY_TEXT)])
@@ -27,8 +27,8 @@ function aclOf(access: HubAccess, purpose: RolePurpose) {
 type Data = Readonly<Record<string, string | number | boolean | readonly string[]>>
 
 /**
- * Functions that state what a role may do: `allow('read', 'kv/data/x')`. `wrong()` returns the statements that are not
- * true, each only once.
+ * Returns functions for asserting what a role may do, such as `allow('read', 'kv/data/x')`. `wrong()` returns the
+ * assertions that have failed since it was last called.
  */
 function judge(purpose: RolePurpose) {
   const acl = aclOf(ACCESS, purpose)
@@ -47,7 +47,7 @@ function judge(purpose: RolePurpose) {
   return { allow: expecting('allowed'), allowSudo: expecting('allowed with sudo'), deny: expecting('denied'), wrong }
 }
 
-it('the helper of these tests reports a statement that is not true', () => {
+it('the test helper reports a failed assertion', () => {
   const { allow, deny, wrong } = judge({ kind: 'airflow' })
   allow('read', 'elsewhere')
   deny('read', 'kv/data/airflow/variables/x')
@@ -56,7 +56,7 @@ it('the helper of these tests reports a statement that is not true', () => {
 
 const WRITES = ['create', 'update', 'patch', 'delete'] as const
 
-it('Airflow reads the secrets that hold its own options, and no other secret of a project', () => {
+it('Airflow can read the secrets that store its own options, and no other project secret', () => {
   const options = new Map([['core.fernet_key', 'trading/api_keys']])
   const access = accessOf({ ...HUB, airflow: { ...HUB.airflow, options } })
   const acl = aclOf(access, { kind: 'airflow' })
@@ -75,7 +75,7 @@ describe('Airflow', () => {
     allow('read', 'kv/data/airflow/connections/not_declared')
     allow('read', 'kv/data/airflow/variables/x')
     allow('read', 'kv/data/airflow/variables/team/x')
-    // Providers up to 4.8.0 look their token up before every read.
+    // Providers up to 4.8.0 look up their token before every read.
     allow('read', 'auth/token/lookup-self')
     expect(wrong()).toEqual([])
   })
@@ -102,7 +102,7 @@ describe('services of a project', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('read nothing of other projects, even if a name begins the same, and write nothing', () => {
+  it("cannot read other projects' secrets, even with the same name prefix, and cannot write", () => {
     deny('read', 'kv/data/projects/trading-eu/api_keys')
     deny('read', 'kv/data/projects/trading')
     deny('read', 'kv/data/airflow/connections/project_trading_ibkr')
@@ -116,7 +116,7 @@ describe('services of a project', () => {
 describe('sync', () => {
   const { allow, deny, wrong } = judge({ kind: 'sync' })
 
-  it('reads, writes and softly deletes connections and variables', () => {
+  it('reads, writes and soft-deletes connections and variables', () => {
     for (const entry of ['airflow/connections/x', 'airflow/variables/x']) {
       for (const operation of ['create', 'read', 'update'] as const) allow(operation, `kv/data/${entry}`)
       allow('read', `kv/metadata/${entry}`)
@@ -127,7 +127,7 @@ describe('sync', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('makes its key once, and reaches nothing else', () => {
+  it('can create its key once, and has no other access', () => {
     allow('create', 'kv/data/plenum/example-hub/sync')
     allow('read', 'kv/data/plenum/example-hub/sync')
     for (const operation of ['update', 'patch', 'delete'] as const) deny(operation, 'kv/data/plenum/example-hub/sync')
@@ -166,7 +166,7 @@ describe('CI', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('writes entries, marks them, and deletes versions in a way that can be undone', () => {
+  it('writes entries and their metadata, and deletes versions only reversibly', () => {
     for (const entry of entries) {
       allow('create', `kv/data/${entry}`, { data: 'x', options: 'x' })
       allow('update', `kv/data/${entry}`, { data: 'x', options: 'x' })
@@ -185,7 +185,7 @@ describe('CI', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('reads the entries that values are copied from, and nothing beside them', () => {
+  it('reads the entries that values are copied from, but no neighbouring paths', () => {
     allow('read', 'kv/data/shared/ibkr')
     deny('read', 'kv/data/shared/other')
     deny('read', 'kv/data/shared/ibkr/below')
@@ -204,7 +204,7 @@ describe('CI', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('cannot change its own rights or those of the operator, in whatever case the name is written', () => {
+  it("cannot change its own or the operator's permissions, in any letter case", () => {
     for (const role of ['ci', 'sync', 'operator', 'CI', 'Operator', 'project-new', 'AIRFLOW']) {
       for (const operation of WRITES) {
         deny(operation, `sys/policies/acl/${P}-${role}`)
@@ -220,7 +220,7 @@ describe('CI', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('cannot make credentials for any role', () => {
+  it('cannot create credentials for any role', () => {
     for (const role of ['airflow', 'project-trading', 'ci', 'sync', 'operator', 'project-new', 'Airflow']) {
       const path = `auth/approle/role/${P}-${role}`
       for (const part of [
@@ -251,7 +251,7 @@ describe('CI', () => {
 describe('the operator', () => {
   const { allow, allowSudo, deny, wrong } = judge({ kind: 'operator' })
 
-  it('sets a hub up', () => {
+  it('sets up a hub', () => {
     allow('update', 'sys/mounts/kv')
     allowSudo('update', 'sys/auth/approle')
     allow('create', `sys/policies/acl/${P}-ci`)
@@ -259,7 +259,7 @@ describe('the operator', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('gives credentials out and takes them back', () => {
+  it('issues and revokes credentials', () => {
     const path = `auth/approle/role/${P}-airflow`
     allow('read', `${path}/role-id`)
     allow('update', `${path}/secret-id`)
@@ -271,7 +271,7 @@ describe('the operator', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('reads, writes and removes the records of clean-ups', () => {
+  it('reads, writes and deletes the undo records of cleanups', () => {
     for (const path of ['plenum/example-hub/undo/20260102t030405z-0a0b0c0d/index', 'plenum/example-hub/undo/x/0001']) {
       for (const operation of ['create', 'read', 'update'] as const) allow(operation, `kv/data/${path}`)
       allow('delete', `kv/metadata/${path}`)
@@ -282,7 +282,7 @@ describe('the operator', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('brings entries back and removes them for good', () => {
+  it('restores entries and permanently destroys them', () => {
     for (const entry of ['airflow/connections/x', 'airflow/variables/x', 'projects/trading/x']) {
       for (const api of ['undelete', 'destroy', 'delete']) allow('update', `kv/${api}/${entry}`)
       for (const operation of ['create', 'read', 'update', 'delete'] as const) allow(operation, `kv/data/${entry}`)
@@ -295,7 +295,7 @@ describe('the operator', () => {
     expect(wrong()).toEqual([])
   })
 
-  it('may not change what does not belong to this hub', () => {
+  it('cannot change resources outside this hub', () => {
     deny('read', 'kv/data/elsewhere')
     deny('update', 'sys/policies/acl/plenum-other-airflow')
     deny('update', 'auth/approle/role/other/secret-id')
@@ -308,7 +308,7 @@ describe('the operator', () => {
 })
 
 describe('roles', () => {
-  it('are one for each reader, with a policy of the same name', () => {
+  it('exist for each client, with a policy of the same name', () => {
     expect(ACCESS.roles.map(({ name }) => name)).toEqual([
       `${P}-airflow`,
       `${P}-project-trading`,
@@ -326,7 +326,7 @@ describe('roles', () => {
     ).toBe(true)
   })
 
-  it('have every setting spelt out, as Vault reads it back', () => {
+  it('specify every setting explicitly, as Vault returns it', () => {
     expect(roleOf(ACCESS, { kind: 'airflow' }).settings).toEqual({
       bind_secret_id: true,
       secret_id_num_uses: 0,
@@ -342,24 +342,24 @@ describe('roles', () => {
     })
   })
 
-  it('have a secret-id that expires when it is for a person or a pipeline', () => {
+  it('have an expiring secret ID if they are for a person or a pipeline', () => {
     for (const kind of ['ci', 'operator'] as const)
       expect(roleOf(ACCESS, { kind }).settings['secret_id_ttl']).toBeGreaterThan(0)
   })
 
-  it('are found by purpose, and asking for a missing one throws', () => {
+  it('are looked up by purpose, and looking up a missing role throws', () => {
     expect(roleOf(ACCESS, { kind: 'project', project: 'trading' }).name).toBe(`${P}-project-trading`)
     expect(() => roleOf(ACCESS, { kind: 'project', project: 'nobody' })).toThrow('no role for project nobody')
   })
 })
 
-describe('policy texts', () => {
-  it('begin with a line that fits only this hub, even if the name of another begins the same', () => {
+describe('policies', () => {
+  it("begin with a line that matches only this hub, even if another hub's name has the same prefix", () => {
     for (const text of ACCESS.policies.values()) expect(text.split('\n')[0]).toBe(POLICY_MARK(HUB))
     expect(POLICY_MARK({ name: 'a-b' }).startsWith(POLICY_MARK({ name: 'a' }))).toBe(false)
   })
 
-  it('for Airflow has exactly these rules', () => {
+  it('for Airflow have exactly these rules', () => {
     expect(ACCESS.policies.get(`${P}-airflow`)).toBe(`# managed by plenum: hub "example-hub"
 # Airflow: its connections and variables
 
@@ -379,14 +379,14 @@ path "kv/data/airflow/variables/*" {
     expect([...accessOf(HUB).policies]).toEqual([...ACCESS.policies])
   })
 
-  it('refuse a path with a wildcard, a quote or a template', () => {
+  it('reject a path with a wildcard, a quote or a template', () => {
     for (const name of ['a*', 'a"b', 'a+ b', '{{x}}']) {
       expect(() => accessOf({ ...HUB, vault: { ...HUB.vault, connections: name } })).toThrow(TypeError)
     }
   })
 })
 
-describe('an Airflow that logs in with the identity of its platform', () => {
+describe('an Airflow that logs in with its platform identity', () => {
   const target = (airflowAuth: string) => {
     const address = 'address: "https://v"'
     const text = `${HEAD}environments: { prod: { vault: { ${address}, airflow_auth: ${airflowAuth} } } }\nprojects: { p: { variables: { a: b } } }\n`
@@ -426,7 +426,7 @@ describe('an Airflow that logs in with the identity of its platform', () => {
     expect([may({ kind: 'operator' }, 'read'), may({ kind: 'operator' }, 'update')]).toEqual([true, true])
   })
 
-  it('changes no policy of the other readers', () => {
+  it('changes only the CI and operator policies', () => {
     const usual = accessOf(loaded(`${HEAD}projects: { p: { variables: { a: b } } }\n`)).policies
     const changed = [...pods.policies].filter(([name, text]) => usual.get(name) !== text).map(([name]) => name)
     expect(changed).toEqual([`${P}-ci`, `${P}-operator`])

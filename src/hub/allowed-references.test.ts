@@ -3,9 +3,9 @@ import { HEAD, messagesOf } from './hub-text.helper.ts'
 import { accessOf, contestsOf, loadHub, type ReferenceCheck, resolveEntries, unlistedUses } from './index.ts'
 
 interface Setup {
-  /** Beside `file` of project barges. */
+  /** Extra YAML keys to add next to `file` in project barges. */
   readonly beside?: string
-  /** The reference of project cranes. */
+  /** The value or reference that project cranes declares for its variable. */
   readonly cranes?: string
   readonly teams?: string
   readonly links?: Readonly<Record<string, string>>
@@ -29,7 +29,7 @@ const MACHINE: Readonly<Record<string, string>> = {
   CI_PROJECT_DIR: '/builds/hub',
 }
 
-/** Every variable is set, and every file exists. */
+/** Opens a test hub in which every variable is set and every file exists. */
 function open(declared: string, setup: Setup, references: ReferenceCheck) {
   const { beside = '', cranes = 'x', teams = 'apart', links = {}, dotenv = '' } = setup
   const texts: Record<string, string> = {
@@ -98,7 +98,7 @@ describe("a project's own file", () => {
   ])('may not read %s, even if a list allows everything', (reference) => {
     expect(errors(variable(reference), { teams: 'together' })).toEqual(CREDENTIAL)
     expect(errors(variable(reference), { beside: ', allow: { env: ["*"], files: [/] }' })).toEqual(CREDENTIAL)
-    // Commands that open the hub without its values get no value either.
+    // Commands that open the hub without its values cannot resolve the reference later either.
     expect(() => resolveEntries(unchecked(reference))).toThrow('reserved for Plenum, Vault or CI runner credentials')
   })
 
@@ -122,7 +122,7 @@ describe("a project's own file", () => {
     expect(errors(declared)).toEqual(CREDENTIAL)
   })
 
-  it("may not copy Plenum's own records, also where teams are together", () => {
+  it("may not copy Plenum's own records, even with `teams: together`", () => {
     const declared = variable('{ vault: { path: plenum/example-hub/sync, field: key } }')
     expect(errors(declared, { teams: 'together' })).toEqual(CREDENTIAL)
   })
@@ -132,21 +132,21 @@ describe("a project's own file", () => {
     { '/hub/keys': '/xdg/plenum' },
     { '/hub/keys/a': 'b', '/hub/keys/b': '/proc/self/fd/9', '/proc/self/fd/9': '/tmp/gone (deleted)' },
     { '/hub/keys/a': '/store/token', '/home/ci/.vault-token': '/store/token' },
-  ])('is followed through the links %o', (links) => {
+  ])('is checked after following the symlinks %o', (links) => {
     expect(errors(variable('{ file: keys/a }'), { links })).toEqual(CREDENTIAL)
   })
 
-  it("may not be a link to a credential or to another project's file", () => {
+  it("may not be a symlink to a credential or to another project's file", () => {
     expect(errors('', { links: { '/hub/barges.yaml': '.git/config' } })).toEqual(CREDENTIAL)
     expect(errors('', { links: { '/hub/barges.yaml': 'cranes.yaml' } })).toEqual(['hub-project-file'])
   })
 
-  it('gets no credential through an expansion in an env file', () => {
+  it('cannot read a credential through variable expansion in an env file', () => {
     const dotenv = 'STEP=${VAULT_TOKEN}\nMINE=${STEP}\nSTEP=harmless\n'
     expect(errors(variable('{ env: MINE }'), { dotenv })).toEqual(CREDENTIAL)
   })
 
-  it('cannot give itself a list', () => {
+  it('cannot declare its own allow list', () => {
     expect(errors(`allow: { env: ["*"] }\n${variable('x')}`)).toEqual(['hub-project-file'])
   })
 })
@@ -167,21 +167,21 @@ describe('an allow list', () => {
     ['{ vault: { path: company/barges/db, field: a } }', []],
     ['{ vault: { path: company/cranes, field: a } }', NOT_ALLOWED],
     ['{ vault: { path: projects/barges/other, field: a } }', []],
-  ])('decides on %s', (reference, expected) => {
+  ])('allows or rejects %s', (reference, expected) => {
     expect(errors(variable(reference), { beside })).toEqual(expected)
   })
 
-  it('allows nothing of a kind that it does not name', () => {
+  it('allows no references of a kind that it does not list', () => {
     expect(errors(variable('{ file: a }'), { beside: ', allow: { env: [A] }' })).toEqual(NOT_ALLOWED)
   })
 
-  it('follows a listed link of the machine, and none of the repository', () => {
+  it('follows a listed symlink on the machine, but no symlink in the repository', () => {
     const links = { '/mnt': '/volumes', '/hub/keys/barges': 'cranes' }
     expect(errors(variable('{ file: /mnt/barges/a }'), { beside, links })).toEqual([])
     expect(errors(variable('{ file: keys/barges/a }'), { beside, links })).toEqual(NOT_ALLOWED)
   })
 
-  it('keeps a refused Vault path out of every policy', () => {
+  it('keeps a disallowed Vault path out of every policy', () => {
     const policies = (path: string): string =>
       [...accessOf(unchecked(`{ vault: { path: ${path}, field: a } }`, { beside }).hub).policies.values()].join()
     expect(policies('company/barges')).toContain('company/barges')
@@ -197,7 +197,7 @@ it.each([
   ['{ file: plenum.yaml }', 'x', ['plenum.yaml']],
   ['{ vault: { path: company/db, field: a } }', '{ vault: { path: company/db, field: b } }', ['project cranes']],
   ['{ env: OWN }', '{ env: HOIST_KEY }', []],
-])('without a list, %s beside %s is contested by %j', (reference, cranes, expected) => {
+])('without an allow list, %s alongside %s conflicts with %j', (reference, cranes, expected) => {
   const opened = unchecked(reference, { cranes, links: { '/hub/link': 'keys/hoist' } })
   const uses = unlistedUses(opened.hub).filter(({ entry }) => entry.project === 'barges')
   expect(contestsOf(opened, uses).flatMap(({ others }) => others)).toEqual(expected)
@@ -206,7 +206,7 @@ it.each([
 it.each([
   ['BARGES_*', ['project barges']],
   ['"*"', []],
-])('a list with %s reserves its names against %j', (pattern, expected) => {
+])("with %s in an allow list, another project's use of a matching name conflicts with %j", (pattern, expected) => {
   const opened = unchecked('x', { cranes: '{ env: BARGES_NEXT }', beside: `, allow: { env: [${pattern}] }` })
   expect(contestsOf(opened, unlistedUses(opened.hub)).flatMap(({ others }) => others)).toEqual(expected)
 })

@@ -29,7 +29,7 @@ projects:
 const { place, trusted } = stored('apart')
 const WIRE = { kind: 'connection', id: 'wire', path: 'airflow/connections/barges/wire', external: true, fields: {} }
 
-it.each(['together', 'moving', 'apart'] as const)('keeps all that an apply wrote with teams %s', (teams) => {
+it.each(['together', 'moving', 'apart'] as const)('keeps everything that apply wrote with `teams: %s`', (teams) => {
   const honest = stored(teams)
   expect(honest.trusted({})).toMatchObject({ catalog: JSON.parse(JSON.stringify(honest.catalog)), ignored: [] })
 })
@@ -43,7 +43,7 @@ it.each<object>([{ by: 'magic' }, { field: 7 }, { everyMs: '9d' }, { users: [{}]
   },
 )
 
-it('takes names, folders and the mode from its place', () => {
+it('derives names, folders and the mode from where the catalog is stored, not from its content', () => {
   const vault = { mount: 'a', connections: 'b', variables: 'c', projects: 'd' }
   const secret = { ...WIRE, kind: 'secret', id: 'cranes/radio', path: 'projects/barges/radio' }
   const forged = { project: 'cranes', vaultName: 'cranes', teams: 'together', newIds: 'x', vault, entries: [secret] }
@@ -61,7 +61,7 @@ it.each<object>([
   { sharedWith: {} },
   { fields: { password: null } },
   { fields: { password: { kind: 'generate', length: 1e9, alphabet: 'ab' } } },
-])('ignores an entry with %j, and says so', (changes) => {
+])('ignores and reports an entry with %j', (changes) => {
   const { catalog, ignored } = trusted({ entries: [{ ...WIRE, ...changes }, WIRE] })
   expect(catalog.entries).toEqual([{ ...WIRE, copies: [] }])
   expect(ignored).toEqual([expect.stringMatching(/^entry [ -~]+$/)])
@@ -74,7 +74,7 @@ it.each([
   'projects/cranes/wire',
   WIRE.path,
   null,
-])('ignores the copy %s, and says so', (copy) => {
+])('ignores and reports the copy %s', (copy) => {
   const { catalog, ignored } = trusted({ entries: [{ ...WIRE, copies: [copy, 'airflow/connections/shared/wire'] }] })
   expect(catalog.entries[0]?.copies).toEqual(['airflow/connections/shared/wire'])
   expect(ignored).toHaveLength(1)
@@ -88,6 +88,6 @@ it.each<[string, object]>([
   ['is damaged', { airflow: { version: '3.3', provider: 'x' } }],
   ['too large', { parts: 1e9 }],
   ['too large', { entries: Array.from({ length: 50_001 }, () => 0) }],
-])('refuses a catalog with "%s"', (words, changes) => {
+])('rejects a catalog with the error "%s"', (words, changes) => {
   expect(() => trusted(changes)).toThrow(words)
 })

@@ -11,7 +11,7 @@ const recordsUpTo = (last: number) =>
   Object.assign({}, ...Array.from({ length: last }, (_, at) => changeRecord(write(at + 1), { via: 'set' })))
 
 describe('a change record', () => {
-  it('of format 1 is read', () => {
+  it('is read in format 1', () => {
     const file = join(import.meta.dirname, '../../test/older-hubs/change-records-1/custom_metadata.json')
     const marks = JSON.parse(readFileSync(file, 'utf8'))
     expect(readChangeRecord(marks, write(11, 1_798_317_600_123))).toEqual({
@@ -26,7 +26,7 @@ describe('a change record', () => {
     expect(readChangeRecord(marks, { action: 'delete', version: 11, at: 1_798_317_700_456 })?.user).toBe('ada')
   })
 
-  it('keeps the first origin through several copies, also where the first write has no record', () => {
+  it('keeps the first origin through several copies, even if the first write has no record', () => {
     const copy = (marks: Record<string, string>, from: number, via: string) => {
       const origin = originOf({ marks, writes: [{ version: 1, at: from, by: `token-${from}` }] }, 1)
       return changeRecord(write(1, from + 1), { via }, ['host', 'port'], origin)
@@ -47,37 +47,40 @@ describe('a change record', () => {
     ],
     [{ at: -9e20 }, undefined],
     ['text', undefined],
-  ])('has no origin that is later than its version, or malformed: %o', (origin, expected) => {
+  ])('drops an origin that is malformed or later than its version: %o', (origin, expected) => {
     const marks = { 'plenum-change-3': JSON.stringify({ v: 1, version: 3, at: 3000, origin }) }
     expect(readChangeRecord(marks, write(3))?.origin).toEqual(expected)
   })
 
-  it('counts only for its own version, time and action', () => {
+  it('applies only to its own version, time and action', () => {
     const marks = changeRecord(write(3), { via: 'set' })
     const others = [write(13, 3000), write(3, 3001), write(4, 3000), { ...write(3), action: 'delete' as const }]
     expect(readChangeRecord(marks, write(3))).toEqual({ via: 'set' })
     expect(others.filter((one) => readChangeRecord(marks, one))).toEqual([])
   })
 
-  it.each(['x', 'null', '[]', '7', '{"v":2,"version":3,"at":3000}'])('is missing if its text is %s', (text) => {
+  it.each(['x', 'null', '[]', '7', '{"v":2,"version":3,"at":3000}'])('is ignored if its text is %s', (text) => {
     expect(readChangeRecord({ 'plenum-change-3': text }, write(3))).toBeUndefined()
   })
 
-  it('yields only printable strings, whoever wrote it', () => {
+  it('returns only printable strings, regardless of who wrote it', () => {
     const text = JSON.stringify({ v: 1, version: 3, at: 3000, via: {}, user: 'a\u001b[2J\u202eb', fields: [1, 'x\n'] })
     expect(readChangeRecord({ 'plenum-change-3': text }, write(3))).toEqual({ user: 'a?[2J?b', fields: ['x?'] })
   })
 
-  it.each(['ada', '"\\'.repeat(400), '😀'.repeat(400), '\0\n\u00a0\ud800'])('fits into Vault (%#)', (name) => {
-    const author = { via: 'set', role: name, person: name, actor: name, run: name, user: name, machine: name }
-    const fields = Array.from({ length: 300 }, (_, at) => `${name}${at}`)
-    const marks = changeRecord(write(1), author, fields)
-    expect(Object.values(marks).map((text) => metadataTextProblem(text))).toEqual([undefined])
-    const { via, fields: named = [], moreFields = 0 } = readChangeRecord(marks, write(1)) ?? {}
-    expect([via, named.length + moreFields]).toEqual(['set', 300])
-  })
+  it.each(['ada', '"\\'.repeat(400), '😀'.repeat(400), '\0\n\u00a0\ud800'])(
+    "fits Vault's metadata limits (%#)",
+    (name) => {
+      const author = { via: 'set', role: name, person: name, actor: name, run: name, user: name, machine: name }
+      const fields = Array.from({ length: 300 }, (_, at) => `${name}${at}`)
+      const marks = changeRecord(write(1), author, fields)
+      expect(Object.values(marks).map((text) => metadataTextProblem(text))).toEqual([undefined])
+      const { via, fields: named = [], moreFields = 0 } = readChangeRecord(marks, write(1)) ?? {}
+      expect([via, named.length + moreFields]).toEqual(['set', 300])
+    },
+  )
 
-  it('uses ten keys for any number of versions, and gives way to other keys, the oldest first', () => {
+  it('uses at most ten keys, and drops the oldest records to make room for other keys', () => {
     const records = recordsUpTo(25)
     const kept = (others: number) => {
       const marks = withRecordsOf(keys(others), records)
@@ -98,7 +101,7 @@ it.each([
   ['root', { token: 'root', user: 'ada', machine: 'pc' }, 'server', 'root token (ada@pc)'],
   [undefined, { person: 'ada' }, 'reported', 'ada'],
   [undefined, undefined, null, ''],
-])('names the author whom Vault records as %s and who reports %j', (recorded, record, source, text) => {
+])('describes the author when Vault records %s and the change record has %j', (recorded, record, source, text) => {
   const found = attribute(recorded, record)
   expect([found.source, describeAuthor('plenum-h-', found.by, record)]).toEqual([source, text])
 })

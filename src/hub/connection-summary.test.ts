@@ -10,7 +10,7 @@ const CANARY = 'k4nary'
 const WRITTEN = { version: 2, at: 1_798_317_600_123 }
 const of = (data: JsonObject, before?: ConnectionSummary) => summarize(sensitive(data), before)
 
-/** Punctuation that URIs give a meaning to, between pieces that must not show. */
+/** Generates secrets that mix URI punctuation with marker strings that must never appear in a summary. */
 const secret = fc
   .array(fc.constantFrom(CANARY, CANARY, '4242', '://', '%40', '%2F', ...'@:/?#;,&=[]\\ %."\n'), {
     minLength: 1,
@@ -21,8 +21,8 @@ const secret = fc
 const textOf = (data: JsonObject): string => JSON.stringify(of(data) ?? {})
 const SECRET = /k4nary|4242/i
 
-describe('a summary has no secret', () => {
-  it('of a URI, whether or not its password is encoded', () => {
+describe('a summary contains no secret', () => {
+  it('from a URI, whether or not its password is encoded', () => {
     const uris = (text: string) =>
       [text, encodeURIComponent(text)].flatMap((one) => [
         `postgres://me:${one}@db:5432/app`,
@@ -41,7 +41,7 @@ describe('a summary has no secret', () => {
     )
   })
 
-  it('of a host that is a URL or a connection string', () => {
+  it('from a host that is a URL or a connection string', () => {
     const starts = ['https://chat.example/', 'chat.example?key=', 'db:1433;password=', 'jdbc:mysql://db#', 'a,b/', '/']
     fc.assert(
       fc.property(secret, (text) => {
@@ -67,7 +67,7 @@ describe('a summary has no secret', () => {
   })
 })
 
-it('follows a patch', () => {
+it('updates a summary from a patch', () => {
   const before = { type: 'postgres', host: 'db', port: 5432 }
   expect(of({ password: CANARY }, before)).toEqual(before)
   expect(of({ conn_type: 'mysql', port: null }, before)).toEqual({ type: 'mysql', host: 'db' })
@@ -75,7 +75,7 @@ it('follows a patch', () => {
   expect(of({ conn_uri: null, host: 'new' }, before)).toEqual({ host: 'new' })
 })
 
-it("fits Vault's limits on metadata, and gives way to other keys", () => {
+it("fits Vault's metadata limits, and is dropped to make room for other keys", () => {
   const longest = of({
     conn_type: 't'.repeat(64),
     host: `jdbc:${'s'.repeat(32)}://${'h'.repeat(253)}:65535/x`,

@@ -19,7 +19,7 @@ const declared = (text: string | undefined, ...entries: DeclaredAddition[]): str
 
 const hub = (lines: string): string => `${HEAD}projects:\n${lines}`
 
-/** The lines of `before` that are missing in `after`, or stand there in another order. */
+/** Returns the lines of `before` that are missing from `after` or appear there in a different order. */
 function removedLines(before: string, after: string): string[] {
   const lines = after.split(/\r?\n/)
   let at = 0
@@ -31,7 +31,7 @@ function removedLines(before: string, after: string): string[] {
   })
 }
 
-/** Whether every character of `before` is in `after`, in order. */
+/** Checks whether every character of `before` appears in `after`, in the same order. */
 function isInOrderIn(before: string, after: string): boolean {
   let at = 0
   for (const character of after) if (character === before[at]) at += 1
@@ -39,7 +39,7 @@ function isInOrderIn(before: string, after: string): boolean {
 }
 
 describe('declareEntries', () => {
-  it('adds to the sections that are there, behind their last entry', () => {
+  it('appends to existing sections, after their last entry', () => {
     const text = hub(`  trading:
     owner: t@example.com   # asks Ann
     connections:
@@ -71,7 +71,7 @@ describe('declareEntries', () => {
     )
   })
 
-  it('adds sections and projects where there are none, with the gaps and steps of the file', () => {
+  it("adds missing sections and projects, matching the file's blank lines and indentation", () => {
     const text = hub(`    trading:
         variables:
             v: x
@@ -153,7 +153,7 @@ describe('declareEntries', () => {
     expect(declared(hub(`  ${before}`), connection('c'))).toBe(hub(`  ${after}`))
   })
 
-  it('keeps a file that is JSON', () => {
+  it('keeps a JSON file as JSON', () => {
     const json = JSON.stringify(
       {
         version: 1,
@@ -182,7 +182,7 @@ describe('declareEntries', () => {
     expect(removedLines(text, after)).toEqual([])
   })
 
-  it('quotes ids that YAML would take for something else', () => {
+  it('quotes ids that YAML would not read as strings', () => {
     const ids = ['yes', 'on', 'null', '1e3', '007', 'y', '-x', '.x', '0x1F', 'True', 'plain_id', '~x'.replace('~', '')]
     const after = declared(undefined, ...ids.map((id) => connection(id)))
     const keys = [...after.matchAll(/^ {6}(\S+):/gm)].map(([, key]) => key)
@@ -203,7 +203,7 @@ describe('declareEntries', () => {
     expect(loaded(after).entries.map(({ id }) => id)).toEqual(ids)
   })
 
-  it('makes a new file that loads and explains itself in comments', () => {
+  it('creates a new file that loads and has explanatory comments', () => {
     const text = declared(undefined, connection('c'), secret('env', 'new'))
     expect(loaded(text)).toMatchObject({
       name: 'my-hub',
@@ -214,11 +214,11 @@ describe('declareEntries', () => {
     expect(text).toContain('# `external: true`')
   })
 
-  it('makes a hub of a file that has only comments, and keeps them', () => {
+  it('turns a file that has only comments into a hub, and keeps the comments', () => {
     expect(declared('# ours', connection('c'))).toMatch(/^# ours\n#/)
   })
 
-  it('gives new projects their owners', () => {
+  it('sets the owner of new projects', () => {
     const owners = new Map([
       ['new', 'Ann: research'],
       ['trading', 'nobody'],
@@ -245,7 +245,7 @@ describe('declareEntries', () => {
     })
   })
 
-  it('changes nothing when it is done again', () => {
+  it('changes nothing when run again', () => {
     const entries = [connection('c'), variable('v', 'new')]
     const once = declareEntries(EXAMPLE, { file: FILE, hub: NEW, entries })
     expect(once.added).toEqual(['connection:c', 'variable:v'])
@@ -256,7 +256,7 @@ describe('declareEntries', () => {
     })
   })
 
-  it('lists entries that cannot stand beside those in the file', () => {
+  it('lists entries that conflict with those in the file', () => {
     const entries = [
       connection('PROJECT_trading_ibkr'),
       variable('a/b'),
@@ -284,7 +284,7 @@ describe('declareEntries', () => {
     ['no YAML', 'projects: {'],
     ['a key that stands twice', hub('  trading: { variables: { v: x } }\n  trading: {}\n')],
     ['no mapping', 'just text'],
-  ])('refuses %s', (_, text) => {
+  ])('rejects %s', (_, text) => {
     expect(() => declared(text, connection('c'))).toThrow(HubEditError)
   })
 
@@ -310,7 +310,7 @@ interface Style {
 
 type Tree = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>
 
-/** The text of a hub in one of many layouts. */
+/** Returns the YAML of a hub in the specified layout. */
 function written(tree: Tree, { eol, step, braces, gaps, comments, end }: Style): string {
   const lines = [...HEAD.trimEnd().split('\n'), ...(comments ? ['# projects follow'] : []), 'projects:']
   const pad = (level: number): string => ' '.repeat(step * level)
@@ -364,7 +364,7 @@ const style: fc.Arbitrary<Style> = fc.record({
   end: fc.constantFrom('', '\n', '\n\n# the end\n', '\n...\n'),
 })
 
-it('adds any ids to any layout: nothing is removed, and the hub has old and new entries', () => {
+it('adds any ids to any layout without removing text, and the hub has both old and new entries', () => {
   fc.assert(
     fc.property(tree, style, fc.array(addition, { minLength: 1, maxLength: 8 }), (there, how, wanted) => {
       const before = written(there, how)
@@ -390,7 +390,7 @@ it('adds any ids to any layout: nothing is removed, and the hub has old and new 
   )
 })
 
-it('makes a new file that loads from any ids', () => {
+it('creates a new file that loads, for any ids', () => {
   fc.assert(
     fc.property(fc.array(addition, { minLength: 1, maxLength: 5 }), (wanted) => {
       const entries = wanted.map(
@@ -407,7 +407,7 @@ it('makes a new file that loads from any ids', () => {
   )
 })
 
-describe('a project with a file of its own', () => {
+describe('a project with its own file', () => {
   const text = hub('  trading: { file: projects/trading.yaml }   # theirs\n  other:\n    variables:\n      o: x\n')
   const file = '/hub/projects/trading.yaml'
   const declareInto = (own: string, ...entries: DeclaredAddition[]) => {
@@ -421,7 +421,7 @@ describe('a project with a file of its own', () => {
     return { main, own: projectTexts.get(file)?.text, added, left }
   }
 
-  it('gets its entries there, and plenum.yaml stays as it is', () => {
+  it('gets its entries in that file, and plenum.yaml is unchanged', () => {
     const own = '# Ann reviews this\nowner: t@example.com\n\nvariables:\n  v: "x"   # keep\n\n# end\n'
     expect(declareInto(own, variable('w'), secret('key'))).toEqual({
       main: text,
@@ -433,14 +433,14 @@ describe('a project with a file of its own', () => {
     })
   })
 
-  it('leaves the files without an addition out', () => {
+  it('is omitted from the result if nothing is added to it', () => {
     expect(declareInto('owner: me\n', variable('w', 'other'))).toMatchObject({
       main: `${text}      w: { external: true }\n`,
       own: undefined,
     })
   })
 
-  it('declares nothing that another file has, or that could not stand beside it', () => {
+  it('declares no entry that another file already has or that would conflict with one', () => {
     const own = 'variables: { a: x }'
     expect(declareInto(own, variable('a', 'other'), variable('A', 'other'))).toMatchObject({
       main: text,
@@ -449,13 +449,13 @@ describe('a project with a file of its own', () => {
     })
   })
 
-  it.each(['', '# to be filled in', '# to be filled in\r\n'])('may have an empty one: %j', (own) => {
+  it.each(['', '# to be filled in', '# to be filled in\r\n'])('may have an empty file: %j', (own) => {
     const { own: after = '' } = declareInto(own, variable('w'))
     expect(after.startsWith(own)).toBe(true)
     expect(after.slice(own.length).trim().replaceAll('\r', '')).toBe('variables:\n  w: { external: true }')
   })
 
-  it('that cannot be added to is named', () => {
+  it('causes an error with the path if its file cannot be edited', () => {
     expect(() => declareInto('- a\n', variable('w'))).toThrow(`cannot add entries to ${file}`)
   })
 })

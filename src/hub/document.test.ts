@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { parseText, readDocument } from './document.ts'
 import { formatHubMessage } from './index.ts'
 
-/** Characters with a meaning in YAML, and a few without. */
+/** Characters that are special in YAML, plus a few ordinary ones. */
 const CHARACTERS = 'a b : - ? , [ ] { } # & * ! | > \' " % @ ` 0 1'.split(' ').concat(' ', '\n', '\t')
 
 const read = (text: string) => readDocument('/hub/plenum.yaml', parseText(text))
@@ -11,7 +11,7 @@ const errors = (text: string) =>
   read(text).findings.errors.map((message) => formatHubMessage(message, '/hub').split('\n')[0])
 
 describe('reading YAML', () => {
-  it('gives JSON back', () => {
+  it('round-trips JSON', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
         const text = JSON.stringify(value)
@@ -25,11 +25,11 @@ describe('reading YAML', () => {
     expect(read('{ 007: a, 1.0: b, true: c, "x": d }').plain).toEqual({ '007': 'a', '1.0': 'b', true: 'c', x: 'd' })
   })
 
-  it('follows aliases to the last anchor above them', () => {
+  it('resolves an alias to the nearest preceding anchor', () => {
     expect(read('a: &x 1\nb: *x\nc: &x { d: 2 }\ne: *x').plain).toEqual({ a: 1, b: 1, c: { d: 2 }, e: { d: 2 } })
   })
 
-  it('locates keys and values, and for a missing one the nearest thing around it', () => {
+  it('locates keys and values, and falls back to the nearest parent for a missing one', () => {
     const document = read('a:\n  b: [x, y]\nc: &z { d: 1 }\ne: *z\n')
     const place = (path: readonly (string | number)[], on: 'key' | 'value') => {
       const { line, column } = document.locate({ path, on })
@@ -45,8 +45,8 @@ describe('reading YAML', () => {
   })
 })
 
-describe('refusing', () => {
-  it('aliases that multiply', () => {
+describe('rejecting', () => {
+  it('aliases that expand exponentially', () => {
     const levels = Array.from(
       { length: 12 },
       (_, level) => `l${level + 1}: &l${level + 1} [${Array(10).fill(`*l${level}`).join(', ')}]`,
@@ -58,13 +58,13 @@ describe('refusing', () => {
     expect(performance.now() - start).toBeLessThan(1000)
   })
 
-  it('an alias inside of its own anchor', () => {
+  it('an alias inside its own anchor', () => {
     expect(errors('a: &x { b: *x }')).toEqual([
       'plenum.yaml:1:12: a.b: this YAML alias is inside the value that it refers to',
     ])
   })
 
-  it('what is nested too deeply, however deep', () => {
+  it('values that are nested too deeply, at any depth', () => {
     expect(errors(`a: ${'['.repeat(70)}${']'.repeat(70)}`)).toEqual([
       expect.stringContaining('nested more than 64 levels deep'),
     ])
@@ -87,13 +87,13 @@ describe('refusing', () => {
     '%X\n---\na: b',
     'a: !!binary x',
     'a: |x',
-  ])('%j, in words of its own', (text) => {
+  ])("%j, with Plenum's own message", (text) => {
     const found = read(text).findings.errors
     expect(found.length).toBeGreaterThan(0)
     expect(found.every(({ code, at }) => code === 'hub-yaml' && at.line >= 1 && at.column >= 1)).toBe(true)
   })
 
-  it('never throws: every text gives data or an error', () => {
+  it('never throws: every input produces data or an error', () => {
     fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...CHARACTERS), maxLength: 40 }), (text) => {
         const { plain, findings } = read(text)

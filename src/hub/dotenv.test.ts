@@ -9,7 +9,7 @@ function values(text: string, env: Readonly<Record<string, string>> = {}): Recor
   return Object.fromEntries([...found].map(([name, { value }]) => [name, value.reveal()]))
 }
 
-/** python-dotenv 1.2.4 reads each of these the same. */
+/** python-dotenv 1.2.4 produces the same result for each of these cases. */
 describe('lines as python-dotenv reads them', () => {
   it.each<readonly [string, Record<string, string>]>([
     ['', {}],
@@ -88,7 +88,7 @@ describe('${NAME}', () => {
     expect(values(text, { B: 'process' })['A']).toBe(expected)
   })
 
-  it('is left alone in single quotes, where python-dotenv would garble a password', () => {
+  it("is not expanded in single quotes, where python-dotenv's expansion would corrupt a password", () => {
     expect(values("A='pa${B}ss'", { B: 'x' })).toEqual({ A: 'pa${B}ss' })
   })
 
@@ -116,14 +116,14 @@ describe('${NAME} anywhere in a value', () => {
     )
   })
 
-  it.each(['${A:-', '${A', '${A:'])('is fast for many that are never closed: %s', (opening) => {
+  it.each(['${A:-', '${A', '${A:'])('is parsed quickly when many are never closed: %s', (opening) => {
     const text = `${opening.repeat(200_000)} `
     expect(parseDotenv(`K="${text}"`, env).values.get('K')?.value.reveal()).toBe(text)
   })
 })
 
 describe('the references of a value', () => {
-  it('say where each text came from', () => {
+  it('record where each substituted value came from', () => {
     const env = { get: (name: string) => (name === 'P' ? 'process' : undefined) }
     const { values: found } = parseDotenv("F=1\nA=${P}${F}${N}${D:-d}\nB='${P}'", env)
     expect(found.get('A')?.references).toEqual([
@@ -137,7 +137,7 @@ describe('the references of a value', () => {
 })
 
 describe('line numbers', () => {
-  it('count the lines within quotes as well', () => {
+  it('include the lines inside quotes', () => {
     const { values: found } = parseDotenv('# c\nA="b\nc"\n\nD=e', NOTHING)
     expect([...found].map(([name, { line }]) => [name, line])).toEqual([
       ['A', 2],
@@ -145,20 +145,20 @@ describe('line numbers', () => {
     ])
   })
 
-  it('are given for problems without the text of the line', () => {
+  it('are reported for problems, without the content of the line', () => {
     expect(parseDotenv('planted value', NOTHING).problems).toEqual([
       { line: 1, text: 'skipped this line: expected KEY=value' },
     ])
   })
 
-  it('are given for a bad quote without the name of its variable', () => {
+  it('are reported for a bad quote, without the variable name', () => {
     expect(parseDotenv("A=\"b\nB='c' d", NOTHING).problems).toEqual([
       { line: 1, text: 'skipped this line: missing closing quote' },
       { line: 2, text: 'skipped this line: unexpected text after the closing quote' },
     ])
   })
 
-  it('tell where a value ends, which lines it overrides, and which lines set nothing', () => {
+  it('show where a value ends, which lines it overrides, and which lines set nothing', () => {
     const { values: found, bare } = parseDotenv('A=1\nB\nA="2\n3" # c\nC=4\nC\n', NOTHING)
     expect([...found].map(([name, { line, lastLine, earlier }]) => [name, line, lastLine, earlier])).toEqual([
       ['A', 3, 4, [1]],

@@ -35,7 +35,7 @@ it.each([
   ['a connection', project('connections:\n  db:')],
   ['teams', `${SOME}teams:\n`],
   ["an environment's env_files", `${SOME}environments:\n  dev:\n    vault: embedded\n    env_files:\n`],
-])('Plenum and editors refuse %s without a value', (_, text) => {
+])('Plenum and editors reject %s without a value', (_, text) => {
   expect([load(text).kind, editorAccepts(HUB, text)]).toEqual(['errors', false])
 })
 

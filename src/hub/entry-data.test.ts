@@ -8,7 +8,7 @@ const wrapped = (fields: Readonly<Record<string, Json>>): Map<string, Sensitive<
 const shown = (fields: ReadonlyMap<string, Sensitive<Json>>): Record<string, Json> =>
   Object.fromEntries([...fields].map(([name, value]) => [name, value.reveal()]))
 
-/** Any JSON but -0, which JSON text cannot carry. */
+/** Generates any JSON value except -0, which does not survive JSON serialization. */
 const json = fc.jsonValue().map((value) => JSON.parse(JSON.stringify(value)) as Json)
 const key = fc.oneof(fc.string({ maxLength: 4 }), fc.constantFrom('a', 'a.b', '\\', '.', '__proto__', 'constructor'))
 
@@ -48,13 +48,13 @@ describe('a connection', () => {
     })
   })
 
-  it('leaves empty fields out, and keeps empty values in extra', () => {
+  it('omits empty fields, but keeps empty values in extra', () => {
     const fields = wrapped({ conn_type: 'x', host: '', login: null, extra: {}, 'extra.a': '', 'extra.b': null })
     expect(assembleData('connection', fields).reveal()).toEqual({ conn_type: 'x', extra: { a: '', b: null } })
     expect(assembleData('connection', wrapped({ conn_type: 'x', extra: {} })).reveal()).toEqual({ conn_type: 'x' })
   })
 
-  it('has a port that is a number, also when it was copied as text', () => {
+  it('has a numeric port, even if it was copied as a string', () => {
     expect(assembleData('connection', wrapped({ port: '5432' })).reveal()).toEqual({ port: 5432 })
     expect(assembleData('connection', wrapped({ port: 'x', 'extra.port': '1' })).reveal()).toEqual({
       port: 'x',
@@ -62,7 +62,7 @@ describe('a connection', () => {
     })
   })
 
-  it('flattens and assembles back, whatever extra holds', () => {
+  it('survives flattening and reassembly, whatever extra contains', () => {
     fc.assert(
       fc.property(fc.dictionary(key, json, { minKeys: 1 }), (extra) => {
         const data = { conn_type: 'x', port: 1, extra }
@@ -71,7 +71,7 @@ describe('a connection', () => {
     )
   })
 
-  it('that somebody else wrote is flattened as it is', () => {
+  it('that was written outside Plenum is flattened as it is', () => {
     const data = { conn_uri: 'x', 'extra.a': 1, extra: '{"a": 1}', port: '1' }
     expect(shown(flattenData('connection', sensitive(data)))).toEqual({
       conn_uri: 'x',
@@ -83,7 +83,7 @@ describe('a connection', () => {
 })
 
 describe('variables and secrets', () => {
-  it('keep their fields whole', () => {
+  it('do not split nested fields', () => {
     const data = { value: 'x', other: { a: { b: 1 } } }
     expect(shown(flattenData('variable', sensitive(data)))).toEqual(data)
     expect(assembleData('secret', flattenData('secret', sensitive(data))).reveal()).toEqual(data)
@@ -94,11 +94,11 @@ describe('variables and secrets', () => {
     expect(assembleData('secret', wrapped({ k: '' })).reveal()).toEqual({ k: '' })
   })
 
-  it('store a variable as text, whatever type was copied', () => {
+  it('store a variable as a string, whatever type was copied', () => {
     expect(assembleData('variable', wrapped({ value: { a: 1 } })).reveal()).toEqual({ value: '{"a":1}' })
   })
 
-  it('flatten and assemble back', () => {
+  it('survive flattening and reassembly', () => {
     fc.assert(
       fc.property(fc.dictionary(key, json), (data) => {
         expect(assembleData('secret', flattenData('secret', sensitive(data))).reveal()).toEqual(data)

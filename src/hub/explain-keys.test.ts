@@ -35,7 +35,7 @@ it("suggests a key in a project's own file", () => {
 })
 
 it.each([`${HEAD}conections: ${DB}`, `${HEAD}projects: { connections: ${DB} }`])(
-  'says where entries belong: %j',
+  'explains where entries belong: %j',
   (text) => {
     const errors = messagesOf(load(text)).filter(({ code }) => code !== 'hub-empty-project')
     expect(errors.map(({ hint }) => hint)).toEqual([expect.stringContaining('move connections under a project')])
@@ -43,7 +43,7 @@ it.each([`${HEAD}conections: ${DB}`, `${HEAD}projects: { connections: ${DB} }`])
 )
 
 it.each(['{ end: NOW }', '{ files: [a] }', '{ internal: false }', '{ value: 1, label: true }'])(
-  'takes the variable %s for data',
+  'treats the variable value %s as plain data',
   (value) => {
     expect(messagesOf(load(project(`variables: { a: ${value} }`)))).toEqual([])
   },

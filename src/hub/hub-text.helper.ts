@@ -1,4 +1,4 @@
-/** Helpers for tests: they load a hub from a text and return the hub, or the messages about it. */
+/** Test helpers that load a hub from a YAML string and return the hub or its errors and warnings. */
 import {
   type FileContent,
   formatHubMessage,
@@ -12,7 +12,7 @@ import {
 
 export interface World {
   readonly env?: Readonly<Record<string, string>>
-  /** The files that exist for the hub, by absolute path. */
+  /** The files that the hub can read, by absolute path. */
   readonly files?: Readonly<Record<string, FileContent>>
   readonly references?: ReferenceCheck
 }
@@ -37,14 +37,14 @@ export function load(text: string, world: World = {}): HubResult {
   return loadHub({ file: FILE, text, ...sources(world), references })
 }
 
-/** The hub, or a failure that shows what is wrong with it. */
+/** Returns the loaded hub, or throws an error that lists its problems. */
 export function loaded(text: string, world: World = {}): Hub {
   const result = load(text, world)
   if (result.kind === 'hub') return result.hub
   throw new Error(result.errors.map((message) => formatHubMessage(message)).join('\n'))
 }
 
-/** Errors and warnings in the form in which they are shown, first lines only. */
+/** Returns the first line of each error and warning, formatted as the user sees it. */
 export function shownMessages(result: HubResult): string[] {
   return messagesOf(result).map((message) => formatHubMessage(message, '/hub').split('\n')[0] ?? '')
 }
@@ -53,7 +53,7 @@ export function messagesOf(result: HubResult): HubMessage[] {
   return [...(result.kind === 'errors' ? result.errors : []), ...result.warnings]
 }
 
-/** A hub with one project `trading` that has these lines, two spaces in. */
+/** Returns a plenum.yaml with one project, `trading`, whose body is `lines` indented under it. */
 export function project(lines: string): string {
   const body = lines
     .trimEnd()
@@ -63,14 +63,14 @@ export function project(lines: string): string {
   return `${HEAD}projects:\n  trading:\n${body}\n`
 }
 
-/** A hub whose project `trading` has a file of its own, and the text of that file. */
+/** Returns a plenum.yaml whose project `trading` has its own file, and a `World` in which that file contains `text`. */
 export function ownFile(text: FileContent): readonly [hub: string, world: World] {
   return [`${HEAD}projects:\n  trading: { file: projects/trading.yaml }\n`, { files: { [OWN_FILE]: text } }]
 }
 
 export const OWN_FILE: string = '/hub/projects/trading.yaml'
 
-/** A whole hub, with everything that a hub can declare. */
+/** A complete plenum.yaml that uses everything a hub can declare. */
 export const EXAMPLE: string = `# yaml-language-server: $schema=…/plenum.schema.json
 version: 1
 hub: example-hub

@@ -7,13 +7,13 @@ const TEXT = project('variables: { a: b }')
 it.each([
   ['CR-only line endings', TEXT.replaceAll('\n', '\r')],
   ['Markdown', ['```yaml', TEXT, '```'].join('\n')],
-])('names the cause when plenum.yaml has %s', (cause, text) => {
+])('reports the cause when plenum.yaml has %s', (cause, text) => {
   expect(readHubText('/hub/plenum.yaml', text)).toMatchObject({ error: { text: expect.stringContaining(cause) } })
 })
 
 it.each([
   ['', 'plenum.yaml:1:1: the file is empty'],
   ['airflow:\n  version: 2.10\n\tprovider: 4.8\n', 'plenum.yaml:3:1: tabs cannot be used for indentation'],
-])('names the cause for %j', (text, message) => {
+])('reports the cause for %j', (text, message) => {
   expect(shownMessages(load(text))).toEqual([expect.stringContaining(message)])
 })

@@ -19,7 +19,7 @@ const schema = hubJsonSchema() as Schema
 function at(...path: readonly string[]): Schema {
   let one: Schema = schema
   for (const part of path) {
-    // A project has two forms: the first is the whole one.
+    // A project's schema has two alternatives. The first is the full inline form.
     const whole: Schema = part !== '*' && one.properties === undefined ? (one.anyOf?.[0] ?? one) : one
     const next = part === '*' ? whole.additionalProperties : whole.properties?.[part]
     if (next === undefined || typeof next === 'boolean') throw new Error(`nothing at ${path.join('.')}`)
@@ -29,13 +29,13 @@ function at(...path: readonly string[]): Schema {
 }
 
 describe('the JSON Schema', () => {
-  it('accepts the example, and not one with a password in clear', () => {
+  it('accepts the example, but not with a plaintext password', () => {
     const check = z.fromJSONSchema(hubJsonSchema() as z.core.JSONSchema.JSONSchema)
     const clear = EXAMPLE.replace('{ env: IBKR_API_KEY }', 'hunter2')
     expect([check.safeParse(parse(EXAMPLE)).error, check.safeParse(parse(clear)).success]).toEqual([undefined, false])
   })
 
-  it('accepts a project with a file of its own, and that file', () => {
+  it('accepts a project with its own file, and that file', () => {
     const check = (jsonSchema: object, text: string): boolean =>
       z.fromJSONSchema(jsonSchema as z.core.JSONSchema.JSONSchema).safeParse(parse(text)).success
     expect(check(hubJsonSchema(), `${HEAD}projects: { trading: { file: projects/trading.yaml } }`)).toBe(true)
@@ -44,7 +44,7 @@ describe('the JSON Schema', () => {
     expect(check(projectJsonSchema(), `${HEAD}projects: {}`)).toBe(false)
   })
 
-  it('is of draft 2020-12 and plain JSON', () => {
+  it('uses draft 2020-12 and is plain JSON', () => {
     expect(schema.$schema).toBe('https://json-schema.org/draft/2020-12/schema')
     expect(JSON.parse(JSON.stringify(schema))).toEqual(schema)
   })
@@ -58,7 +58,7 @@ describe('the JSON Schema', () => {
     ])
   })
 
-  it('refuses unknown keys, and texts for passwords', () => {
+  it('rejects unknown keys, and strings as passwords', () => {
     expect(schema.additionalProperties).toBe(false)
     expect(at('projects', '*', 'connections', '*').additionalProperties).toBe(false)
     expect(JSON.stringify(at('projects', '*', 'connections', '*', 'password').anyOf)).not.toContain('"type":"string"}]')
@@ -75,7 +75,7 @@ describe('the JSON Schema', () => {
       for (const inner of one.anyOf ?? []) walk(inner, path)
     }
     walk(schema, '')
-    // A reference is described as a whole: { env: … }.
+    // A reference such as { env: … } has one description as a whole, so its keys need none.
     const kinds = /\.(?:env|file|generate|prompt|vault|literal)$/
     expect([...new Set(silent)].filter((path) => !kinds.test(path))).toEqual([])
   })

@@ -50,7 +50,7 @@ describe('the example hub', () => {
     expect(hub.entries[0]?.at).toEqual({ file: '/hub/plenum.yaml', line: 25, column: 7 })
   })
 
-  it('says where the value should come from when a secret stands in clear', () => {
+  it('suggests a reference when a secret is written in plaintext', () => {
     const result = load(EXAMPLE.replace('{ env: IBKR_API_KEY }', 'hunter2'), { files: { '/hub/.env': EXAMPLE_ENV } })
     expect(messagesOf(result).map((message) => formatHubMessage(message, '/hub'))).toEqual([
       'plenum.yaml:29:19: projects.trading.connections.project_trading_ibkr.password: plaintext secrets are not allowed here\n' +
@@ -59,7 +59,7 @@ describe('the example hub', () => {
   })
 })
 
-describe('a smaller hub', () => {
+describe('a minimal hub', () => {
   it('has every default', () => {
     const hub = loaded(`${HEAD}projects: { trading: { variables: { a: b } } }`)
     expect(hub.vault).toEqual({
@@ -72,7 +72,7 @@ describe('a smaller hub', () => {
     expect([...hub.environments]).toEqual([['dev', { kind: 'embedded' }]])
   })
 
-  it('fills in part of a vault section', () => {
+  it('fills in defaults for a partial vault section', () => {
     expect(loaded(`${HEAD}vault: { mount: kv }\nprojects: { trading: { variables: { a: b } } }`).vault).toMatchObject({
       mount: 'kv',
       projects: 'projects',
@@ -84,7 +84,7 @@ describe('values', () => {
   const fieldsOf = (text: string) =>
     Object.fromEntries(loaded(text, { references: 'unchecked' }).entries[0]?.fields ?? [])
 
-  it('keeps the types of extra and takes it apart', () => {
+  it('flattens extra and keeps the types of its values', () => {
     const fields = fieldsOf(
       project(`connections:
   a:
@@ -141,7 +141,7 @@ describe('values', () => {
     ['{ a: { b: null } }', '{"a":{"b":null}}'],
     ['{ literal: { env: A } }', '{"env":"A"}'],
     ['""', ''],
-  ])('makes text of the variable %s', (written, value) => {
+  ])('converts the variable value %s to a string', (written, value) => {
     expect(fieldsOf(project(`variables:\n  a: ${written}`))).toEqual({ value: { kind: 'literal', value } })
   })
 
@@ -161,7 +161,7 @@ describe('values', () => {
     expect(fieldsOf(project(`variables:\n  a: ${written}`))['value']).toEqual(reference)
   })
 
-  it('knows four alphabets, each character once', () => {
+  it('supports four alphabets, with no duplicate characters', () => {
     const alphabets = ['alphanumeric', 'hex', 'base64url', 'printable'].map((name) => {
       const field = fieldsOf(project(`secrets:\n  a: { k: { generate: { alphabet: ${name} } } }`))['k']
       return field?.kind === 'generate' ? field.alphabet : ''
@@ -170,7 +170,7 @@ describe('values', () => {
     expect(alphabets.every((alphabet) => new Set(alphabet).size === alphabet.length)).toBe(true)
   })
 
-  it('takes external entries of every kind without fields', () => {
+  it('accepts external entries of every kind without fields', () => {
     const { entries } = loaded(
       project(
         'connections:\n  a: { external: true }\nvariables:\n  b: { external: true }\nsecrets:\n  c: { external: true }',
@@ -183,7 +183,7 @@ describe('values', () => {
     ])
   })
 
-  it('keeps a number as it is written where only a text can stand, and takes a port in quotes', () => {
+  it('keeps a number as written where a string is expected, and accepts a quoted port', () => {
     const text = project(
       'connections:\n  a: { conn_type: x, login: 007, host: 1.10, schema: 90071992547409930, port: "443" }',
     )
@@ -199,7 +199,7 @@ describe('values', () => {
     expect(load(text).warnings).toEqual([])
   })
 
-  it('leaves empty literals of a connection out and translates its type', () => {
+  it("omits a connection's empty literals and translates its type", () => {
     expect(fieldsOf(project('connections:\n  a: { conn_type: google-cloud-platform, host: "", extra: {} }'))).toEqual({
       conn_type: { kind: 'literal', value: 'google_cloud_platform' },
     })
@@ -207,7 +207,7 @@ describe('values', () => {
 })
 
 describe('mistakes', () => {
-  it('in structure, values and rules are reported together, in the order of the file', () => {
+  it('in structure, values and rules are reported together, in file order', () => {
     const text = `version: 2
 hub: Example
 airflow: { version: true }
@@ -241,7 +241,7 @@ projects:
     ])
   })
 
-  it('are reported without the value where a secret may stand', () => {
+  it('are reported without the value if it may be a secret', () => {
     const planted = 'planted-value-8c1'
     const places = [
       `connections:\n  a: { conn_type: x, password: ${planted} }`,
@@ -274,7 +274,7 @@ projects:
 })
 
 describe('speed', () => {
-  it('takes time in proportion to the number of entries', () => {
+  it('is linear in the number of entries', () => {
     const hub = (count: number): string => {
       const lines = Array.from(
         { length: count },
@@ -290,7 +290,7 @@ describe('speed', () => {
     }
     time(200)
     const small = time(300)
-    // Eight times as many: quadratic work would take 64 times as long.
+    // With eight times as many entries, quadratic work would take 64 times as long.
     expect(time(2400)).toBeLessThan(small * 40 + 100)
   })
 })

@@ -1,4 +1,4 @@
-/** Overrides, laid over a hub for one environment. */
+/** Tests the overrides that change a hub's entries for one environment. */
 import { describe, expect, it } from 'vitest'
 import { catalogOf } from './catalog.ts'
 import { HEAD, load, loaded, shownMessages, type World } from './hub-text.helper.ts'
@@ -53,7 +53,7 @@ describe('an override', () => {
       '{ b: { generate: {} } }',
       '{ a: { env: A }, b: { generate: {} } }',
     ],
-  ])('of %s: %s under %s is %s', (section, base, over, result) => {
+  ])('in %s: %s overridden by %s is %s', (section, base, over, result) => {
     expect(meaning(hub(section, base, over))).toEqual(meaning(hub(section, result, 'null', 'prod')))
   })
 
@@ -69,14 +69,14 @@ describe('an override', () => {
     expect(messages.join()).not.toContain('k4nary')
   })
 
-  it('reaches the catalog as its result, without a path of this machine', () => {
+  it('appears in the catalog as the merged result, without a local path', () => {
     const [overridden, plain] = [hub('variables', 'a', 'b'), hub('variables', 'b', 'null', 'prod')].map((text) =>
       catalogOf(loaded(text), { name: 'shop', owner: undefined }),
     )
     expect(overridden).toEqual(plain)
   })
 
-  it('spares its environment the reference that it replaces', () => {
+  it('makes the reference that it replaces unnecessary in its environment', () => {
     expect(shownMessages(load(hub('variables', '{ env: UNSET }', 'a')))).toEqual([])
   })
 
@@ -87,12 +87,12 @@ describe('an override', () => {
     '{ shop: null }',
     '{ shop: { owner: me } }',
     '{ shop: { variables: null } }',
-  ])('written as %s is an error, and does not pass for none', (written) => {
+  ])('written as %s is an error, and is not silently ignored', (written) => {
     const text = `${HEAD}environments: { dev: { vault: embedded, overrides: ${written} } }\nprojects: { shop: { variables: { a: b } } }`
     expect(load(text, { files: { '/hub/broken.yaml': 'a: b: c' } }).kind).toBe('errors')
   })
 
-  it('does not trouble a team that works without the file of its project', () => {
+  it("does not affect a team that works without the overridden project's file", () => {
     const text = hub('connections', '{}', '{ host: h }').replace('{ connections: { x: {} } }', '{ file: shop.yaml }')
     const files = { '/hub/shop.yaml': 'owner: me\nconnections: { x: { conn_type: http } }' }
     expect(loaded(text, { files, references: { project: 'bank', alone: true } }).entries).toHaveLength(1)

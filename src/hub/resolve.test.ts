@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { HEAD, loaded, project, sources, type World } from './hub-text.helper.ts'
 import { HubReferenceError, resolveEntries, resolveEntry, resolveText } from './index.ts'
 
-/** The fields of the first entry: values in clear, all others as they are. */
+/** Returns the resolved fields of the first entry, with values in plaintext and other kinds of field unchanged. */
 function resolved(text: string, world: World = {}): Record<string, unknown> {
   const hub = loaded(text, { ...world, references: 'unchecked' })
   const [first] = resolveEntries({ hub, ...sources(world) })
@@ -34,7 +34,7 @@ describe('an `env` reference', () => {
     expect(resolved(text, { files, env: { A: 'process' } })['login']).toBe('process')
   })
 
-  it('accepts an empty variable: a field of a connection is then left out, everything else is empty', () => {
+  it('accepts an empty variable: a connection field is then omitted, and other values are empty', () => {
     expect(resolved(login('{ env: A }'), { env: { A: '' } })).toEqual({ conn_type: 'x' })
     expect(resolved(project('variables:\n  a: { env: A }'), { env: { A: '' } })).toEqual({ value: '' })
     expect(
@@ -45,12 +45,12 @@ describe('an `env` reference', () => {
     })
   })
 
-  it('gives a number for a port, and a text in extra', () => {
+  it('resolves to a number for a port, and to a string in extra', () => {
     const text = project('connections:\n  a: { conn_type: x, port: { env: P }, extra: { port: { env: P } } }')
     expect(resolved(text, { env: { P: '5432' } })).toEqual({ conn_type: 'x', port: 5432, 'extra.port': '5432' })
   })
 
-  it.each(['0', '65536', '-1', '5432x', '1e3', '0x10'])('refuses %s as a port', (value) => {
+  it.each(['0', '65536', '-1', '5432x', '1e3', '0x10'])('rejects %s as a port', (value) => {
     const text = project('connections:\n  a: { conn_type: x, port: { env: P } }')
     expect(failure(text, { env: { P: value } }).missing).toEqual([
       {
@@ -106,7 +106,7 @@ describe('a `file` reference', () => {
     expect(resolved(secret(reference), { files: { '/hub/f': content } })).toEqual({ k: value })
   })
 
-  it('has a form, { file: { path, encoding } }, that works where any mapping may stand', () => {
+  it('has a long form, { file: { path, encoding } }, that works where any mapping is allowed', () => {
     const files = { '/hub/f': latin }
     const reference = '{ file: { path: f, encoding: latin1 } }'
     expect(resolved(project(`variables:\n  a: ${reference}`), { files })).toEqual({ value: 'grüße' })
@@ -114,7 +114,7 @@ describe('a `file` reference', () => {
     expect(resolved(extra, { files })).toEqual({ conn_type: 'x', 'extra.k': 'grüße' })
   })
 
-  it('does not take { file, encoding } for a reference where any mapping may stand', () => {
+  it('does not treat { file, encoding } as a reference where any mapping is allowed', () => {
     const text = project('variables:\n  a: { file: data.csv, encoding: latin1 }')
     expect(resolved(text)).toEqual({ value: '{"file":"data.csv","encoding":"latin1"}' })
   })
@@ -139,7 +139,7 @@ describe('a `file` reference', () => {
       Buffer.from([0x0a, 0x81]),
       '/hub/f:2 is not valid latin1 text',
     ],
-  ])('refuses %s', (_, reference, content, said) => {
+  ])('rejects %s', (_, reference, content, said) => {
     expect(failure(secret(reference), { files: { '/hub/f': content } }).message).toContain(said)
   })
 })
@@ -152,7 +152,7 @@ describe('an env file that is not UTF-8', () => {
   it.each([
     ['A', '1'],
     ['E', '5'],
-  ])('gives a variable without bad bytes: %s', (name, value) => {
+  ])('still provides a variable that has no invalid bytes: %s', (name, value) => {
     expect(resolved(text(name), { files })['login']).toBe(value)
   })
 
@@ -160,14 +160,14 @@ describe('an env file that is not UTF-8', () => {
     ['B', 3],
     ['C', 5],
     ['D', 3],
-  ])('refuses %s, names the line, and does not ask a later file', (name, line) => {
+  ])('rejects %s, reports the line, and does not fall back to a later file', (name, line) => {
     const { message } = failure(text(name), { files })
     expect(message).toContain(`the environment variable ${name} in /hub/one.env:${line} is not valid UTF-8 text`)
   })
 })
 
 describe('`generate`, `prompt` and `vault` references', () => {
-  it('are passed on, not followed', () => {
+  it('are passed through unresolved', () => {
     const text = project(
       'secrets:\n  a: { g: { generate: {} }, p: { prompt: Q }, v: { vault: { path: x/y, field: f } } }',
     )
@@ -190,7 +190,7 @@ variables:
     '[.env]',
   )
 
-  it('are reported in one error, each with its name and place', () => {
+  it('are reported in one error, each with its name and location', () => {
     const error = failure(text, { env: { FOUR: 'planted-value' } })
     expect(error.code).toBe('hub-unresolved')
     expect(error.message.split('\n')).toEqual([
@@ -232,7 +232,7 @@ describe('credentials of an environment', () => {
       )
   })
 
-  it('are reported with their name when it is in capitals', () => {
+  it('are reported with their name when it is in upper case', () => {
     expect(() => resolveText({ kind: 'env', name: 'NO' }, { hub, ...world })).toThrow(
       'environments: the environment variable NO is not set',
     )
@@ -242,7 +242,7 @@ describe('credentials of an environment', () => {
 describe('a connection as a URI', () => {
   const text = project('connections:\n  a: { uri: { env: SHOP_URL }, description: d }')
 
-  it('gives the fields that are in the URI', () => {
+  it('resolves to the fields in the URI', () => {
     const SHOP_URL = 'postgresql://u:p%40w@DB.example.com:5432/shop?sslmode=require'
     expect(resolved(text, { env: { SHOP_URL } })).toEqual({
       conn_type: 'postgres',
@@ -257,13 +257,13 @@ describe('a connection as a URI', () => {
     expect(resolved(project('connections:\n  a: { uri: "http://h" }'))).toEqual({ conn_type: 'http', host: 'h' })
   })
 
-  it('keeps extra as a text when an object would change its numbers', () => {
+  it('keeps extra as a string when parsing it would change its numbers', () => {
     const extra = '{"n": 1.0}'
     const SHOP_URL = `http://h?__extra__=${encodeURIComponent(extra)}`
     expect(resolved(text, { env: { SHOP_URL } })['extra']).toBe(extra)
   })
 
-  it.each(['', 'planted', 'http://u:planted#@h'])('is refused when the variable has %j', (SHOP_URL) => {
+  it.each(['', 'planted', 'http://u:planted#@h'])('is rejected when the variable contains %j', (SHOP_URL) => {
     const { missing, message } = failure(text, { env: { SHOP_URL } })
     expect(missing).toMatchObject([{ kind: 'uri', name: 'SHOP_URL', path: 'projects.trading.connections.a.uri' }])
     expect(message).not.toContain('planted')

@@ -31,7 +31,7 @@ function hubWith(connection: Json): Json {
   }
 }
 
-/** Whether the schema accepts the connection, and whether there is a message about it. */
+/** Returns whether the schema accepts the connection, and whether an error is reported for it. */
 function judged(connection: Json): { readonly right: boolean; readonly explained: boolean } {
   const plain = hubWith(connection)
   const result = WRITTEN_HUB.safeParse(plain)
@@ -41,7 +41,7 @@ function judged(connection: Json): { readonly right: boolean; readonly explained
 }
 
 describe('the schema and readValue', () => {
-  it('agree on every text', () => {
+  it('agree on every string field', () => {
     fc.assert(
       fc.property(value, (raw) => {
         const reading = readValue(raw, 'text', '/')
@@ -73,7 +73,7 @@ describe('the schema and readValue', () => {
     )
   })
 
-  it('give a message for every connection that the schema refuses', () => {
+  it('report an error for every connection that the schema rejects', () => {
     const anything = fc.oneof(
       value,
       fc.dictionary(fc.constantFrom('conn_type', 'external', 'extra', 'port', 'host', 'x'), value),

@@ -1,4 +1,4 @@
-/** Properties of every plan, whatever is declared and whatever Vault has. */
+/** Tests properties that every plan must have, for any declarations and any state of Vault. */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { planDocument } from './document.ts'
@@ -25,7 +25,7 @@ function same(text: string): string {
 
 const KINDS: readonly EntryKind[] = ['connection', 'variable', 'secret']
 const PATHS = KINDS.flatMap((kind) => ['a', 'b', 'c'].map((id) => `${kind}s/${id}`))
-/** Recognisable, so that one of them in an output can only be a leak. */
+/** Values are easy to recognise, so finding one in any output proves a leak. */
 const value = fc.integer({ min: 0, max: 3 }).map((number) => `planted-value-${number}`)
 const fieldName = fc.constantFrom('f', 'g', 'extra.h')
 
@@ -77,7 +77,7 @@ function checkEach(
 }
 
 describe('every plan', () => {
-  it('leaves nothing to change once it is carried out', () => {
+  it('leaves nothing to change once it is applied', () => {
     checkEach(({ desired, target, plan, overwrite }) => {
       target.carryOut(plan, desired)
       const again = makePlan(desired, target.actual(desired), { ...OPTIONS, overwrite })
@@ -86,7 +86,7 @@ describe('every plan', () => {
     })
   })
 
-  it('is empty when Vault has what is declared', () => {
+  it('is empty when Vault matches the declarations', () => {
     checkEach(({ desired, target }) => {
       const overwriting = makePlan(desired, target.actual(desired), { ...OPTIONS, overwrite: true })
       fc.pre(overwriting.blocked.length === 0 && overwriting.missing.length === 0)
@@ -95,14 +95,14 @@ describe('every plan', () => {
     })
   })
 
-  it('is the same to the byte for equal inputs, in whatever order they come', () => {
+  it('is byte-for-byte identical for the same inputs in any order', () => {
     checkEach(({ desired, target, plan, overwrite }) => {
       const again = makePlan([...desired].reverse(), target.actual(desired).reverse(), { ...OPTIONS, overwrite })
       expect(JSON.stringify(again)).toBe(JSON.stringify(plan))
     })
   })
 
-  it('holds and shows no value', () => {
+  it('never contains or prints a value', () => {
     checkEach(({ plan }) => {
       for (const text of [JSON.stringify(plan), renderPlan(plan, RENDER), JSON.stringify(planDocument(plan))]) {
         expect(text).not.toContain('planted')
@@ -110,7 +110,7 @@ describe('every plan', () => {
     })
   })
 
-  it('is ordered by kind, then by address, with what is deleted last', () => {
+  it('is ordered by kind, then by address, with deletions last', () => {
     checkEach(({ plan }) => {
       const keys = plan.changes.map(({ action, kind, address }) => {
         const rank = KINDS.findIndex((one) => one === kind)
@@ -120,7 +120,7 @@ describe('every plan', () => {
     })
   })
 
-  it('never deletes or overwrites what this hub did not make, unless asked to', () => {
+  it('never deletes or overwrites resources that this hub did not create, unless asked to', () => {
     checkEach(({ plan, target, overwrite }) => {
       fc.pre(!overwrite)
       const taken = plan.changes.filter(({ action }) => action === 'delete' || action === 'update')

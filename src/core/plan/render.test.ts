@@ -55,7 +55,7 @@ const SAMPLE: Plan = {
 }
 
 describe('renderPlan', () => {
-  it('has a line for each change and one that sums up', () => {
+  it('prints one line per change and a summary', () => {
     expect(renderPlan(SAMPLE, OPTIONS)).toBe(
       [
         '  ~ connection  project_trading_ibkr     password changed; extra.read_only removed   (version 3 -> 4)',
@@ -68,12 +68,12 @@ describe('renderPlan', () => {
     )
   })
 
-  it('says that there is nothing to do', () => {
+  it('reports that there are no changes', () => {
     expect(renderPlan(NOTHING, OPTIONS)).toBe('no changes: Vault matches plenum.yaml (26 resources)')
     expect(renderPlan({ ...NOTHING, unchanged: 1 }, OPTIONS)).toContain('(1 resource)')
   })
 
-  it('shows what Plenum leaves alone also when there is nothing to do', () => {
+  it('lists undeclared and shadowed entries even when there are no changes', () => {
     const plan: Plan = {
       ...NOTHING,
       unmanaged: ['variable:by_hand'],
@@ -89,7 +89,7 @@ describe('renderPlan', () => {
     )
   })
 
-  it('does not say that there is nothing to do when something is missing or blocked, and gives the hint', () => {
+  it('shows missing and blocked resources with their hints instead of "no changes"', () => {
     const blocked = { kind: 'mount', address: 'mount:secret', text: 'is wrong', hint: 'name another' } as const
     const text = renderPlan({ ...NOTHING, blocked: [blocked], missing: ['connection:gone', 'variable:gone'] }, OPTIONS)
     expect(text.split('\n')).toEqual([
@@ -103,7 +103,7 @@ describe('renderPlan', () => {
     ])
   })
 
-  it('says whether a mark adopts an entry or completes an interrupted apply', () => {
+  it('shows whether a `mark` action adopts an entry or completes an interrupted apply', () => {
     const mark = (address: 'variable:a' | 'variable:b', fields: readonly string[]): Change => {
       return {
         action: 'mark',
@@ -123,7 +123,7 @@ describe('renderPlan', () => {
     expect(lines[3]).toBe('2 to mark, 26 unchanged')
   })
 
-  it('cuts long groups one by one, so that a deletion is never pushed out of sight', () => {
+  it('truncates each group separately, so that a deletion is never hidden', () => {
     const creations = Array.from({ length: 100 }, (_, index): Change => {
       return { action: 'create', kind: 'variable', address: `variable:v${index}`, cas: 0, fields: [] }
     })
@@ -138,7 +138,7 @@ describe('renderPlan', () => {
     expect(renderPlan(plan, { ...OPTIONS, all: true }).split('\n')).toHaveLength(103)
   })
 
-  it('names only the first of many fields', () => {
+  it('truncates a long list of fields', () => {
     const fields = Array.from({ length: 9 }, (_, index) => ({ field: `f${index}`, change: 'changed' }) as const)
     const change: Change = { action: 'update', kind: 'secret', address: 'secret:p/s', cas: 1, fields }
     const plan = { ...NOTHING, changes: [change] }
@@ -146,12 +146,12 @@ describe('renderPlan', () => {
     expect(renderPlan(plan, { ...OPTIONS, all: true })).toContain('f8 changed')
   })
 
-  it('escapes characters in names from Vault that would control the terminal', () => {
+  it('escapes terminal control characters in names from Vault', () => {
     const plan: Plan = { ...NOTHING, unmanaged: ['variable:a\u001b[2Jb\nc\u202ed'] }
     expect(renderPlan(plan, OPTIONS).split('\n')[0]).toContain('a\\u{1b}[2Jb\\u{a}c\\u{202e}d')
   })
 
-  it('gives ages in words', () => {
+  it('shows relative times', () => {
     const drift = (ago: number): string => {
       const [drifted] = SAMPLE.drifted
       return drifted === undefined
@@ -165,7 +165,7 @@ describe('renderPlan', () => {
 })
 
 describe('planDocument', () => {
-  it('gives the plan as JSON', () => {
+  it('returns the plan as JSON', () => {
     expect(planDocument(SAMPLE)).toMatchObject({
       formatVersion: 1,
       empty: false,

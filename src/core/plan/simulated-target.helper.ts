@@ -1,5 +1,5 @@
 /**
- * A simulated Vault for the tests of this folder. It gives the actual state that a plan needs, and carries plans out as
+ * A simulated Vault for the tests in this folder. It provides the actual state that a plan needs, and executes plans as
  * `apply/` would.
  */
 import {
@@ -62,7 +62,7 @@ export function stored(
   return { version, deleted: false, fields, metadata }
 }
 
-/** An entry as Plenum would have left it. */
+/** Returns a stored entry with the metadata that Plenum would have written. */
 export function ours(version: number, values: Readonly<Record<string, string>>, hub: string = HUB_NAME): Stored {
   return stored(version, values, mergeMarks({}, marksOf({ hub, project: 'p', owner: undefined }), version))
 }
@@ -76,7 +76,7 @@ export class SimulatedTarget {
     this.entries = new Map(Object.entries(entries))
   }
 
-  /** The actual state. It also has the values that the `same` fields of `desired` would copy. */
+  /** Returns the actual state, including the values that the `same` fields of `desired` would copy. */
   actual(desired: readonly Desired[] = []): Actual[] {
     const entries = [...this.entries].map(([path, { version, deleted, fields, metadata }]): ActualEntry => {
       const [folder = '', id = ''] = path.split('/')
@@ -111,7 +111,7 @@ export class SimulatedTarget {
     return [...entries, ...sources, ...settings]
   }
 
-  /** Carries the plan out in its order, except that an entry which takes a value from another one comes after it. */
+  /** Executes the plan in order, except that an entry that copies a value is written after its source. */
   carryOut(plan: Plan, desired: readonly Desired[]): void {
     const declared = new Map(desired.map((one) => [one.address, one]))
     let left = [...plan.changes]

@@ -17,7 +17,7 @@ describe('the summary of results', () => {
     result('d', { status: 'skipped', reason: 'the mount was not made' }),
   ]
 
-  it('gives the reason for each change that was not made, and a hint if there is one', () => {
+  it('includes the reason for each change that was not applied, and any hint', () => {
     const { done, notDone, left } = summarizeResults(results, 1.4, false)
     expect(done).toEqual([{ action: 'create', address: 'variable:a' }])
     expect(notDone.map(({ status, text }) => `${status}: ${text}`)).toEqual([
@@ -29,12 +29,12 @@ describe('the summary of results', () => {
     expect(left).toBe(0)
   })
 
-  it('only counts the changes that an interruption left, and does not list them', () => {
+  it('counts the changes skipped after an interruption without listing them', () => {
     const { notDone, left } = summarizeResults(results, 0, true)
     expect([notDone.length, left]).toEqual([2, 1])
   })
 
-  it('is plain data: no error object travels to another process', () => {
+  it('contains no error objects, so it can be sent to another process', () => {
     expect(JSON.stringify(summarizeResults(results, 0, false))).not.toContain('"error"')
   })
 })

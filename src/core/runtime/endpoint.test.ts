@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { addressesOf } from './endpoint.ts'
 
-describe('where an environment is found', () => {
+describe("an environment's addresses", () => {
   const declared = {
     kind: 'remote',
     address: 'https://v1',
@@ -26,7 +26,7 @@ describe('where an environment is found', () => {
     expect(addressesOf(given, declared)).toMatchObject({ ...expected, airflowAddress: 'https://vault' })
   })
 
-  it('a VAULT_ADDR that plenum.yaml does not name is another Vault: its credentials never go to other nodes', () => {
+  it('treats an undeclared VAULT_ADDR as another Vault and never sends its credentials to other nodes', () => {
     expect(addressesOf('https://elsewhere', declared)).toEqual({ address: 'https://elsewhere' })
     expect(addressesOf('https://elsewhere', undefined)).toEqual({ address: 'https://elsewhere' })
   })

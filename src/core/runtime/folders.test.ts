@@ -28,7 +28,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 const modeOf = (path: string): string => (statSync(path).mode & 0o777).toString(8)
 
 describe('the configuration folder', () => {
-  it('is where XDG_CONFIG_HOME says', () => {
+  it('is under XDG_CONFIG_HOME', () => {
     expect(configFolder({ env: { XDG_CONFIG_HOME: '/x' }, home: '/home/ann' }).path).toBe('/x/plenum')
   })
 
@@ -36,7 +36,7 @@ describe('the configuration folder', () => {
     expect(configFolder({ env, home: '/home/ann' }).path).toBe('/home/ann/.config/plenum')
   })
 
-  it('keeps keys and operators of different stores apart', () => {
+  it('uses separate key and operator paths for each store', () => {
     const config = configFolder({ env: {}, home: '/h' })
     expect(config.unsealKey('a')).not.toBe(config.unsealKey('b'))
     expect(config.operator('a').folder).not.toBe(config.operator('b').folder)
@@ -44,7 +44,7 @@ describe('the configuration folder', () => {
 })
 
 describe('the run folder', () => {
-  it('is ignored by git, and only its owner may open it', () => {
+  it('is ignored by git and accessible only to its owner', () => {
     const run = runFolder(folder, 'dev', 'dev')
     prepareRunFolder(run)
     expect(modeOf(run.path)).toBe('700')
@@ -59,14 +59,14 @@ describe('the run folder', () => {
 })
 
 describe('a private file', () => {
-  it('gets mode 0600 even if it had another one, and no temporary file stays', () => {
+  it('gets mode 0600 regardless of its previous mode, and leaves no temporary file', () => {
     const path = join(folder, 'secret_id')
     writeFileSync(path, 'old', { mode: 0o644 })
     writePrivateFile(path, 'new')
     expect([readFileSync(path, 'utf8'), modeOf(path), readdirSync(folder)]).toEqual(['new', '600', ['secret_id']])
   })
 
-  it('is not written again if it holds the same text, but gets mode 0600', () => {
+  it('is not rewritten if its content is unchanged, but gets mode 0600', () => {
     const path = join(folder, 'secret_id')
     writeFileSync(path, 'same', { mode: 0o644 })
     const { ino } = statSync(path)
@@ -76,7 +76,7 @@ describe('a private file', () => {
 })
 
 describe('a private file that cannot be written', () => {
-  it('is named in the error, with a hint, and no temporary file stays', () => {
+  it('causes an error with its path and a hint, and leaves no temporary file', () => {
     const path = join(folder, 'taken')
     mkdirSync(path)
     expect(() => writePrivateFile(path, 'text')).toThrow(
@@ -90,8 +90,8 @@ describe('a private file that cannot be written', () => {
   })
 })
 
-describe('credentials as files', () => {
-  it('are read as they were written, from files with mode 0600 in a folder with mode 0700', () => {
+describe('credential files', () => {
+  it('are read back unchanged, and have mode 0600 in a folder with mode 0700', () => {
     const files = runFolder(folder, 'dev', 'dev').credentials('dev', 'airflow')
     expect(readCredentials(files)).toBeUndefined()
     writeCredentials(files, { roleId: 'r', secretId: sensitive('planted-secret-id') })
@@ -100,7 +100,7 @@ describe('credentials as files', () => {
     expect([modeOf(files.folder), modeOf(files.roleId), modeOf(files.secretId)]).toEqual(['700', '600', '600'])
   })
 
-  it('do not count if one of the two files is missing or empty', () => {
+  it('are ignored if either file is missing or empty', () => {
     const files = runFolder(folder, 'dev', 'dev').credentials('dev', 'airflow')
     writeCredentials(files, { roleId: 'r', secretId: sensitive('s') })
     writeFileSync(files.secretId, '\n')
@@ -117,7 +117,7 @@ describe('server.json', () => {
     return run
   }
 
-  it('describes a server whose process runs', () => {
+  it('describes a running server', () => {
     const run = prepare()
     const server = { pid: process.pid, address: 'http://127.0.0.1:8200', storeId: 'x' }
     writeServerFile(run, server)
@@ -128,7 +128,7 @@ describe('server.json', () => {
     expect(readServerFile(run)).toBeUndefined()
   })
 
-  it('is ignored in a copy of the folder, but not behind a link to the folder', () => {
+  it('is ignored in a copy of the folder, but read through a symlink to the folder', () => {
     const run = prepare()
     const server = { pid: process.pid, address: 'http://127.0.0.1:8200', storeId: 'x' }
     writeServerFile(run, server)
@@ -146,7 +146,7 @@ describe('server.json', () => {
     '{"pid":"1"}',
     JSON.stringify({ pid: 2 ** 30, address: 'http://127.0.0.1:1', storeId: 'x' }),
     JSON.stringify({ pid: process.pid, address: 'nowhere', storeId: 'x', folder: '/' }),
-  ])('means that nothing runs when it holds %j', (text) => {
+  ])('means that no server is running when it contains %j', (text) => {
     const run = prepare()
     writeFileSync(run.serverFile, text)
     expect(readServerFile(run)).toBeUndefined()

@@ -14,22 +14,22 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 
 describe('the hub', () => {
-  it.each(['hub', 'hub/dags', 'hub/dags/deep'])('is found upwards from %s', (from) => {
+  it.each(['hub', 'hub/dags', 'hub/dags/deep'])('is found by searching upwards from %s', (from) => {
     expect(findHub(undefined, join(root, from))).toEqual({
       folder: join(root, 'hub'),
       file: join(root, 'hub/plenum.yaml'),
     })
   })
 
-  it.each(['hub', 'hub/', 'hub/plenum.yaml'])('is the one that --hub %s names', (given) => {
+  it.each(['hub', 'hub/', 'hub/plenum.yaml'])('is selected by --hub %s', (given) => {
     expect(findHub(given, root).folder).toBe(join(root, 'hub'))
   })
 
-  it('is not searched upwards when it was named', () => {
+  it('is not searched for in parent folders when --hub is passed', () => {
     expect(() => findHub('hub/dags', root)).toThrow(`no plenum.yaml in ${join(root, 'hub/dags')}`)
   })
 
-  it('that cannot be found gives an error that shows how to begin one', () => {
+  it('causes an error that suggests `plenum init` if it is not found', () => {
     let thrown: unknown
     try {
       findHub(undefined, root)
@@ -69,7 +69,7 @@ describe('plenum.yaml', () => {
       /plenum\.yaml:1:1: this line is not/,
     ],
     ['more than 16 MB', Buffer.alloc(16 * 1024 * 1024 + 1, '#'), 'hub-too-large', /plenum\.yaml is larger than 16 MB/],
-  ])('is refused: %s', (_, bytes, code, message) => {
+  ])('is rejected: %s', (_, bytes, code, message) => {
     let thrown: unknown
     try {
       read(bytes)

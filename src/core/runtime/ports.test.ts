@@ -29,17 +29,17 @@ function open(environment: string): OpenHub {
   return hub
 }
 
-it('the port is 8200 for the first environment, and a different one for each other environment', async () => {
+it('uses port 8200 for the first environment, and a different port for each other one', async () => {
   const [dev, staging, qa] = [open('dev'), open('staging'), open('qa')]
   expect(await portFor(dev)).toBe(8200)
   const port = await portFor(staging)
   expect(port).toBeGreaterThan(8200)
-  // Airflow knows this port, though nothing listens there at the moment.
+  // Airflow is configured with this port, although nothing is listening on it now.
   rememberPort(staging.run, `http://127.0.0.1:${port}`)
   expect(await portFor(qa)).toBeGreaterThan(port)
 })
 
-it('the port is the one that Airflow knows, even if another program uses it, unless the caller names one', async () => {
+it('keeps the port that Airflow is configured with, even if it is in use, unless one is specified', async () => {
   const dev = open('dev')
   const other = createServer()
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve))
@@ -49,13 +49,13 @@ it('the port is the one that Airflow knows, even if another program uses it, unl
   await new Promise((resolve) => other.close(resolve))
 })
 
-it('port 0 becomes one that no outgoing connection gets while the server is down', async () => {
+it('maps port 0 to a port that no outgoing connection can take while the server is down', async () => {
   const port = await portFor(open('dev'), 0)
   expect(port).toBeGreaterThanOrEqual(14_000)
   expect(port).toBeLessThan(32_768)
 })
 
-it.each(['', 'x', '0', '70000', '82 00'])('a port file that holds %j is ignored', async (text) => {
+it.each(['', 'x', '0', '70000', '82 00'])('ignores a port file that contains %j', async (text) => {
   const dev = open('dev')
   mkdirSync(dev.run.home, { recursive: true })
   writeFileSync(dev.run.portFile, text)

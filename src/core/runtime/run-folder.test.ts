@@ -19,13 +19,13 @@ it.each([
   [{ '.dockerignore': 'logs\r\n' }, '.dockerignore', 'logs\r\n.plenum\r\n'],
   [{ '.dockerignore': '**/.plenum/\n' }, '.dockerignore', '**/.plenum/\n'],
   [{ 'Dockerfile.dockerignore': '' }, 'Dockerfile.dockerignore', '.plenum\n'],
-])('keeps a new folder out of the images built from %j', (files, name, text) => {
+])('excludes a new run folder from images built from %j', (files, name, text) => {
   const hub = hubWith(files)
   prepare(hub)
   expect(readFileSync(join(hub, name), 'utf8')).toBe(text)
 })
 
-it('writes no ignore file where nothing is built, or when the folder exists', () => {
+it('writes no ignore file if no image is built or the run folder already exists', () => {
   const hub = hubWith({})
   prepare(hub)
   writeFileSync(join(hub, 'Dockerfile'), '')
@@ -33,7 +33,7 @@ it('writes no ignore file where nothing is built, or when the folder exists', ()
   expect(existsSync(join(hub, '.dockerignore'))).toBe(false)
 })
 
-it('does not write through a link', () => {
+it('does not write through a symlink', () => {
   const [hub, outside] = [hubWith({}), hubWith({ shared: 'logs\n' })]
   symlinkSync(join(outside, 'shared'), join(hub, '.dockerignore'))
   prepare(hub)

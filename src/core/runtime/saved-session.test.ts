@@ -15,7 +15,7 @@ const FILE = join(user.config.path, 'sessions/491316ba34bb0a02c0e7560e9e803f56b2
 mkdirSync(dirname(FILE), { recursive: true })
 afterAll(() => rmSync(home, { recursive: true }))
 
-it('opens a session of version 1, at its own addresses alone', () => {
+it('reads a version 1 session, but only for the addresses it was saved for', () => {
   writeFileSync(FILE, '{"version":1,"token":"canary","expiresAt":9999999999999}')
   const places = [PLACE, at('https://b', 'https://a'), at('https://a', 'https://b', 'https://c'), at('https://c')]
   expect(places.map((place) => readSession(user, place)?.token.reveal())).toEqual([
@@ -26,23 +26,23 @@ it('opens a session of version 1, at its own addresses alone', () => {
   ])
 })
 
-it.each(['canary', '{"version":2,"token":"canary","expiresAt":1}'])('refuses %s without quoting it', (text) => {
+it.each(['canary', '{"version":2,"token":"canary","expiresAt":1}'])('rejects %s without quoting it', (text) => {
   writeFileSync(FILE, text)
   expect(() => readSession(user, PLACE)).toThrow(/^\S+ is not a valid session file \(expected version 1\)$/)
 })
 
-it('keeps a session private, and ignores one of an older release once it has expired', () => {
+it('saves a session with mode 0600, and ignores an expired one from an older release', () => {
   saveSession(user, PLACE, { token: sensitive('canary'), expiresAt: Date.now() - 1 })
   expect([statSync(FILE).mode & 0o777, readSession(user, PLACE)]).toEqual([0o600, undefined])
 })
 
-it('opens an expired session that records its method', () => {
+it('reads an expired session that records its login method', () => {
   const method = '{"kind":"password","mount":"plenum-quay","name":"pat"}'
   writeFileSync(FILE, `{"version":1,"token":"canary","method":${method},"expiresAt":2,"renewAt":1,"isPrinted":true}`)
   expect(readSession(user, PLACE)).toMatchObject({ method: JSON.parse(method), renewAt: 1, isPrinted: true })
 })
 
-it("ignores an administrator's expired session, so that scripts on that machine go on with `auth`", () => {
+it("ignores an administrator's expired session, so scripts on that machine fall back to `auth`", () => {
   const method = { kind: 'password', mount: ADMINISTRATORS.mount, name: 'admin' } as const
   saveSession(user, PLACE, { token: sensitive('canary'), method, expiresAt: 1 })
   expect(readSession(user, PLACE)).toBeUndefined()

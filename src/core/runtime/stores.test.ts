@@ -15,19 +15,19 @@ function makeStore(): void {
   writeFileSync(join(run, 'vault/store.json'), '{}')
 }
 
-describe('a store that exists already', () => {
+describe('an existing store', () => {
   it.each([
     [['dev', 'staging'], 'dev', ['staging']],
     [['staging', 'dev', 'qa'], 'dev', ['staging', 'qa']],
     [['local', 'other'], 'local', ['other']],
     [['local'], 'local', []],
     [[], 'dev', []],
-  ])('in a hub with the environments %j stays with %s, and %j begin with a copy', (embedded, first, copies) => {
+  ])('in a hub with the environments %j belongs to %s, and %j start with a copy', (embedded, first, copies) => {
     expect(decideStores(embedded, true)).toEqual({ first, copies })
     expect(decideStores(embedded, false)).toEqual({ first, copies: [] })
   })
 
-  it('counts as shared if there is no stores.json', () => {
+  it('is treated as shared if stores.json is missing', () => {
     expect(findStores(run, ['dev', 'staging'])).toEqual({ first: 'dev', copies: [] })
     makeStore()
     expect(findStores(run, ['dev', 'staging'])).toEqual({ first: 'dev', copies: ['staging'] })
@@ -59,7 +59,7 @@ describe('a store that exists already', () => {
   })
 
   it.each(['', '{', '[]', 'null', '{"format":"plenum-stores","version":2,"first":"dev","copies":[]}'])(
-    'is given to no environment if stores.json holds %j',
+    'is not assigned to any environment if stores.json contains %j',
     (text) => {
       writeFileSync(join(run, 'stores.json'), text)
       expect(() => findStores(run, ['dev'])).toThrow(expect.objectContaining({ code: 'stores-unreadable' }))

@@ -9,6 +9,6 @@ it.each([
   ['yes', true],
   ['true', false],
   ['1', false],
-])('VAULT_DISABLE_USER_LOCKOUT %j: locks out %s', (text, locksOut) => {
+])('with VAULT_DISABLE_USER_LOCKOUT %j, lockout is enabled: %s', (text, locksOut) => {
   expect(userLockoutOf(text === undefined ? {} : { VAULT_DISABLE_USER_LOCKOUT: text })).toBe(locksOut)
 })

@@ -31,7 +31,7 @@ it('passes every argument through cron and its shell unchanged', () => {
   expect(String(execFileSync('sh', ['-c', line.replaceAll('\\%', '%')]))).toBe(`${args.join('|')}|`)
 })
 
-it('keeps systemd from expanding an argument', () => {
+it('prevents systemd from expanding an argument', () => {
   expect(timerFiles('systemd', timer)['plenum-test.service']).toContain(
     `ExecStart=/usr/bin/printf "%%s|" backup "a b" "it's \\"so\\"" "50%%" "$$(id)" "$$HOME" ";" no\n`,
   )
@@ -48,13 +48,13 @@ it('writes units that systemd accepts, for every period', ({ skip }) => {
   expect(status).toBe(0)
 })
 
-it('gives Kubernetes arguments that stay text, and one run at a time', () => {
+it('prevents Kubernetes from expanding arguments or running jobs concurrently', () => {
   const { spec } = parse(cronJobFiles({ ...timer, image: 'plenum:1' })['plenum-test.yaml'] ?? '', { version: '1.1' })
   expect(spec.concurrencyPolicy).toBe('Forbid')
   expect(spec.jobTemplate.spec.template.spec.containers[0].args.slice(4)).toEqual(['$$(id)', '$$HOME', ';', 'no'])
 })
 
-it('refuses text that would begin another entry', () => {
+it('rejects an argument that would inject another cron entry', () => {
   expect(isSchedulable(timer)).toBe(true)
   expect(isSchedulable({ ...timer, args: ['x\n* * * * * root id'] })).toBe(false)
 })

@@ -7,8 +7,8 @@ const connection = { kind: 'connection', id: 'c', project: 'p', request: 'secret
 const variable = { ...connection, kind: 'variable' } as const
 const stored = (data: Readonly<Record<string, Json>>) => sensitive(data)
 
-describe('what Airflow makes of a stored entry', () => {
-  it('has a digest for each field that it gets, and none for an empty one', () => {
+describe('the outcome of looking up a stored entry', () => {
+  it('has a digest for each field that Airflow receives, except empty ones', () => {
     const outcome = outcomeOfStored(
       connection,
       stored({ conn_type: 'http', host: '', port: 443, password: 'planted', extra: { a: 1 } }),
@@ -27,27 +27,27 @@ describe('what Airflow makes of a stored entry', () => {
     })
   })
 
-  it.each(['constructor', 'json'] as const)('is lost with a key that no connection has (%s)', (generation) => {
+  it.each(['constructor', 'json'] as const)('is `lost` if the connection has an unknown key (%s)', (generation) => {
     const outcome = outcomeOfStored(connection, stored({ conn_type: 'http', owner: 'planted' }), generation, key)
     expect(outcome).toMatchObject({ kind: 'lost', reason: expect.stringContaining('"owner"') })
     expect(JSON.stringify(outcome)).not.toContain('planted')
   })
 
-  it('warns when only the other generation would lose it', () => {
+  it('has a warning if only the other provider generation would fail to read the entry', () => {
     const data = stored({ conn_type: 'http', port: 'no number' })
     expect(outcomeOfStored(connection, data, 'json', key).kind).toBe('lost')
     const outcome = outcomeOfStored(connection, data, 'constructor', key)
     expect(outcome).toMatchObject({ kind: 'resolved', warning: expect.stringContaining('4.7.2 and later') })
   })
 
-  it('of a variable is its value, which must be text', () => {
+  it('uses the value of a variable, which must be a string', () => {
     expect(outcomeOfStored(variable, stored({ value: 'v' }), 'json', key)).toMatchObject({
       digests: { value: fingerprint(sensitive('v'), key) },
     })
     expect(outcomeOfStored(variable, stored({ value: 5 }), 'json', key).kind).toBe('lost')
   })
 
-  it('holds no digest when no key was given', () => {
+  it('contains no digests when no key is passed', () => {
     expect(outcomeOfStored(variable, stored({ value: 'v' }), 'json', undefined)).toMatchObject({ digests: {} })
   })
 })

@@ -1,4 +1,4 @@
-/** Tests how the answers of a real Airflow's secrets backend are read and compared with Plenum's own look-ups. */
+/** Tests how the responses of a real Airflow's secrets backend are parsed and compared with Plenum's own lookups. */
 import { describe, expect, it } from 'vitest'
 import { fingerprint, fingerprintKey, sensitive } from '../../base/sensitive/index.ts'
 import type { LookupFinding } from './findings.ts'
@@ -31,8 +31,8 @@ const ASKED: AirflowBackendInfo = {
   lostOptions: [],
 }
 
-describe('the answer of the real backend', () => {
-  it('is read among whatever Airflow prints', () => {
+describe('the response of the real backend', () => {
+  it("is extracted from the rest of Airflow's output", () => {
     const answer = parseRealAnswer(
       [
         '[2026-01-31] {x.py} INFO - plugins',
@@ -58,7 +58,7 @@ describe('the answer of the real backend', () => {
     })
   })
 
-  it('is broken without versions, and when the program says so', () => {
+  it('is `broken` if the versions are missing or the program reports a failure', () => {
     expect(parseRealAnswer('Traceback').kind).toBe('broken')
     expect(parseRealAnswer(line({ kind: 'broken', reason: 'VaultError', kwargsFrom: 'X' }))).toEqual({
       kind: 'broken',
@@ -76,25 +76,25 @@ describe('the comparison', () => {
     compareReal([lookup('a', outcome)], real === undefined ? new Map() : new Map([['connection:a', real]]))[0]
       ?.difference
 
-  it('holds when every field has the same digest', () => {
+  it('passes when every field has the same digest', () => {
     expect(
       differences(resolved({ host: '1', port: '2' }), { kind: 'found', digests: { port: '2', host: '1' } }),
     ).toBeUndefined()
   })
 
-  it('names fields that differ, and those that only one has', () => {
+  it('lists fields that differ or exist in only one result', () => {
     expect(differences(resolved({ host: '1', login: 'x' }), { kind: 'found', digests: { host: '2', port: '3' } })).toBe(
       'returned a different value for host, login, port',
     )
   })
 
-  it('fails when the real backend gets nothing, raises or is silent', () => {
+  it('fails when the real backend finds nothing, raises an exception or returns no result', () => {
     expect(differences(resolved({}), { kind: 'missing' })).toBe('found nothing')
     expect(differences(resolved({}), { kind: 'raised', error: 'ValueError' })).toBe('raised ValueError')
     expect(differences(resolved({}), undefined)).toBe('returned no result')
   })
 
-  it('finds no difference when neither gets a value, and one when only the real backend does', () => {
+  it('passes when neither lookup finds a value, and fails when only the real backend does', () => {
     expect(differences({ kind: 'denied' }, { kind: 'raised', error: 'Forbidden' })).toBeUndefined()
     expect(differences({ kind: 'lost', reason: 'x' }, { kind: 'found', digests: {} })).toBe(
       'found a value, but Plenum did not',
@@ -102,7 +102,7 @@ describe('the comparison', () => {
   })
 })
 
-it('the input has the look-ups, the settings, and only digests of the keyword arguments', () => {
+it('the input contains the lookups, the settings, and only digests of the keyword arguments', () => {
   const key = fingerprintKey(Buffer.alloc(32, 1))
   const input: unknown = JSON.parse(
     realBackendInput({
@@ -146,14 +146,14 @@ describe('the causes', () => {
     expect(texts(asked)).toEqual([expected])
   })
 
-  it('are also options that it does not find', () => {
+  it('include options whose secret Airflow cannot find', () => {
     const asked = { ...ASKED, lostOptions: ['AIRFLOW__CORE__FERNET_KEY_SECRET'] }
     expect(lostOptionCauses(asked).map(({ text }) => text)).toEqual([
       'AIRFLOW__CORE__FERNET_KEY_SECRET refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value',
     ])
   })
 
-  it('are none where all is as Plenum wrote it', () => {
+  it('are empty when Airflow uses the settings that Plenum wrote', () => {
     expect(texts({})).toEqual([])
   })
 })

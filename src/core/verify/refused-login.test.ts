@@ -39,13 +39,13 @@ it.each([
   expect(explainRefusedLogin(error, { role: found, unlock: 'unlock it' })?.text).toMatch(text)
 })
 
-it('advises new credentials against wrong ones, and the unlock command against a lockout', () => {
+it('suggests new credentials if they are wrong, and the unlock command after a lockout', () => {
   expect(explainRefusedLogin(WRONG, undefined)?.hint).toContain('`plenum up`')
   expect(explainRefusedLogin(DENIED, { role: undefined, unlock: 'unlock it' })?.hint).toMatch(/run `unlock it`$/)
   expect(explainRefusedLogin(DENIED, undefined)?.hint).toContain('`plenum verify`')
   expect(explainRefusedLogin({ code: 'vault-server', errors: [] }, undefined)).toBeUndefined()
 })
 
-it('does not blame a lockout that is off', () => {
+it('does not suggest a lockout when lockout is disabled', () => {
   expect(explainRefusedLogin(DENIED, { role: facts({}), unlock: undefined })?.text).not.toContain('locked')
 })

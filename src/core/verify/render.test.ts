@@ -30,13 +30,13 @@ const report = (lookups: readonly LookupFinding[], isolation: readonly Isolation
 })
 
 describe('a report', () => {
-  it('is two lines when all is well', () => {
+  it('has two lines when every check passes', () => {
     expect(renderVerify(report([lookup(resolved)], [held('a'), held('b')]), paint)).toBe(
       '1 of 1 Airflow lookups succeeded (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
     )
   })
 
-  it('says what was asked, what came and what to do', () => {
+  it('shows the request, the response and a hint', () => {
     expect(renderVerify(report([lookup({ kind: 'denied' }), lookup(resolved, 'b')]), paint).split('\n')).toEqual([
       `x connection  project_trading_ibkr  403 on ${request} as role plenum-h-airflow`,
       `${' '.repeat(36)}policy or role plenum-h-airflow does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`,
@@ -67,14 +67,14 @@ describe('a report', () => {
     }
   })
 
-  it('gives a hint once when it is the same for several lines in a row', () => {
+  it('shows a hint only once if consecutive lines share it', () => {
     const missing = { kind: 'missing', deleted: false } as const
     const text = renderVerify(report([lookup(missing, 'a'), lookup(missing, 'b'), lookup({ kind: 'denied' })]), paint)
     expect(text.match(/plenum apply/g)).toHaveLength(2)
     expect(text.split('\n')[2]).toContain('declared but missing from Vault')
   })
 
-  it('reports a refused login once, not for each look-up', () => {
+  it('reports a rejected login once, not for each lookup', () => {
     const login: IsolationFinding = {
       role: 'plenum-h-airflow',
       subject: { kind: 'airflow' },
@@ -89,17 +89,17 @@ describe('a report', () => {
     ])
   })
 
-  it('counts a project with one hole as not isolated', () => {
+  it('counts a project with one failed check as not isolated', () => {
     const hole = { ...held('a'), problem: { text: 'GET y is allowed as role plenum-h-project-a', hint: 'look' } }
     expect(renderVerify(report([], [held('a'), hole, held('b')]), paint)).toContain('1 of 2 projects can read')
   })
 
-  it('as a document holds no digest', () => {
+  it('contains no digests in its JSON form', () => {
     expect(JSON.stringify(verifyDocument(report([lookup(resolved)])))).not.toContain('digest')
   })
 })
 
-it('look-ups that only another machine can try are named, with the way to try them', () => {
+it('lists lookups that can only be tested from another machine, and shows how to test them', () => {
   const elsewhere = 'run `plenum verify -e prod` in a pod'
   const untried = report([lookup({ kind: 'untried', elsewhere }), lookup({ kind: 'untried', elsewhere }, 'b')])
   const text = renderVerify(untried, paint)

@@ -1,6 +1,6 @@
 /**
- * When restored nodes count as serving. The node is a stand-in, because a real one follows the snapshot's leader for a
- * moment only.
+ * Tests when restored nodes count as serving. The node is a fake, because a real node follows the snapshot's leader
+ * only briefly.
  */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -24,7 +24,10 @@ const SEAL = {
   cluster_id: backup.origin,
 }
 
-/** An unsealed node that names production's leader in its first `stale` answers, and itself from then on. */
+/**
+ * Starts an unsealed node that reports production's leader in its first `stale` responses, and itself as the leader
+ * after that.
+ */
 async function restoredNode(stale: number, known: Pick<FoundCluster, 'hasAllNodes' | 'waitMs'>) {
   let answers = 0
   const server = createServer(({ url }, response) => {
@@ -41,13 +44,13 @@ async function restoredNode(stale: number, known: Pick<FoundCluster, 'hasAllNode
   return { leads, serving: serveInstalled(cluster as unknown as FoundCluster, backup, []) }
 }
 
-it.each([true, false])('waits until a node leads itself (all nodes known: %s)', async (hasAllNodes) => {
+it.each([true, false])('waits until a restored node is the leader (all nodes known: %s)', async (hasAllNodes) => {
   const { leads, serving } = await restoredNode(6, { hasAllNodes, waitMs: 15_000 })
   await serving
   expect(leads()).toBe(true)
 })
 
-it("refuses nodes that go on following the snapshot's leader", async () => {
+it("fails if the nodes keep following the snapshot's leader", async () => {
   const { serving } = await restoredNode(Infinity, { hasAllNodes: true, waitMs: 0 })
   await expect(serving).rejects.toMatchObject({
     code: 'backup-not-opened',

@@ -24,7 +24,7 @@ async function configure(options: Partial<ConfigOptions> = {}): Promise<string[]
 }
 
 describe("a cluster's folder", () => {
-  it.each([{ node }, { compose: true }])('keeps its keys from git and from other users: %j', async (options) => {
+  it.each([{ node }, { compose: true }])('hides its keys from git and from other users: %j', async (options) => {
     const names = await configure(options)
     const secret = names.filter((name) => /PRIVATE KEY|[\da-f]{48}/.test(read(name)))
     execFileSync('git', ['init', '-q'], { cwd: dir })
@@ -35,7 +35,7 @@ describe("a cluster's folder", () => {
       expect(statSync(join(dir, name)).mode & 0o777).toBe(name.startsWith('openbao/') ? 0o644 : 0o600)
   })
 
-  it('replaces the CA and the seal key on request, and loses no seal key', async () => {
+  it('replaces the CA and the seal key on request, and never loses a seal key', async () => {
     await expect(configure({ node, newSealKey: true })).rejects.toThrow('needs an existing cluster')
     await configure({ node })
     const names = ['seal.key', 'ca.pem', 'bao-2/node.key']
@@ -59,7 +59,7 @@ describe("a cluster's folder", () => {
     expect([read('bao-1/seal.key'), readDescription(dir)?.seal]).toMatchObject([saved, { keyId: '2' }])
   })
 
-  it('changes only what is asked, keeps what it replaces, and finishes a run that was cut off', async () => {
+  it('makes only the requested changes, backs up replaced files, and completes an interrupted run', async () => {
     await configure({ node })
     expect(await configure()).toEqual([])
     rmSync(join(dir, 'cluster.json'))
@@ -71,13 +71,13 @@ describe("a cluster's folder", () => {
     expect(read('bao-1/node.pem.before')).toBe(before)
   })
 
-  it.each(['seal.key', 'ca.key'])('gets no new %s in place of a missing one', async (name) => {
+  it.each(['seal.key', 'ca.key'])('does not regenerate a missing %s', async (name) => {
     await configure({ node })
     rmSync(join(dir, name))
     await expect(configure()).rejects.toMatchObject({ code: 'cluster-key-file-missing' })
   })
 
-  it('offers to drop a missing previous key, but never the key that opens the data', async () => {
+  it('offers to drop a missing previous key, but never the key that decrypts the data', async () => {
     await configure({ node })
     const saved = read('seal.key')
     rmSync(join(dir, 'seal.key'))
@@ -92,7 +92,7 @@ describe("a cluster's folder", () => {
     })
   })
 
-  it('takes over the seal.key of a lost cluster', async () => {
+  it('reuses the seal.key of a lost cluster', async () => {
     const key = randomBytes(32).toString('hex')
     mkdirSync(dir)
     writeFileSync(join(dir, 'seal.key'), `${key}\r\n`)
@@ -104,13 +104,13 @@ describe("a cluster's folder", () => {
     ['empty', ''],
     ['cut off', 'ab'.repeat(31)],
     ['not text', Buffer.alloc(32, 0xe9)],
-  ])('gives its nodes no seal.key that is %s', async (_, key) => {
+  ])('rejects a seal.key that is %s', async (_, key) => {
     mkdirSync(dir)
     writeFileSync(join(dir, 'seal.key'), key)
     await expect(configure({ node })).rejects.toMatchObject({ code: 'cluster-unworkable' })
   })
 
-  it('keeps its seal, the names of its nodes, and out of other folders', async () => {
+  it('rejects a different seal, renamed nodes, and an unrelated folder', async () => {
     await configure({ node })
     for (const change of [{ seal: 'shamir' as const }, { node: node.toReversed() }, { node, dir: base }])
       await expect(configure(change)).rejects.toMatchObject({ code: 'cluster-unworkable' })
@@ -132,7 +132,7 @@ describe("a cluster's folder", () => {
     await expect(configure(options)).rejects.toMatchObject({ code: 'cluster-unworkable', status: 2 })
   })
 
-  it('takes given certificates only if clients would accept them', async () => {
+  it('accepts supplied certificates only if clients would accept them', async () => {
     const issue = (name: string, now = Date.now()) =>
       issueDevPair({ names: [name], commonName: name, now, random: randomBytes })
     const [good, other] = [await issue('a.test'), await issue('b.test')]
@@ -151,7 +151,7 @@ describe("a cluster's folder", () => {
     expect(await configure()).toEqual([])
   })
 
-  it('opens in format 1, and not in a newer one', () => {
+  it('is read in format 1, and rejected in a newer format', () => {
     const stored = readDescription(resolve(import.meta.dirname, '../../../test/vectors/cluster-folder-1'))
     expect(stored?.nodes).toHaveLength(3)
     writeFileSync(join(base, 'cluster.json'), JSON.stringify({ ...stored, version: 2 }))

@@ -11,7 +11,7 @@ function doubt({ since = 1, isWhole = true, from = '127.0.0.1', oldUsed = 20, is
   )
 }
 
-it('has no doubt where the whole log shows this machine alone, and the new one last', () => {
+it('finds no gap if a complete log shows only this machine, and the new secret ID was used last', () => {
   expect(doubt({})).toBeUndefined()
 })
 
@@ -21,10 +21,10 @@ it.each([
   [{ from: '192.0.2.7' }, 'used from 192.0.2.7'],
   [{ isNewUsed: false }, 'has not been used yet'],
   [{ oldUsed: 31 }, 'used more recently'],
-])('keeps the old one for %j', (facts, why) => {
+])('keeps the old secret ID for %j', (facts, why) => {
   expect(doubt(facts)).toContain(why)
 })
 
-it('takes no restart for proof where Airflow reads a copy of the folder', () => {
+it('does not count a restart as evidence if Airflow reads a copy of the folder', () => {
   expect(processGap([{ pid: 7, startedAt: 2, reads: () => false }], 'folder', 1)).toContain('no Airflow process')
 })

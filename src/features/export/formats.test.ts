@@ -12,7 +12,7 @@ function dotenv(variables: Record<string, string>, quoting?: EnvFormat): string[
 }
 
 describe('dotenv', () => {
-  it('writes one line for ids that differ only in case, and none unless all their values are equal', () => {
+  it('writes one line for ids that differ only in case, or none if their values differ', () => {
     expect(dotenv({ a: '1', A: '1' })).toEqual(["AIRFLOW_VAR_A='1'"])
     expect(dotenv({ ab: '1', AB: '1', Ab: '2' })).toEqual([
       'ab: Ab also maps to AIRFLOW_VAR_AB but has a different value',
@@ -21,7 +21,7 @@ describe('dotenv', () => {
     ])
   })
 
-  it('has names with dots and dashes only for Compose', () => {
+  it('allows dots and dashes in names only for Compose', () => {
     expect(dotenv({ 'a.b-c': '1' })).toEqual([expect.stringMatching(/^a.b-c: its id is not valid/)])
     expect(dotenv({ 'a.b-c': '1', 'a=b': '2' }, 'compose')).toEqual([
       'AIRFLOW_VAR_A.B-C="1"',
@@ -29,14 +29,14 @@ describe('dotenv', () => {
     ])
   })
 
-  it('needs a reader for a value that readers would disagree on', () => {
+  it('requires a dialect for a value that dotenv parsers would read differently', () => {
     expect(dotenv({ a: "it's $5" })).toEqual([
       expect.stringMatching(/^a: its value cannot be quoted .* python-dotenv, Docker Compose and shells/),
     ])
     expect(dotenv({ a: "it's $5" }, 'shell')).toEqual([String.raw`export AIRFLOW_VAR_A='it'\''s $5'`])
   })
 
-  it.each(['a\0b', 'x'.repeat(70_000)])('leaves out a value that no environment variable can hold (%#)', (value) => {
+  it.each(['a\0b', 'x'.repeat(70_000)])('omits a value that an environment variable cannot contain (%#)', (value) => {
     expect(dotenv({ a: value }, 'shell')).toEqual([expect.stringMatching(/^a: its value is larger than 64 KiB or/)])
   })
 })

@@ -11,7 +11,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-it('names the files that are too large to be searched, and reads the others', () => {
+it('warns about files that are too large to search, and reads the others', () => {
   mkdirSync(join(folder, 'reports'))
   writeFileSync(join(folder, 'orders.py'), 'Variable.get("region")')
   writeFileSync(join(folder, 'reports', 'made.py'), Buffer.alloc(2 * 1024 * 1024 + 1, '#'))

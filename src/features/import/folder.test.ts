@@ -41,7 +41,7 @@ describe('files of several environments', () => {
     expect(takenFor(files, environment)).toEqual([taken, others.map((one) => `plenum import folder . -e ${one}`)])
   })
 
-  it('are all read if they belong to a single environment and nobody has chosen one', () => {
+  it('are all read if they belong to a single environment and none was selected', () => {
     expect(takenFor(['.env', '.env.prod'], 'dev')).toEqual([['.env', '.env.prod'], []])
     expect(takenFor(['.env', '.env.dev'], 'prod')).toEqual([['.env'], ['plenum import folder . -e dev']])
   })
@@ -79,7 +79,7 @@ describe('files with unusual names', () => {
     ])
   })
 
-  it('are recognised by their content where the name says nothing', () => {
+  it('are recognised by their content if the name gives no hint', () => {
     const folder = folderWith({
       'astro.yaml': 'airflow:\n  connections:\n    - conn_id: db\n',
       'chart.yaml': 'airflowVersion: 2.9.1\n',
@@ -113,7 +113,7 @@ describe('files with unusual names', () => {
   })
 })
 
-describe('the compose files of a folder are those that docker compose takes', () => {
+describe('selects the same compose files as docker compose', () => {
   it.each([
     [['docker-compose.yaml', 'docker-compose.yml'], ['docker-compose.yml']],
     [['docker-compose.yml', 'compose.yml', 'compose.yaml'], ['compose.yaml']],
@@ -132,7 +132,7 @@ describe('the compose files of a folder are those that docker compose takes', ()
     expect(composeIn(folderWith(there))).toEqual(taken)
   })
 
-  it('also with COMPOSE_FILE in .env, unless the environment variable is set', () => {
+  it('with COMPOSE_FILE in .env, unless the environment variable is set', () => {
     const folder = folderWith({
       '.env': 'COMPOSE_FILE=deploy/base.yml,./docker-compose.prod.yml\nCOMPOSE_PATH_SEPARATOR=,\n',
       'deploy/base.yml': '',

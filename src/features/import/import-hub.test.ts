@@ -9,7 +9,7 @@ import type { ImportOptions } from './options.ts'
 const folder = mkdtempSync(join(tmpdir(), 'plenum-import-hub-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** The versions of Airflow and its provider in the new plenum.yaml, and the warnings. */
+/** Generates a new plenum.yaml and returns its Airflow and provider versions, along with any warnings. */
 function made(lines: readonly string[], more: Partial<ImportOptions> = {}) {
   const warnings: string[] = []
   const screen = { warn: (text: string) => void warnings.push(text) } as unknown as Screen
@@ -22,7 +22,7 @@ function made(lines: readonly string[], more: Partial<ImportOptions> = {}) {
 }
 
 describe('a new plenum.yaml', () => {
-  it('has the version of Airflow that the database shows, without a warning', () => {
+  it('uses the Airflow version detected from the database, without a warning', () => {
     expect(made(['2.10'])).toEqual({ version: '2.10', provider: '4.0', warnings: [], isMarked: false })
   })
 
@@ -38,11 +38,11 @@ describe('a new plenum.yaml', () => {
       'the database matches several Airflow versions (2.7, 3.0), so the new plenum.yaml assumes 3.0',
     ],
     [[], '3.3', 'cannot detect the Airflow version from the database, so the new plenum.yaml assumes 3.3'],
-  ])('guesses the version if the database may be of %j, and warns', (lines, version, warning) => {
+  ])('guesses the version and warns if the database matches %j', (lines, version, warning) => {
     expect(made(lines)).toMatchObject({ version, warnings: [warning], isMarked: true })
   })
 
-  it('has the versions that the options name', () => {
+  it('uses the versions passed as options', () => {
     const options = { airflowVersion: '2.10', provider: '4.1.0' }
     expect(made(['2.10', '2.11'], options)).toEqual({
       version: '2.10',

@@ -13,19 +13,22 @@ it.each([
   ['.env', 'docker/compose.yaml', '../.env'],
   ['env/gateway.env', 'docker/compose.yaml', '../env/gateway.env'],
   ['.env', 'stack.yml', '.env'],
-])('a clean-up of %s knows the service in %s that gets it, and none of another project', (env, compose, named) => {
-  const folder = mkdtempSync(join(work, 'hub-'))
-  vi.spyOn(process, 'cwd').mockReturnValue(folder)
-  const files = {
-    [env]: 'AIRFLOW_CONN_DB=postgres://db\n',
-    [compose]: `services:\n  gateway:\n    image: nginx\n    env_file: ${named}\n`,
-    'other/compose.yaml': 'services:\n  other:\n    environment: [AIRFLOW_CONN_DB]\n',
-  }
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true })
-    writeFileSync(join(folder, name), text)
-  }
-  const { services, texts } = findReaders({ files: [join(folder, env)], dags: () => [] }, { environment: 'dev' })
-  expect(services.map(({ name }) => name)).toEqual(['gateway'])
-  expect(texts.map(({ path }) => path)).toEqual([join(folder, env), join(folder, compose)])
-})
+])(
+  "a cleanup of %s finds the service in %s that uses it, and ignores other projects' services",
+  (env, compose, named) => {
+    const folder = mkdtempSync(join(work, 'hub-'))
+    vi.spyOn(process, 'cwd').mockReturnValue(folder)
+    const files = {
+      [env]: 'AIRFLOW_CONN_DB=postgres://db\n',
+      [compose]: `services:\n  gateway:\n    image: nginx\n    env_file: ${named}\n`,
+      'other/compose.yaml': 'services:\n  other:\n    environment: [AIRFLOW_CONN_DB]\n',
+    }
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true })
+      writeFileSync(join(folder, name), text)
+    }
+    const { services, texts } = findReaders({ files: [join(folder, env)], dags: () => [] }, { environment: 'dev' })
+    expect(services.map(({ name }) => name)).toEqual(['gateway'])
+    expect(texts.map(({ path }) => path)).toEqual([join(folder, env), join(folder, compose)])
+  },
+)

@@ -16,7 +16,7 @@ describe('reading', () => {
     expect(reading('x', () => 7)).toBe(7)
   })
 
-  it('says which path cannot be read, why, and what to do', () => {
+  it('reports which path cannot be read, why, and what to do', () => {
     const missing = thrownBy(() => readFileSync('/no/such/file'))
     expect(missing).toBeInstanceOf(ImportError)
     expect(missing).toMatchObject({
@@ -30,7 +30,7 @@ describe('reading', () => {
     expect(denied).toMatchObject({ hint: expect.stringContaining('owner and permissions') as string })
   })
 
-  it('leaves other errors as they are', () => {
+  it('rethrows other errors unchanged', () => {
     const own = new ImportError('import-too-large', 'too large')
     expect(
       thrownBy(() => {

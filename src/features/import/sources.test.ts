@@ -36,11 +36,11 @@ it('finds the version of Airflow in the compose files and requirements of a fold
   ])
 })
 
-/** Nothing listens at port 1. */
+/** Nothing listens on port 1, so the connection to this database fails. */
 const CONFIG = '[database]\nsql_alchemy_conn = postgresql://airflow:planted@127.0.0.1:1/airflow\n'
 
 describe('a folder with a source that cannot be read', () => {
-  it('gives the other sources, and reports what is missing and how to import it later', async () => {
+  it('returns the other sources, and reports what is missing and how to import it later', async () => {
     const folder = folderWith({ 'airflow.cfg': CONFIG, '.env': 'A_KEY=1\n' })
     symlinkSync(join(folder, 'nowhere'), join(folder, 'connections.json'))
     const { readings, files, database } = await read(folder)
@@ -59,14 +59,14 @@ describe('a folder with a source that cannot be read', () => {
     expect(JSON.stringify(readings)).not.toContain('planted')
   })
 
-  it('is an error if there is no other source, or before a clean-up', async () => {
+  it('is an error if there is no other source, or if a cleanup is requested', async () => {
     const refused = { code: 'import-database-refused' }
     await expect(read(folderWith({ 'airflow.cfg': CONFIG }))).rejects.toMatchObject(refused)
     const both = folderWith({ 'airflow.cfg': CONFIG, '.env': 'A_KEY=1\n' })
     await expect(read(both, { finish: 'blank' })).rejects.toMatchObject(refused)
   })
 
-  it('lists files with unusual names, except those that a compose file names', async () => {
+  it('lists files with unusual names, except those that a compose file refers to', async () => {
     const folder = folderWith({
       'compose.yml': 'services: {a: {env_file: airflow.env}}',
       'airflow.env': 'A_KEY=1',
@@ -77,7 +77,7 @@ describe('a folder with a source that cannot be read', () => {
     await expect(read(folderWith({ 'old.env': '' }))).rejects.toMatchObject(none)
   })
 
-  it('reports an env file that a service names and that cannot be read', async () => {
+  it('reports an unreadable env file that a service refers to', async () => {
     const folder = folderWith({ 'compose.yml': 'services: {a: {env_file: loop.env, environment: {A_KEY: 1}}}' })
     symlinkSync('loop.env', join(folder, 'loop.env'))
     const { readings } = await read(folder)

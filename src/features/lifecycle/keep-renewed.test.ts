@@ -28,7 +28,7 @@ it('warns once about a lost login, and picks up a new one', async () => {
   await stop()
 })
 
-it('does not repeat a refused secret ID', async () => {
+it('does not retry a rejected secret ID', async () => {
   const refresh = vi.fn(refused)
   const stop = keepRenewed({ identity: lasting(3000, 'approle'), refresh }, { tell: () => undefined })
   await vi.advanceTimersByTimeAsync(600_000)

@@ -1,4 +1,4 @@
-/** Which environment gets VAULT_TOKEN. */
+/** Tests which environment receives VAULT_TOKEN. */
 import { expect, it } from 'vitest'
 import { HEAD, loaded } from '../../hub/hub-text.helper.ts'
 import { describeFailure } from '../../base/findings/failure.ts'

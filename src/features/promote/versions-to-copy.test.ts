@@ -1,4 +1,7 @@
-/** Which versions are due, by the record as format 1 stores it. In the source, a `.` is a version that is gone. */
+/**
+ * Tests which versions must be copied, given a promotion record in format 1. In the source, a `.` is a version that no
+ * longer exists.
+ */
 import { expect, it } from 'vitest'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { dueVersions } from './versions-to-copy.ts'

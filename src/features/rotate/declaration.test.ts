@@ -19,21 +19,24 @@ it.each([
   ['connection', '', { conn_type: 'http', extra: { page: 1, api_token: 'SECRET' } }, 'hand', 'extra.api_token'],
   ['variable', ', shared: true', { value: 'SECRET' }, 'hand', 'value'],
   ['secret', '', { key: 'SECRET', 'key id': 'SECRET' }, 'hand', 'key'],
-])('declares every field of an external %s, with its sharing and no secret', (kind, sharing, data, by, field) => {
-  const declared = declare(kind, [`one: { external: true${sharing} }`])
-  const fields = flattenData(kind, sensitive(data))
-  const { isWhole, lines } = suggestDeclaration({ ...declared, declared }, fields)
-  const now = declare(kind, lines)
-  expect([isWhole, now.id, now.sharedWith]).toEqual([true, declared.id, declared.sharedWith])
-  expect(now.rotate).toMatchObject({ by, field })
-  expect(new Set(now.fields.keys())).toEqual(new Set(fields.keys()))
-  expect(lines.join()).not.toContain('SECRET')
-})
+])(
+  'declares every field of an external %s, keeps its sharing and includes no secret',
+  (kind, sharing, data, by, field) => {
+    const declared = declare(kind, [`one: { external: true${sharing} }`])
+    const fields = flattenData(kind, sensitive(data))
+    const { isWhole, lines } = suggestDeclaration({ ...declared, declared }, fields)
+    const now = declare(kind, lines)
+    expect([isWhole, now.id, now.sharedWith]).toEqual([true, declared.id, declared.sharedWith])
+    expect(now.rotate).toMatchObject({ by, field })
+    expect(new Set(now.fields.keys())).toEqual(new Set(fields.keys()))
+    expect(lines.join()).not.toContain('SECRET')
+  },
+)
 
 it.each([
   ['{ generate: {} }', []],
   ['{ env: PASSWORD }', ['password: { prompt: password }']],
-])('changes only what it must if the password is %s', (source, more) => {
+])('suggests only the necessary changes if the password is %s', (source, more) => {
   const declared = declare('connection', [`one: { conn_type: postgres, password: ${source} }`])
   expect(suggestDeclaration({ ...declared, declared }, flattenData('connection', sensitive(DATABASE)))).toEqual({
     isWhole: false,

@@ -21,7 +21,7 @@ const one = (secret: string, field: string, value = 'canary', isBinary = false) 
   isBinary,
 })
 
-it('makes names that a shell takes, and tells a collision', () => {
+it('generates valid shell variable names, and reports a collision', () => {
   expect(variablesOf([one('2fa', 'a=b;ß'), one('path', '')]).map(({ name }) => name)).toEqual(['_2FA_A_B__', 'PATH_'])
   expect(() => variablesOf([one('a-b', 'c'), one('a', 'b_c')])).toThrow(
     'a-b.c and a.b_c both map to the variable A_B_C',
@@ -37,12 +37,12 @@ it.each([
   ['bash', 'env'],
   ['https', 'proxy'],
   ['vault', 'token'],
-])('takes %s.%s only with a prefix', (secret, field) => {
+])('accepts %s.%s only with a prefix', (secret, field) => {
   expect(() => variablesOf([one(secret, field)])).toThrow('affects how programs run')
   expect(variablesOf([one(secret, field)], 'APP_')).toHaveLength(1)
 })
 
-it('leaves the choice about a variable that is set already to the user', () => {
+it('lets the user choose whether to keep or replace a variable that is already set', () => {
   const given = (existing?: 'keep' | 'replace') =>
     prepareProgramEnv([one('a', 'b')], { A_B: 'mine' }, { existing }).env['A_B']
   expect(given).toThrow(/a different value in the environment: A_B$/)
@@ -61,7 +61,7 @@ it.each([
   expect(() => envText(variablesOf([one('a', 'b', value)]), 'shell')).toThrow('a.b is larger than')
 })
 
-it('leaves no file after a full disk or false base64', () => {
+it('leaves no file behind after a full disk or invalid base64', () => {
   const fields = [one('a', 'b', '\0'), one('a', 'c', 'no base64!', true)]
   expect(() => prepareProgramEnv(fields, {}, { filesIn })).toThrow('declared as base64')
   vi.mocked(writeFileSync).mockImplementationOnce(() => {

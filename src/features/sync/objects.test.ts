@@ -23,7 +23,7 @@ describe('the path of an address', () => {
     'secret:a',
     'nothing',
     '',
-  ])('there is no path for %s', (address) => {
+  ])('%s has no path', (address) => {
     expect(objects.pathOf(address)).toBeUndefined()
   })
 })

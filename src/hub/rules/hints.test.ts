@@ -49,7 +49,7 @@ describe('hints', () => {
     expect(hintOf(text)).toBe(hint)
   })
 
-  it('for a secret in clear propose a reference or { literal }, at a key that can have them', () => {
+  it('for a plaintext secret suggest a reference or { literal } on a key that supports them', () => {
     const reference = 'use a reference instead, for example  '
     expect(hintOf(connection('extra: { api_key: x }'))).toBe(
       `${reference}api_key: { env: A_API_KEY }\nif it is not a secret, use  api_key: { literal: … }`,
@@ -59,7 +59,7 @@ describe('hints', () => {
     )
   })
 
-  it('for a missing variable name the env file that it can be written into', () => {
+  it('for a missing variable mention the env file that it can be added to', () => {
     const text = connection('login: { env: A }').replace('projects:', 'env_files: [.env]\nprojects:')
     expect(hintOf(text, { files: { '/hub/.env': '' } })).toBe('set A, or add it to .env')
     expect(hintOf(connection('login: { env: A }'))).toBe(
@@ -68,13 +68,13 @@ describe('hints', () => {
   })
 })
 
-describe('hints for files that are no text', () => {
+describe('hints for files that are not valid text', () => {
   const hintFor = (text: string, bytes: Buffer) =>
     messagesOf(load(text, { files: { '/hub/f': bytes, '/hub/.env': bytes } }))[0]?.hint
   const latin = Buffer.from('A=\xfc', 'latin1')
   const mixed = Buffer.concat([Buffer.from('B=ü\n'), latin])
 
-  it('write the file reference in the form that is allowed at its place', () => {
+  it('show the file reference in the form that is allowed at its position', () => {
     expect(hintFor(secret('{ k: { file: f } }'), latin)).toBe(
       'for a binary file, such as a keytab, use  { file: f, encoding: base64 }\nfor text saved by an old Windows editor, use  { file: f, encoding: windows-1252 }',
     )
@@ -83,7 +83,7 @@ describe('hints for files that are no text', () => {
     expect(hintFor(connection('extra: { x: { file: f } }'), mixed)).toBe(long)
   })
 
-  it('have a command that saves a file as UTF-8, unless that would break its other lines', () => {
+  it('include a command that converts the file to UTF-8, unless that would break its other lines', () => {
     const text = hub(`${HEAD}env_files: [.env]`)
     expect(hintFor(text, latin)).toContain('iconv -f windows-1252 -t utf-8 .env.old > .env && rm .env.old')
     expect(hintFor(text, mixed)).toBe('save this line as UTF-8, like the rest of the file')
@@ -109,7 +109,7 @@ describe('the position of a message', () => {
     expect(place(variable('a', '&x { password: y }\n  b: *x'))).toBe('7:25')
   })
 
-  it('is the line of an env file for a mistake there', () => {
+  it('is the line in the env file for a mistake in that file', () => {
     const [message] = messagesOf(load(hub(`${HEAD}env_files: [.env]`), { files: { '/hub/.env': 'A=1\n=x' } }))
     expect(message?.at).toEqual({ file: '/hub/.env', line: 2, column: 1 })
   })

@@ -1,7 +1,7 @@
-/** Helpers for the tests of rules: functions that write a small hub, and one that lists the messages about it. */
+/** Helpers for the rule tests: functions that generate a small hub, and one that lists its errors and warnings. */
 import { HEAD, load, messagesOf, project, type World } from '../hub-text.helper.ts'
 
-/** `severity code at path`, without the text. */
+/** Loads the hub and returns each message as `severity code at path`, without its text. */
 export function said(text: string, world: World = {}): string[] {
   return messagesOf(load(text, world)).map(({ severity, code, path }) => `${severity} ${code} at ${path}`)
 }
@@ -12,8 +12,11 @@ export const secret = (fields: string): string => project(`secrets:\n  a: ${fiel
 export const hub = (head: string): string => `${head}\nprojects: { trading: { variables: { a: b } } }\n`
 export const withVault = (vault: string): string => hub(`${HEAD}vault: ${vault}`)
 export const prod = (target: string): string => hub(`${HEAD}environments:\n  prod:\n    vault: ${target}`)
-/** A hub with an option of Airflow's in Vault. `fields` are those of the secret that the option names. */
+/**
+ * Returns a hub that stores an Airflow option in Vault. `fields` are the fields of the secret that the option refers
+ * to.
+ */
 export const option = (name: string, fields = '{ value: { generate: {} } }', named = 'trading/a'): string =>
   `${HEAD.replace(/^airflow:.*$/m, `airflow: { version: "3.3", provider: "4.8", options: { ${name}: ${named} } }`)}projects:\n  trading:\n    secrets: { a: ${fields} }\n`
-/** The path of the project in these hubs, where most messages point. */
+/** The key path of the project in these hubs. Most messages point to a key under it. */
 export const AT = 'projects.trading'

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { HEAD, project, type World } from '../hub-text.helper.ts'
 import { connection, hub, option, prod, said, secret, variable, withVault } from './one-line.helper.ts'
 
-/** Hubs that come close to breaking a rule and are right. */
+/** Valid hubs that come close to breaking a rule. */
 const RIGHT: readonly (readonly [what: string, text: string, world?: World])[] = [
   ['a missing env file that no reference needs', hub(`${HEAD}env_files: [.env]`)],
   [
@@ -126,7 +126,7 @@ const RIGHT: readonly (readonly [what: string, text: string, world?: World])[] =
   ['old versions that are known', hub(HEAD.replace('"3.3"', '"2.11.2"').replace('"4.8"', '"4.7.1"'))],
 ]
 
-describe('a hub with nothing wrong', () => {
+describe('a valid hub', () => {
   it.each(RIGHT.map(([what, text, world]) => ({ what, text, world })))('$what', ({ text, world }) => {
     expect(said(text, world)).toEqual([])
   })

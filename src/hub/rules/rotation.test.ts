@@ -14,7 +14,7 @@ it.each([
   expect(loaded(text).entries[0]?.rotate).toMatchObject({ by: 'hand', field, everyMs: 172_800_000 })
 })
 
-it('leaves a field and a value that are only called rotate', () => {
+it('treats a field or value that is merely named `rotate` as data', () => {
   expect(loaded(secret('{ rotate: { generate: {} } }')).entries[0]?.fields.has('rotate')).toBe(true)
   const [entry] = loaded(variable('a', '{ rotate: { by: 90 } }')).entries
   expect(entry?.fields.get('value')).toEqual({ kind: 'literal', value: '{"rotate":{"by":90}}' })
@@ -35,11 +35,11 @@ it.each([
     'b copies',
     secret(`{ key: { generate: {} }, ${HAND} }\n  b: { key: { vault: { path: projects/trading/a, field: key } } }`),
   ],
-])('refuses with "%s"', (words, text) => {
+])('reports the error "%s"', (words, text) => {
   expect(shownMessages(load(text, { references: 'unchecked' })).join()).toContain(words)
 })
 
-it("does not take an override of a uri for the operator's consent to a command", () => {
+it("does not treat an override of a uri as the operator's consent to a command", () => {
   const rule = 'rotate: { by: command, command: [./mine.sh], field: description }'
   const [text, world] = ownFile(
     `owner: a\nconnections: { a: { uri: "http://a", description: { generate: {} }, ${rule} } }`,
@@ -55,7 +55,7 @@ it.each([
   'rotate: { by: command, command: [./mine.sh] }',
   'rotate: { by: postgres, admin: dba, users: [a] }',
   'login: { env: DBA }, rotate: { by: postgres }',
-])("takes %s from the operator, and not from a team's file", (keys) => {
+])("accepts %s from the operator, but not from a team's file", (keys) => {
   const team = (more: string) => ownFile(`owner: a\nconnections: { a: { conn_type: postgres, ${KEPT}, ${more} } }`)
   const overrides = (over: string) =>
     `environments: { dev: { vault: embedded, overrides: { trading: { connections: { a: { ${over} } } } } } }`

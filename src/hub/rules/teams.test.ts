@@ -56,7 +56,7 @@ describe('a hub with teams', () => {
       'could also log in with this identity',
       logins(`trading: ${jwt('sub: a')}, analytics: ${jwt('site: b')}`),
     ],
-  ])('is refused with %s: %s (%#)', (code, words, text) => {
+  ])('is rejected with %s: %s (%#)', (code, words, text) => {
     const errors = messagesOf(load(text)).filter(({ severity }) => severity === 'error')
     expect(errors.map((one) => [one.code, `${one.text} ${one.hint}`])).toEqual([[code, expect.stringContaining(words)]])
   })
@@ -68,11 +68,11 @@ describe('a hub with teams', () => {
     variable('{ literal: { value: 1, shared: true } }'),
     logins(`trading: ${pod('a')}, analytics: ${pod('b')}`),
     logins(`trading: ${jwt('sub: a, site: x')}, analytics: ${jwt('sub: b, site: x')}`),
-  ])('is read without a message (%#)', (text) => {
+  ])('loads without errors or warnings (%#)', (text) => {
     expect(messagesOf(load(text))).toEqual([])
   })
 
-  it("takes vault_name from plenum.yaml, never from the project's own file", () => {
+  it("reads vault_name from plenum.yaml, never from the project's own file", () => {
     const own = 'owner: a\nsecrets: { key: { value: { generate: {} } } }\n'
     const text = hub('{ file: projects/trading.yaml, vault_name: old }').replace(
       '"4.8" }',
@@ -87,7 +87,7 @@ describe('a hub with teams', () => {
   })
 })
 
-it('keeps a mapping with the key shared as the value of its variable in a hub without teams', () => {
+it("treats a mapping with a `shared` key as the variable's value in a hub without teams", () => {
   const { entries } = loaded(hub('{ variables: { v: { value: 1, shared: true } } }', ''))
   expect(entries.at(-1)?.fields.get('value')).toEqual({ kind: 'literal', value: '{"value":1,"shared":true}' })
 })

@@ -1,4 +1,7 @@
-/** Has a wrong plenum.yaml for each code. They are in one long table, so that a code without an example shows. */
+/**
+ * Tests an invalid plenum.yaml for each message code. The cases are in one table, so that a code without an example is
+ * detected.
+ */
 import { describe, expect, it } from 'vitest'
 import { MAX_FILE_SIZE } from '../../base/text/index.ts'
 import { HEAD, ownFile, project, type World } from '../hub-text.helper.ts'
@@ -15,15 +18,15 @@ const kubernetes = (keys: string): string => airflowAuth(`{ kubernetes: { ${keys
 const jwt = (keys: string): string => airflowAuth(`{ jwt: { ${keys} } }`)
 const PODS = 'service_accounts: [a], namespaces: [a]'
 const TOKENS = 'audience: a, token_file: /token'
-/** Built from pieces, so that no secret scanner takes it for a real token. */
+/** Built from pieces, so that secret scanners do not mistake it for a real token. */
 const GITHUB_TOKEN = `ghp_${'x7'.repeat(18)}`
 
-/** A hub whose project has a file of its own, with this text. */
+/** Returns a test case in which the project has its own file containing `text`. */
 const own = (what: string, text: FileContent, expected: Case[2]): Case => {
   const [plenumYaml, world] = ownFile(text)
   return [what, plenumYaml, expected, world]
 }
-/** A hub with these projects, where `projects/trading.yaml` is a good file. */
+/** Returns a test case with these projects, in which `projects/trading.yaml` is a valid file. */
 const projects = (what: string, lines: string, expected: Case[2]): Case => {
   const [, world] = ownFile('owner: me\nvariables: { a: b }')
   return [what, `${HEAD}projects: { ${lines} }`, expected, world]
@@ -110,7 +113,7 @@ const WRONG: readonly Case[] = [
   ['a URI with a key in its query', uri('"http://h?api_key=x"'), `error hub-clear-secret at ${AT}.connections.a.uri`],
   ['a variable that holds no URI', uri('{ env: A }'), `error hub-uri at ${AT}.connections.a.uri`, { env: { A: 'x' } }],
   ['a URI that is to be generated', uri('{ generate: {} }'), `error hub-reference at ${AT}.connections.a.uri`],
-  // ${NAME}, which other files would replace
+  // ${NAME}, which other file formats would expand but plenum.yaml does not
   ['${NAME} as a host', connection('host: "${DB_HOST}"'), `warning hub-reference at ${AT}.connections.a.host`],
   ['${NAME} in extra', connection('extra: { x: "a${B:-c}" }'), `warning hub-reference at ${AT}.connections.a.extra.x`],
   ['${NAME} as a variable', variable('a', '${planted}'), `warning hub-reference at ${AT}.variables.a`],
@@ -292,7 +295,7 @@ const WRONG: readonly Case[] = [
     `error hub-not-text at ${AT}.connections.a.login`,
     { env: { A: 'p\uFFFDss' } },
   ],
-  // Forms of a file
+  // Options of file references
   [
     'an encoding that is not known',
     secret('{ k: { file: f, encoding: utf8 } }'),
@@ -319,7 +322,7 @@ const WRONG: readonly Case[] = [
     connection('extra: { x: { file: f, newline: keep } }'),
     `warning hub-reference at ${AT}.connections.a.extra.x`,
   ],
-  // A blank that is missing
+  // Missing spaces
   [
     'a reference without a blank after the colon',
     variable('a', '{env:TRADING_KEY}'),
@@ -335,7 +338,7 @@ const WRONG: readonly Case[] = [
     connection('extra: {a:1}'),
     `error hub-yaml at ${AT}.connections.a.extra`,
   ],
-  // Clear secrets
+  // Plaintext secrets
   ['a password in clear', connection('password: x'), `error hub-clear-secret at ${AT}.connections.a.password`],
   [
     'a password that is a number',
@@ -403,7 +406,7 @@ const WRONG: readonly Case[] = [
     secret('{ k: { literal: x } }'),
     `error hub-clear-secret at ${AT}.secrets.a.k`,
   ],
-  // What only looks like a secret
+  // Values that only look like secrets
   ['a token under any name', variable('a', GITHUB_TOKEN), `warning hub-clear-secret at ${AT}.variables.a`],
   ['a token as a login', connection(`login: ${GITHUB_TOKEN}`), `warning hub-clear-secret at ${AT}.connections.a.login`],
   [
@@ -614,7 +617,7 @@ const WRONG: readonly Case[] = [
     prod('{ address: https://v, pipeline: { system: other, repository: a/b, branch: main } }'),
     'error hub-type at environments.prod.vault.pipeline.system',
   ],
-  // How Airflow logs in with the identity of its platform
+  // Airflow's login with its platform identity
   ['no way for Airflow to log in', airflowAuth('{}'), `error hub-airflow-auth at ${AIRFLOW_AUTH}`],
   [
     'two ways for Airflow to log in',
@@ -682,7 +685,7 @@ const WRONG: readonly Case[] = [
     hub(`${HEAD}environments: { dev: { vault: embedded, airflow_auth: { kubernetes: { ${PODS} } } } }`),
     'error hub-unknown-key at environments.dev',
   ],
-  // A project with a file of its own
+  // Projects with their own file
   projects('a file that is not there', 'trading: { file: t.yaml }', `error hub-project-file at ${AT}.file`),
   projects('a folder in place of a file', 'trading: { file: projects }', `error hub-project-file at ${AT}.file`),
   projects('a file without a name', 'trading: { file: }', `error hub-project-file at ${AT}.file`),
@@ -731,7 +734,7 @@ const WRONG: readonly Case[] = [
     hub(`${HEAD}environments: { dev: { vault: embedded, overrides: { nobody: {} } } }\n`),
     'error hub-override at environments.dev.overrides.nobody',
   ],
-  // Teams; `teams.test.ts` has the rest
+  // Teams (more cases are in `teams.test.ts`)
   ['teams as a switch', hub(`${HEAD}teams: true\n`), 'error hub-teams at teams'],
   [
     'sharing without teams',
@@ -747,7 +750,7 @@ const WRONG: readonly Case[] = [
   ['a provider that is not known', hub(HEAD.replace('"4.8"', '"5.0"')), 'warning hub-version at airflow.provider'],
 ]
 
-describe('a hub with one thing wrong', () => {
+describe('a hub with one mistake', () => {
   it.each(WRONG.map(([what, text, expected, world]) => ({ what, text, expected: [expected].flat(), world })))(
     '$what',
     ({ text, expected, world }) => {

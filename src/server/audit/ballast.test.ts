@@ -16,8 +16,8 @@ function plant(name: string) {
 
 const grown = (ballast: ReturnType<typeof createBallast>): Promise<boolean> => ballast.grow(Number.MAX_SAFE_INTEGER)
 
-describe('the file of a reserve', () => {
-  it('takes its room, gives it up, and goes', async () => {
+describe('the file that reserves disk space', () => {
+  it('allocates its space, releases it, and is removed', async () => {
     const { path, file } = plant('whole')
     const ballast = createBallast(file, 3 * BALLAST_PIECE + 1)
     expect([ballast.held(), ballast.release()]).toEqual([0, false])
@@ -34,7 +34,7 @@ describe('the file of a reserve', () => {
     expect(lstatSync(path, { throwIfNoEntry: false })).toBeUndefined()
   })
 
-  it('goes on from what an earlier server left, and is cut where less is wanted now', async () => {
+  it('reuses the file that an earlier server left, and truncates it if less space is needed', async () => {
     const { file } = plant('kept')
     await grown(createBallast(file, 2 * BALLAST_PIECE))
     await grown(createBallast(file, 4 * BALLAST_PIECE))
@@ -43,7 +43,7 @@ describe('the file of a reserve', () => {
     expect(file.size()).toBe(BALLAST_PIECE)
   })
 
-  it('S13: leaves alone what is not its own', () => {
+  it('S13: does not modify a file that is not its own', () => {
     const { folder, path, file } = plant('link')
     writeFileSync(join(folder, 'theirs'), 'theirs')
     symlinkSync(join(folder, 'theirs'), path)

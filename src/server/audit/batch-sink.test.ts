@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { type BatchDevice, createBatchSink } from './batch-sink.ts'
 import { AuditWriteError } from './line-sink.ts'
 
-/** Each delivery waits until it is let go on, well or not. */
+/** Returns a fake device whose deliveries stay pending until the test finishes them, with or without an error. */
 function device() {
   const deliveries: { readonly lines: readonly string[]; finish(error?: Error): void }[] = []
   const calls: string[] = []
@@ -21,7 +21,7 @@ function device() {
 const turn = () => new Promise(setImmediate)
 
 describe('a batch sink', () => {
-  it('gathers lines while a delivery is under way, and keeps their order', async () => {
+  it('batches lines while a delivery is in progress, and keeps their order', async () => {
     const { to, deliveries } = device()
     const sink = createBatchSink(to)
     const first = [sink.write('a\n'), sink.write('b\n')]
@@ -39,7 +39,7 @@ describe('a batch sink', () => {
     await Promise.all(second)
   })
 
-  it('S44: rejects every line of a delivery that failed, and none of the next', async () => {
+  it('S44: rejects every line of a failed delivery, but none of the next one', async () => {
     const { to, deliveries } = device()
     const sink = createBatchSink(to)
     const failing = Promise.allSettled([sink.write('a\n'), sink.write('b\n')])
@@ -57,7 +57,7 @@ describe('a batch sink', () => {
     await next
   })
 
-  it('delivers what waits when it closes, and takes nothing after', async () => {
+  it('flushes pending lines when it closes, and rejects later writes', async () => {
     const { to, deliveries, calls } = device()
     const sink = createBatchSink(to)
     const write = sink.write('a\n')
@@ -73,7 +73,7 @@ describe('a batch sink', () => {
     expect(calls).toEqual(['close'])
   })
 
-  it('closes at once when nothing is under way', () => {
+  it('closes immediately when no delivery is in progress', () => {
     const { to, calls } = device()
     const sink = createBatchSink(to)
     sink.reopen()

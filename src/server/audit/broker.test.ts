@@ -1,6 +1,6 @@
 /**
- * Tests that the audit broker writes each entry to every audit device, and refuses a request that none could record.
- * Numbers such as S44 are those of docs/security-statements.md.
+ * Tests that the audit broker writes each entry to every audit device, and rejects a request that no device could
+ * record. Numbers such as S44 refer to docs/security-statements.md.
  */
 import { describe, expect, it } from 'vitest'
 import { LogicalError } from '../logical/index.ts'
@@ -52,7 +52,7 @@ function setUp() {
 }
 
 describe('the broker', () => {
-  it('gives every entry to every device', async () => {
+  it('writes every entry to every device', async () => {
     const { broker, one, two } = setUp()
     await broker.request(auditedRequest(), undefined)
     await broker.response(auditedRequest(), auditedResponse(), undefined)
@@ -62,7 +62,7 @@ describe('the broker', () => {
     }
   })
 
-  it('S44: goes on when one of two devices fails, and says which', async () => {
+  it('S44: continues when one of two devices fails, and reports which one', async () => {
     const { broker, failures, one, two } = setUp()
     one.fails = true
     await broker.request(auditedRequest(), undefined)
@@ -70,7 +70,7 @@ describe('the broker', () => {
     expect(failures).toEqual(['one/: cannot write it'])
   })
 
-  it('S44: refuses with a bare internal error when all devices fail', async () => {
+  it('S44: rejects the request with a generic internal error when all devices fail', async () => {
     const { broker, failures, one, two } = setUp()
     one.fails = true
     two.fails = true
@@ -80,7 +80,7 @@ describe('the broker', () => {
     expect(failures).toHaveLength(4)
   })
 
-  it('waits for every device: one that hangs blocks', async () => {
+  it('waits for every device, so a hanging device blocks the request', async () => {
     const { broker } = setUp()
     let release = (): void => undefined
     const hanging = new Promise<void>((resolve) => {
@@ -95,13 +95,13 @@ describe('the broker', () => {
     expect(await stored).toBe(true)
   })
 
-  it('allows everything without a device', async () => {
+  it('allows every request if there is no device', async () => {
     const broker = new AuditBroker(() => undefined, now, now)
     expect(broker.enabled).toBe(false)
     await broker.request(auditedRequest(), undefined)
   })
 
-  it('S12: hashes each device with its own salt, as sys/audit-hash does', async () => {
+  it('S12: hashes with a separate salt for each device, as sys/audit-hash does', async () => {
     const { broker, one, two } = setUp()
     await broker.request(auditedRequest(), undefined)
     const password = ({ lines }: typeof one) => JSON.parse(lines[0] ?? '').request.data.data.password as string
@@ -111,7 +111,7 @@ describe('the broker', () => {
     expect(broker.hash('three/', 'x')).toBeUndefined()
   })
 
-  it('forgets a device before it closes it, so that one that cannot be closed does not block', async () => {
+  it('removes a device before closing it, so that a failed close does not block requests', async () => {
     const { broker, one } = setUp()
     const stuck: AuditSink = {
       write: () => Promise.reject(new AuditWriteError('gone')),
@@ -127,7 +127,7 @@ describe('the broker', () => {
     expect(one.closed).toBe(true)
   })
 
-  it('tests a new device with an entry of its own', async () => {
+  it('checks a new device by writing a test entry to it', async () => {
     const { broker, one, two } = setUp()
     await broker.test('one/')
     expect(JSON.parse(one.lines[0] ?? '')).toMatchObject({ time: '1970-01-01T00:00:01.000Z', type: 'request' })
@@ -136,7 +136,7 @@ describe('the broker', () => {
     await expect(broker.test('one/')).rejects.toBeInstanceOf(AuditWriteError)
   })
 
-  it('counts what each device took and did not take, and keeps the last reason', async () => {
+  it("counts each device's successful and failed writes, and stores the last error", async () => {
     const { broker, events, one } = setUp()
     await broker.request(auditedRequest(), undefined)
     one.fails = true
@@ -152,7 +152,7 @@ describe('the broker', () => {
     expect(events.slice(1)).toEqual([{ kind: 'audit-recovered', path: 'one/', refused: 2 }])
   })
 
-  it('opens all devices anew, and says which one it could not', () => {
+  it('reopens all devices, and reports the one that failed', () => {
     const { broker, events, failures, one, two } = setUp()
     one.fails = true
     broker.reopen()
@@ -161,7 +161,7 @@ describe('the broker', () => {
     expect(events.at(-1)).toEqual({ kind: 'audit-reopened', path: 'two/' })
   })
 
-  it('S44: refuses requests when the only device is one that cannot be made', async () => {
+  it('S44: rejects requests when the only device cannot be created', async () => {
     const broker = new AuditBroker(() => undefined, now, now)
     broker.addRefusing('bad/', new AuditWriteError('no such device'))
     await expect(broker.request(auditedRequest(), undefined)).rejects.toMatchObject({ code: 'internal' })

@@ -33,7 +33,7 @@ describe('the settings of an audit device', () => {
     ],
     ['syslog', {}, { kind: 'syslog', facility: 'auth', tag: 'vault' }],
     ['syslog', { facility: 'LOCAL3', tag: 'hub-1' }, { kind: 'syslog', facility: 'local3', tag: 'hub-1' }],
-  ])('of %s %j', (type, options, expected) => {
+  ])('are parsed for %s %j', (type, options, expected) => {
     expect(target(type, options)).toEqual(expected)
   })
 
@@ -53,11 +53,11 @@ describe('the settings of an audit device', () => {
     ['socket', { address: 'a:1', write_timeout: 'soon' }, 'write_timeout must be a duration greater than 0'],
     ['syslog', { facility: 'planted' }, 'facility must be a syslog facility'],
     ['syslog', { tag: 'two words' }, 'tag must be 1 to 64 characters long and contain only letters'],
-  ])('refuses %s %j', (type, options, text) => {
+  ])('are rejected for %s %j', (type, options, text) => {
     expect(() => target(type, options)).toThrow(text)
   })
 
-  it('of the entries: the defaults, and all of them changed', () => {
+  it('have defaults for the entry options, all of which can be changed', () => {
     expect(readDeviceSettings('file', { file_path: 'a' })).toMatchObject({
       entries: { hmacAccessor: true, elideListResponses: false, logRaw: false, prefix: '' },
       skipTest: false,

@@ -23,7 +23,7 @@ function plant(frees: (number | Error)[]) {
 }
 
 describe('the disk reserve', () => {
-  it('tells once when the room falls below it, and once when it is back', () => {
+  it('reports once when free space drops below the reserve, and once when it recovers', () => {
     const { clock, told, look } = plant([64, 63, 10, 64, 65, 1].map((mebibytes) => mebibytes * MIB))
     for (; clock.now < 6000; clock.now += 1000) look()
     expect(told).toEqual([
@@ -33,7 +33,7 @@ describe('the disk reserve', () => {
     ])
   })
 
-  it('looks at most once a second, and goes on when the clock is set back', () => {
+  it('checks at most once a second, and keeps checking when the clock is set back', () => {
     const { clock, look, looks } = plant([100 * MIB])
     for (const time of [5000, 5001, 5999, 6000, 1000, 1001]) {
       clock.now = time
@@ -42,7 +42,7 @@ describe('the disk reserve', () => {
     expect(looks()).toBe(3)
   })
 
-  it('says that it cannot tell, and does not throw', () => {
+  it('reports that free space cannot be checked, and does not throw', () => {
     const { clock, told, look } = plant([new Error('ENOSYS'), new Error('ENOSYS'), 100 * MIB])
     for (; clock.now < 3000; clock.now += 1000) look()
     expect(told).toEqual([
@@ -51,7 +51,7 @@ describe('the disk reserve', () => {
     ])
   })
 
-  it('asks the system when not told otherwise', () => {
+  it('queries the file system by default', () => {
     const told: string[] = []
     createDiskReserve(import.meta.dirname, {
       bytes: Number.MAX_SAFE_INTEGER,
@@ -62,7 +62,7 @@ describe('the disk reserve', () => {
   })
 })
 
-/** A disk of so many pieces, on which a log, a reserve and somebody else take room. */
+/** Simulates a disk of `pieces` ballast pieces, shared by a log, a reserve and other programs. */
 function disk(pieces: number, reserved: number) {
   const clock = { now: 0 }
   const told: Notice[] = []
@@ -114,7 +114,7 @@ function disk(pieces: number, reserved: number) {
         log += bytes
       })
     },
-    /** A second passes, and what was begun is done. */
+    /** Advances the clock by a second, checks the disk, and waits for the resulting work to finish. */
     async look() {
       clock.now += 1000
       reserve.look()
@@ -123,8 +123,8 @@ function disk(pieces: number, reserved: number) {
   }
 }
 
-describe('a reserve that is held', () => {
-  it('is taken while there is room, and given up piece by piece on a full disk', async () => {
+describe('reserved disk space', () => {
+  it('is allocated while space is free, and released piece by piece on a full disk', async () => {
     const { reserve, look, fill, write, texts, file } = disk(40, 8)
     await look()
     expect(reserve.room()).toEqual({
@@ -136,7 +136,7 @@ describe('a reserve that is held', () => {
     write(10)
     expect(file.size()).toBe(7 * BALLAST_PIECE)
     write(10)
-    // The first piece is not used up yet.
+    // The first released piece is not used up yet.
     expect(file.size()).toBe(7 * BALLAST_PIECE)
     expect(texts()).toEqual([expect.stringMatching(/^error: the disk .* is full, .* reserved space \(1\.8 MiB left\)/)])
     write(3 * BALLAST_PIECE)
@@ -144,7 +144,7 @@ describe('a reserve that is held', () => {
     expect(texts()).toEqual([])
   })
 
-  it('is not given to whoever else fills the disk meanwhile, and refuses when it is spent', async () => {
+  it('is not released to other programs that fill the disk, and writes fail once it is used up', async () => {
     const { look, fill, write, file } = disk(40, 8)
     await look()
     for (let round = 1; round <= 8; round += 1) {
@@ -156,7 +156,7 @@ describe('a reserve that is held', () => {
     expect(() => write(100)).toThrow('no space left on device')
   })
 
-  it('is taken again once there is room for it and as much again, which is told', async () => {
+  it('is allocated again once twice its size is free, and this is reported', async () => {
     const { look, fill, empty, write, texts, file } = disk(40, 8)
     await look()
     fill()
@@ -172,13 +172,13 @@ describe('a reserve that is held', () => {
     ])
   })
 
-  it('is not taken where that would make the shortage', async () => {
+  it('is not allocated if that would itself cause low disk space', async () => {
     const { look, there, texts } = disk(15, 8)
     await look()
     expect([there(), texts()]).toEqual([false, []])
   })
 
-  it('says what stands in its way, and goes on without it', async () => {
+  it('is skipped if it cannot be allocated, and the cause is reported', async () => {
     const told: string[] = []
     const reserve = createDiskReserve('/log', {
       bytes: 8 * BALLAST_PIECE,
@@ -207,7 +207,7 @@ describe('a reserve that is held', () => {
     ).toThrow('full')
   })
 
-  it('throws what is no want of room at once', () => {
+  it('is not used for errors other than a full disk, which are rethrown immediately', () => {
     const { reserve } = disk(40, 8)
     let tries = 0
     expect(() =>
@@ -220,7 +220,7 @@ describe('a reserve that is held', () => {
   })
 })
 
-it('one reserve for all logs of a folder, removed with the last of them', () => {
+it('shares one reserve between all logs in a folder, and removes it with the last log', () => {
   const removed: string[] = []
   const reserves = createDiskReserves({
     bytes: 1,

@@ -18,7 +18,7 @@ const entries = (options: Partial<EntryOptions> = {}) =>
   createEntries(hasher, { hmacAccessor: true, elideListResponses: false, logRaw: false, prefix: '', ...options })
 
 describe('a request entry', () => {
-  it('holds what Vault writes', () => {
+  it('contains the fields that Vault writes', () => {
     const line = entries().request(auditedRequest(), undefined)
     expect(line.endsWith('}\n')).toBe(true)
     expect(JSON.parse(line)).toEqual({
@@ -58,7 +58,7 @@ describe('a request entry', () => {
     })
   })
 
-  it('holds the headers asked for, hashed or not', () => {
+  it('contains the configured headers, hashed or not', () => {
     const headers = [
       { name: 'x-trace', value: 'trace-1', hmac: false },
       { name: 'x-secret', value: 'planted-header', hmac: true },
@@ -69,7 +69,7 @@ describe('a request entry', () => {
     })
   })
 
-  it('leaves in clear what the mount names, at the top level alone', () => {
+  it('does not hash the keys that the mount lists, at the top level only', () => {
     const data = fields('{"note":{"deep":["shown"]},"data":{"note":"planted"},"n":1.10}')
     const mount = auditedMount({ auditNonHmacRequestKeys: ['note', 'absent', 'n'], auditNonHmacResponseKeys: ['data'] })
     const entry = entries()
@@ -89,7 +89,7 @@ describe('a request entry', () => {
     expect(JSON.parse(line).request.data).toEqual({ note: 'shown', [forged]: hash('planted') })
   })
 
-  it('holds a refused request with a bad token, and what was said of it', () => {
+  it('records a request that was denied for a bad token, along with the error', () => {
     const refused = auditedRequest({ caller: undefined, mount: undefined, data: undefined, grantedBy: undefined })
     const entry = JSON.parse(entries().request(refused, 'permission denied'))
     expect(entry.error).toBe('permission denied')
@@ -98,7 +98,7 @@ describe('a request entry', () => {
     expect(JSON.parse(entries().request({ ...refused, clientToken: '' }, 'x')).auth).toBeUndefined()
   })
 
-  it('does not give one token the hash of another', () => {
+  it("does not reuse one token's hash for another", () => {
     const log = entries()
     const first = JSON.parse(log.request(auditedRequest(), undefined))
     const other = JSON.parse(
@@ -117,7 +117,7 @@ describe('a request entry', () => {
 })
 
 describe('a response entry', () => {
-  it('S11, S12: has no secret, token or accessor in clear', () => {
+  it('S11, S12: has no secret, token or accessor in plaintext', () => {
     const log = entries()
     const asked = auditedRequest({ operation: 'read', data: fields('{"version":"planted"}') })
     const lines = [
@@ -143,7 +143,7 @@ describe('a response entry', () => {
     })
   })
 
-  it('shows accessors when told to, and still no token', () => {
+  it('shows accessors with hmac_accessor=false, but still no token', () => {
     const line = entries({ hmacAccessor: false }).response(
       auditedRequest(),
       auditedResponse({ auth: login }),
@@ -156,7 +156,7 @@ describe('a response entry', () => {
     expect(line).not.toContain('hvs.')
   })
 
-  it('says only how long a list is when told to', () => {
+  it('shows only the length of a list with elide_list_responses', () => {
     const data = fields('{"keys":["a","b"],"key_info":{"a":{},"b":{},"c":{}},"other":1}')
     const list = auditedRequest({ operation: 'list', path: 'secret/metadata/' })
     const log = entries({ elideListResponses: true })
@@ -172,7 +172,7 @@ describe('a response entry', () => {
 })
 
 describe('a login', () => {
-  it('is told with the entity and the uses of its token', () => {
+  it("is logged with its token's entity and number of uses", () => {
     const auth = { ...login, entityId: 'e-1', numUses: 3, noDefaultPolicy: true }
     const request = auditedRequest({ caller: { ...caller, entityId: 'e-1' } })
     const entry = JSON.parse(entries().response(request, auditedResponse({ auth }), undefined))
@@ -181,8 +181,8 @@ describe('a login', () => {
   })
 })
 
-describe('a device with options of its own', () => {
-  it('writes every value in clear with log_raw, tokens too', () => {
+describe('a device with custom options', () => {
+  it('writes every value in plaintext with log_raw, including tokens', () => {
     const log = entries({ logRaw: true })
     const entry = JSON.parse(log.response(auditedRequest(), auditedResponse({ auth: login }), undefined))
     expect(entry.request.data.data.password).toBe('planted-1')

@@ -1,9 +1,12 @@
-/** A request and its answer with a secret planted wherever one may stand, for this folder's tests. */
+/**
+ * A sample request and response for the tests in this folder, with a test secret planted in every field that can
+ * contain one.
+ */
 import { type JsonObject, parseJson } from '../../base/json/index.ts'
 import type { AuthBlock, TokenEntry } from '../logical/index.ts'
 import type { AuditedMount, AuditedRequest, AuditedResponse } from './entry.ts'
 
-/** In every planted value, and nowhere else. */
+/** Matches every planted secret and nothing else. */
 export const PLANTED: RegExp = /planted/i
 
 export const TOKEN = 'hvs.planted-token'

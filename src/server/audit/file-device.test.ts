@@ -33,7 +33,7 @@ describe('the file device', () => {
 
   const modeOf = (path: string) => (statSync(path).mode & 0o7777).toString(8)
 
-  it('appends to what is there', async () => {
+  it('appends to an existing file', async () => {
     const path = join(folder, 'append.log')
     writeFileSync(path, 'old\n')
     const sink = openFileDevice({ path })
@@ -42,7 +42,7 @@ describe('the file device', () => {
     expect(readFileSync(path, 'utf8')).toBe('old\none\ntwo\n')
   })
 
-  it('leaves a line that a crash cut off on its own', async () => {
+  it('starts a new line after a line that a crash cut off', async () => {
     const path = join(folder, 'torn.log')
     writeFileSync(path, 'old\nhal')
     const sink = openFileDevice({ path })
@@ -51,7 +51,7 @@ describe('the file device', () => {
     expect(readFileSync(path, 'utf8')).toBe('old\nhal\none\n')
   })
 
-  it('S13, S14: makes its file 0600, and a file that is there as well', () => {
+  it('S13, S14: sets mode 0600 on both new and existing files', () => {
     const fresh = join(folder, 'fresh.log')
     const present = join(folder, 'present.log')
     writeFileSync(present, '')
@@ -60,18 +60,18 @@ describe('the file device', () => {
     expect([modeOf(fresh), modeOf(present)]).toEqual(['600', '600'])
   })
 
-  // 0666 is more than the usual umask lets through: the mode is set, not asked for.
+  // The usual umask would reduce 0666, so this case proves that the mode is set explicitly.
   it.each([
     [0o640, '640'],
     [0o755, '644'],
     [0o777, '666'],
-  ])('S13, S14: takes mode %o without its execute bits, whatever the umask', (mode, expected) => {
+  ])('S13, S14: applies mode %o without its execute bits, regardless of the umask', (mode, expected) => {
     const path = join(folder, `mode-${expected}.log`)
     openFileDevice({ path, mode }).close()
     expect(modeOf(path)).toBe(expected)
   })
 
-  it('keeps the mode of a file that is there when told 0000', () => {
+  it('keeps the mode of an existing file when the configured mode is 0000', () => {
     const path = join(folder, 'keep.log')
     writeFileSync(path, '')
     chmodSync(path, 0o640)
@@ -82,7 +82,7 @@ describe('the file device', () => {
     expect(modeOf(fresh)).toBe('600')
   })
 
-  it('S13: refuses set-id bits, links, folders, devices and pipes', () => {
+  it('S13: rejects set-id bits, symlinks, folders, devices and pipes', () => {
     expect(() => openFileDevice({ path: join(folder, 'x.log'), mode: 0o4600 })).toThrow(AuditWriteError)
     const link = join(folder, 'link.log')
     symlinkSync(join(folder, 'append.log'), link)
@@ -93,7 +93,7 @@ describe('the file device', () => {
     }
   })
 
-  it('S44: refuses what it cannot open, and takes entries as soon as it can', async () => {
+  it('S44: rejects entries while it cannot open the file, and accepts them as soon as it can', async () => {
     const path = join(folder, 'late', 'late.log')
     const sink = createFileDevice({ path })
     expect(() => sink.reopen()).toThrow(AuditWriteError)
@@ -104,7 +104,7 @@ describe('the file device', () => {
     expect(readFileSync(path, 'utf8')).toBe('two\n')
   })
 
-  it('makes a deleted file again, with its mode', async () => {
+  it('recreates a deleted file with the configured mode', async () => {
     const path = join(folder, 'deleted.log')
     const sink = openFileDevice({ path, mode: 0o640 })
     await sink.write('one\n')
@@ -114,7 +114,7 @@ describe('the file device', () => {
     expect([readFileSync(path, 'utf8'), modeOf(path)]).toEqual(['two\n', '640'])
   })
 
-  it('goes over to a file that was put in its place', async () => {
+  it('switches to a new file that replaced its own', async () => {
     const path = join(folder, 'rotated.log')
     const sink = openFileDevice({ path })
     await sink.write('one\n')
@@ -125,7 +125,7 @@ describe('the file device', () => {
     expect([readFileSync(`${path}.1`, 'utf8'), readFileSync(path, 'utf8')]).toEqual(['one\n', 'hal\ntwo\n'])
   })
 
-  it('S13, S44: refuses entries when a link took its place, and leaves what it points to alone', async () => {
+  it('S13, S44: rejects entries when a symlink replaced the file, and does not touch its target', async () => {
     const path = join(folder, 'linked.log')
     const target = join(folder, 'target')
     writeFileSync(target, 'theirs\n')
@@ -140,7 +140,7 @@ describe('the file device', () => {
     expect(readFileSync(path, 'utf8')).toBe('two\n')
   })
 
-  it('is opened anew when told to, and not once it is closed', async () => {
+  it('reopens the file on request, but not after it is closed', async () => {
     const path = join(folder, 'hangup.log')
     const sink = openFileDevice({ path })
     await sink.write('one\n')
@@ -155,7 +155,7 @@ describe('the file device', () => {
     expect(existsSync(path)).toBe(false)
   })
 
-  it('looks at the room on its disk, and gives it for its status', async () => {
+  it('checks the free disk space and includes it in its status', async () => {
     const told: string[] = []
     const reserve = createDiskReserve(folder, {
       bytes: 10,

@@ -15,12 +15,12 @@ import { createHasher } from './hash.ts'
 const salt = Buffer.alloc(32, 7)
 
 describe('hashing', () => {
-  it('is HMAC-SHA256 under the salt, as anyone who knows both can check', () => {
+  it('is HMAC-SHA256 keyed with the salt, so anyone who knows the salt and value can verify it', () => {
     const expected = createHmac('sha256', salt).update('planted').digest('hex')
     expect(createHasher(salt).text('planted')).toBe(`hmac-sha256:${expected}`)
   })
 
-  it('S44, S12: differs between devices, and not between two calls', () => {
+  it('S44, S12: differs between devices, but not between calls', () => {
     const [one, other] = [createHasher(salt), createHasher(Buffer.alloc(32, 8))]
     for (const text of ['', 'short', 'long'.repeat(100)]) {
       expect(one.text(text)).toBe(one.text(text))
@@ -28,7 +28,7 @@ describe('hashing', () => {
     }
   })
 
-  it('S11: hashes every string and leaves keys, numbers, booleans and nulls', () => {
+  it('S11: hashes every string and leaves keys, numbers, booleans and nulls unchanged', () => {
     const hasher = createHasher(salt)
     const value = parseJson('{"a":["x",1.10,true,null,{"b":"y"}],"__proto__":"z","n":12345678901234567890}')
     expect(hasher.json(value)).toBe(
@@ -36,7 +36,7 @@ describe('hashing', () => {
     )
   })
 
-  it('S11: no string of any document is left in clear, and the result has its shape', () => {
+  it('S11: leaves no string of any document in plaintext, and preserves its shape', () => {
     const hasher = createHasher(salt)
     const secret = fc.string({ unit: fc.constantFrom('Q', 'Z', 'ß', '"', '\\', '\n'), minLength: 3, maxLength: 12 })
     const { document } = fc.letrec<{ document: JsonValue }>((tie) => ({
@@ -74,7 +74,7 @@ describe('hashing', () => {
   })
 })
 
-describe('what is long', () => {
+describe('large data', () => {
   const names = Array.from({ length: 3000 }, (_, n) => `name ${n}`)
   const long: readonly (readonly [string, JsonObject])[] = [
     ['a list', { keys: names, n: 1 }],
@@ -89,12 +89,12 @@ describe('what is long', () => {
     ],
   ]
 
-  it.each(long)('is hashed beforehand, in slices, to the same text: %s', async (_, data) => {
+  it.each(long)('is hashed in advance, in slices, with the same result: %s', async (_, data) => {
     const hasher = createHasher(salt)
     const prepare = (): Promise<void> => hasher.prepare(data) ?? Promise.resolve()
     expect(await turnsDuring(prepare)).toBeGreaterThanOrEqual(names.length / 500 - 1)
     expect(hasher.json(data)).toBe(createHasher(salt).json(data))
-    // Nothing is left to do.
+    // The data is already hashed, so a second call has nothing to prepare.
     expect(hasher.prepare(data)).toBeUndefined()
   })
 
@@ -103,7 +103,7 @@ describe('what is long', () => {
     ['a few values', { a: 'x', b: { c: ['y', 1, null] }, d: new RawJson('{"e":"f"}', parseJson) }],
     ['a long text, which is one value', { a: 'x'.repeat(100_000) }],
     ['nearly as many', { keys: names.slice(0, 400) }],
-  ])('is not: %s', (_, data) => {
+  ])('is the only data hashed in advance, which excludes: %s', (_, data) => {
     expect(createHasher(salt).prepare(data)).toBeUndefined()
   })
 })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { AGENT_TOKEN } from '../../../airflow/settings.ts'
 import { backendSettings } from './chart-backend.ts'
 
-it("does not take the sidecar's variable for another backend", () => {
+it("does not mistake the sidecar's variable for another backend", () => {
   const component = (token: string) => ({
     env: [{ name: 'AIRFLOW__SECRETS__BACKEND_KWARGS', value: JSON.stringify({ url: 'http://127.0.0.1:8100', token }) }],
   })

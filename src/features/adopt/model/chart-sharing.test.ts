@@ -33,7 +33,7 @@ it.each([
   ["a DAG folder inside the team's", code('dags/cranes/a.py', DAG, {}, { dagFolder: 'dags/cranes' }), 'all'],
   ['a plugin', code('plugins/db.py', ''), 'all'],
   ['remote logging', code('dags/cranes/a.py', DAG, {}, { config: '{"remote_log_conn_id":"db"}' }), 'all'],
-])('shares what is needed by %s', (_, given, sharedWith) => {
+])('shares the entry as required for %s', (_, given, sharedWith) => {
   expect(sharingFor(ENTRY, given)).toEqual(sharedWith)
   expect(refusedReader({ ...ENTRY, sharedWith }, given)).toBeUndefined()
   expect(refusedReader(ENTRY, given) === undefined).toBe(sharedWith === undefined)

@@ -37,7 +37,7 @@ it.each([
   ['Dockerfile', 'backslashes', 'ENV A_KEY=qz\\\nQZ_7K4W=\\\nQZ_8=\n', ''],
   ['airflow.cfg', 'continuation lines', `[core]\na_key = qz\n${value('  ')}\n\n# c\n  QZ_8=\n`, '[core]\n'],
   ['dag.py', 'triple quotes', `key = """\n${value('')}\n"""\n`, 'key = get()\n'],
-])('shows no line of a value in %s with %s', (path, _, before, after) => {
+])('hides every line of a value in %s with %s', (path, _, before, after) => {
   const diff = shownDiff(path, before, after, ['qz_key'], parse)
   expect(diff).toMatch(/^-\s*…$/m)
   expect(diff).not.toMatch(/qz|^-\s*\}/im)

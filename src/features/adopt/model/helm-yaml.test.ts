@@ -20,7 +20,7 @@ it.each([
   expect(set(before, ['volumes'], [VOLUME])).toBe(after)
 })
 
-it('keeps the comments of a list that gains, changes and loses items', () => {
+it('keeps the comments in a list when items are added, changed or removed', () => {
   const text = 'volumes:\n# first\n- name: a # why\n- name: b\n  size: 1\n- name: c\nrest: 1\n'
   expect(set(text, ['volumes'], [{ name: 'a' }, { name: 'c' }])).toBe(text.replace('- name: b\n  size: 1\n', ''))
   expect(set(text, ['volumes'], [{ name: 'a' }, { name: 'b', size: 2 }, { name: 'c' }, VOLUME])).toBe(
@@ -28,7 +28,7 @@ it('keeps the comments of a list that gains, changes and loses items', () => {
   )
 })
 
-it('does not let an alias repeat a change', () => {
+it('does not let a change propagate through an alias', () => {
   const text = 'volumes: &all\n  - name: a\nworkers:\n  extraVolumes: *all\n'
   expect(readValues('f', set(text, ['volumes'], [{ name: 'a' }, VOLUME]))).toEqual({
     volumes: [{ name: 'a' }, VOLUME],
@@ -36,7 +36,7 @@ it('does not let an alias repeat a change', () => {
   })
 })
 
-it('reads as Helm does', () => {
+it('parses values as Helm does', () => {
   expect(readValues('f', 'a: no\nb: 2024-01-02\nc: 12:30\nd: "{{ .Release.Name }}"\n')).toEqual({
     a: false,
     b: '2024-01-02',
@@ -46,11 +46,11 @@ it('reads as Helm does', () => {
 })
 
 it.each(['a: {{ .Values.tag }}\n', '{{ if x }}\na: 1\n', 'a: 1\n---\nb: 2\n', '- a\n', 'a: *gone\n'])(
-  'refuses %j without quoting it',
+  'rejects %j without quoting it',
   (text) => expect(() => readValues('f', text)).toThrow(/^f is not a single YAML mapping\. [^{]*$/),
 )
 
-it('makes any values mean any others', () => {
+it('can edit any values file to produce any other values', () => {
   const { map } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 3 },

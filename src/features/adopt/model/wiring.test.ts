@@ -9,12 +9,12 @@ it.each([
   [{ mount_point: 'legacy' }, false],
   [{ variables_path: ['v', 'old'] }, false],
   [{ url: 'https://other' }, false],
-])('takes a backend with %j for that of the hub: %s', (more, isHubs) => {
+])("treats a backend with %j as the hub's backend: %s", (more, isHubs) => {
   const kwargs = { url: 'https://vault', mount_point: 'kv', connections_path: 'c', variables_path: 'v', ...more }
   const place = { address: 'https://vault', vault: { mount: 'kv', connections: 'c', variables: 'v' } }
   expect(leadsToHub(JSON.stringify(kwargs), place)).toBe(isHubs)
 })
 
-it('takes a Vault backend without keyword arguments for another store', () => {
+it('treats a Vault backend without keyword arguments as another store', () => {
   expect(backendSettings({ config: { secrets: { backend: BACKEND } } })).toHaveLength(1)
 })

@@ -38,7 +38,7 @@ function world() {
   return { vault, keeper, pass, idle }
 }
 
-it('asks once for many clients, probes once a step, and stops serving when the outage is too long', async () => {
+it('merges concurrent reads, retries with backoff, and stops serving when an outage lasts too long', async () => {
   const { vault, keeper, pass } = world()
   await Promise.all([keeper.read('a'), keeper.read('a')])
   vault.isAway = true
@@ -53,7 +53,7 @@ it('asks once for many clients, probes once a step, and stops serving when the o
   expect(await keeper.read('a')).toMatchObject({ ageMs: 0, isStale: false })
 })
 
-it('learns of a revocation although other paths always fail', async () => {
+it('detects a revocation even though other paths always fail', async () => {
   const { vault, keeper, pass } = world()
   for (const key of 'abcdefz') await keeper.read(key)
   Object.assign(vault, { broken: /[a-f]/, status: 403 })
@@ -62,7 +62,7 @@ it('learns of a revocation although other paths always fail', async () => {
   expect(await keeper.read('z')).toMatchObject({ response: { status: 403 } })
 })
 
-it('keeps its values in a flood of misses, and stops reading what nobody wants', async () => {
+it('keeps cached values during a flood of misses, and stops refreshing unused paths', async () => {
   const { vault, keeper, pass } = world()
   await keeper.read('a')
   vault.status = 404
@@ -73,7 +73,7 @@ it('keeps its values in a flood of misses, and stops reading what nobody wants',
   expect([keeper.state.kept, vault.asked]).toEqual([0, []])
 })
 
-it('tells a miss that it repeats by itself from one that a client has asked for', async () => {
+it('distinguishes a miss in a background refresh from a miss that a client requested', async () => {
   const { vault, keeper, pass, idle } = world()
   vault.status = 404
   await keeper.read('a')

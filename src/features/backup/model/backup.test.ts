@@ -1,4 +1,4 @@
-/** The decisions about backups, which need neither a server nor a place. */
+/** Tests the backup decisions that need neither a server nor a destination. */
 import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -11,7 +11,10 @@ import { versionsToWrite } from './history.ts'
 import { isRestoreTestDue, backupsToRemove } from './retention.ts'
 
 const proof = { at: 0, entries: 1, versions: 1, changedSince: 0 }
-/** `P` is a proven backup, `X` a proven one whose file is missing, and `U` one whose file cannot be read. */
+/**
+ * Builds one backup per character. `P` passed a restore test, `X` passed but its file is missing, and `U` passed but
+ * its file is unreadable.
+ */
 const backups = (text: string) =>
   text.split('').map((letter, at) => ({
     at,
@@ -19,18 +22,18 @@ const backups = (text: string) =>
     file: letter === 'X' ? ('missing' as const) : letter === 'U' ? ('unreadable' as const) : ('ok' as const),
   }))
 
-it('proves the first backup, every seventh, and each one after a proof was missed', () => {
+it('runs a restore test on the first backup, every seventh, and whenever a test is overdue', () => {
   const due = ['.', '.P', '......P', '.......P', '........P'].map((text) => isRestoreTestDue(backups(text), 7))
   expect(due).toEqual([true, false, false, true, true])
   expect(isRestoreTestDue(backups('.'), 0)).toBe(false)
 })
 
-it('keeps the newest proven backup, however old it is', () => {
+it('keeps the newest verified backup, however old it is', () => {
   expect(backupsToRemove(backups('...P.P'), 2).map(({ at }) => at)).toEqual([2, 4, 5])
   expect(backupsToRemove(backups('...'), 0)).toEqual([])
 })
 
-it('removes no whole backup in favour of a damaged one', () => {
+it('never removes an intact backup in favour of a damaged one', () => {
   expect(backupsToRemove(backups('.XX.X.P'), 2).map(({ at }) => at)).toEqual([4, 5])
   expect(backupsToRemove(backups('.XXX'), 2)).toEqual([])
 })
@@ -39,7 +42,7 @@ it('neither counts nor removes a backup that cannot be read', () => {
   expect(backupsToRemove(backups('.U..U.'), 2).map(({ at }) => at)).toEqual([3, 5])
 })
 
-it('ends with all saved values and the newest on top, wherever a first run was cut off', () => {
+it('restores all saved values with the newest last, wherever the first run was interrupted', () => {
   const versions = fc.array(fc.record({ digest: fc.constantFrom('a', 'b', 'c', 'd') }), { minLength: 1 })
   fc.assert(
     fc.property(versions, versions, fc.nat(10), (saved, present, cut) => {
@@ -59,26 +62,26 @@ it.each([
   [['only the copies in Vault'], 5, { stored: { state: 'damaged', events: [] }, replacedAt: 5 }],
   [['had no revocation log'], 5, { backup: { markedAt: 1 }, replacedAt: 5 }],
   [['Vault has no record'], 5, { backup: { sequence: 1 }, replacedAt: 5 }],
-] as const)('says how far revocations are known: %j', (gaps, knownUntil, change) => {
+] as const)('reports up to when revocations are known: %j', (gaps, knownUntil, change) => {
   const stored = { state: 'ok', events: [], syncedAt: 1 } as const
   const sources = { file: 'f', stored, backup: { sequence: 1, markedAt: 1 }, replacedAt: undefined, ...change }
   expect(coverageOf(sources, 10)).toMatchObject({ knownUntil, gaps: gaps.map((gap) => expect.stringContaining(gap)) })
 })
 
-it('takes an archive for whole only with its last file and its last byte', async () => {
+it('treats an archive as complete only if it has its last file and its last byte', async () => {
   const whole = gzipSync('SHA256SUMS SHA256SUMS.sealed')
   const archives = [whole, whole.subarray(0, -1), gzipSync('SHA256SUMS'), Buffer.alloc(0), Buffer.from('<html>')]
   expect(await Promise.all(archives.map(isCompleteSnapshot))).toEqual([true, false, false, false, false])
 })
 
-it('names a bucket as its server expects it', () => {
+it('builds the bucket URL in the style that its server expects', () => {
   expect(bucketUrl('safe', 'eu-west-1', undefined)).toBe('https://safe.s3.eu-west-1.amazonaws.com')
   expect(bucketUrl('a.b', 'eu-west-1', '')).toBe('https://s3.eu-west-1.amazonaws.com/a.b')
   expect(bucketUrl('safe', 'auto', 'https://s3.example.com/')).toBe('https://s3.example.com/safe')
   expect(() => bucketUrl('safe', 'auto', 'https://id:key@s3.example.com')).toThrow('without credentials')
 })
 
-it('doubts the running store if it may have replaced a lost one', () => {
+it('reports the running store as ambiguous if it may have replaced a lost one', () => {
   const of = (server: Backup['server'], origin: string, missing?: number) => ({
     server,
     origin,

@@ -18,7 +18,7 @@ it.each([
   `namespaces/${UUID}/sys/expire/id/aws/creds/app/x`,
   `auth/${UUID}/config`,
   `auth/${UUID}/crls/company`,
-])('leaves out %s', (key) => expect(isLeftOut(key)).toBe(true))
+])('omits %s', (key) => expect(isLeftOut(key)).toBe(true))
 
 it.each([
   ...PASSIVE,
@@ -31,18 +31,18 @@ it.each([
   'logical/kv1/core/audit',
 ])('keeps %s', (key) => expect(isLeftOut(key)).toBe(false))
 
-it('names the paths that have leases of secrets', () => {
+it('lists the paths that have secret leases', () => {
   const leases = ['team/db/creds/app/x', 'team/db/creds/app/y', 'auth/approle/login/x', 'sys/wrapping/wrap/x']
   expect(leasedPaths([...PASSIVE, ...leases.map((id) => `sys/expire/id/${id}`)])).toEqual(['team/db/creds/app'])
 })
 
-it('tells the servers apart', () => {
+it('distinguishes Vault snapshots from OpenBao snapshots', () => {
   expect(serverOfSnapshot(['core/master', 'core/mounts'])).toBe('vault')
   expect(serverOfSnapshot(['core/root-key', 'core/mounts'])).toBe('openbao')
   expect(serverOfSnapshot(['core/master', `core/mounts/${UUID}`])).toBe('openbao')
 })
 
-it('takes an engine for active unless its keys or its type show otherwise', () => {
+it('treats an engine as active unless its keys or its type show otherwise', () => {
   const keys = [...PASSIVE, 'logical/a/config/billing', `namespaces/${UUID}/logical/b/config`]
   const engine = (type: string) => new Map([['a', { type, path: 'team/' }]])
   expect(activeParts(PASSIVE, new Map())).toEqual([])

@@ -7,7 +7,7 @@ const token = sensitive(`head.${Buffer.from(JSON.stringify(CLAIMS)).toString('ba
 const explain = (bound: Record<string, string[]>, refusal = ''): string[] =>
   claimMismatches(token, new Map(Object.entries(bound)), refusal)
 
-it('shows each bound claim that differs, and no other', () => {
+it('shows only the bound claims that differ', () => {
   expect(explain({ repository: ['acme/hub'], ref: ['a', 'b'], id: ['7'], '/more/team': ['x'], env: ['p'] })).toEqual([
     'the token\'s repository claim is "Acme/Hub", expected "acme/hub" (only the letter case differs)',
     'the token\'s ref claim is "main", expected "a" or "b"',
@@ -15,12 +15,12 @@ it('shows each bound claim that differs, and no other', () => {
   ])
 })
 
-it('shows the claim that an outdated role refuses', () => {
+it('shows the claim that an outdated role rejects', () => {
   expect(explain({ ref: ['main'] }, 'claim "ref" does not match')).toEqual([
     'the token\'s ref claim is "main", which plenum.yaml allows, but the role in Vault does not',
   ])
 })
 
-it('shows nothing of a token that is not a JWT', () => {
+it('shows nothing for a token that is not a JWT', () => {
   expect(claimMismatches(sensitive('opaque'), new Map([['ref', ['main']]]), '')).toEqual([])
 })

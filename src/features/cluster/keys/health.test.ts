@@ -43,7 +43,7 @@ it.each<[RegExp, SeenNode[], ClusterDetails]>([
   ).toMatch(expected)
 })
 
-it('takes a standby for stalled only if it was behind and has not moved', () => {
+it('reports a standby as stalled only if it was behind and has not advanced', () => {
   const seen = (leader: number, standby?: number) => [
     { ...A, logIndex: leader },
     { ...B, logIndex: standby },

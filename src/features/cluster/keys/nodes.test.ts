@@ -1,4 +1,4 @@
-/** Which nodes the commands talk to, and what they say of a node that is broken. The node is a stand-in. */
+/** Tests which nodes the commands contact, and how they report a broken node. The node is a fake. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -71,7 +71,7 @@ const signIn = (open, options) =>
   })
 
 it.each(Object.entries({ initCluster, unsealCluster, signIn, firstRootToken, newRootToken }))(
-  '%s sends nothing to a VAULT_ADDR that the environment does not name',
+  "%s sends nothing to a VAULT_ADDR that is not one of the environment's addresses",
   async (_, operation) => {
     vi.stubEnv('VAULT_ADDR', `${address}/other`)
     await expect(operation(hub, how)).rejects.toMatchObject({ code: 'call-wrong' })
@@ -79,33 +79,33 @@ it.each(Object.entries({ initCluster, unsealCluster, signIn, firstRootToken, new
   },
 )
 
-it('refuses the folder of another cluster', async () => {
+it('rejects the folder of another cluster', async () => {
   const dir = join(home, 'other')
   writeClusterFiles(await planClusterFiles({ environment: 'prod', dir, node: ['other.test'] }))
   await expect(initCluster(hub, { ...how, dir })).rejects.toThrow('does not describe the cluster at')
   expect(requests).toBe(0)
 })
 
-it('says at once how to go on after an init that a full disk cut off', async () => {
+it('immediately explains how to recover from an init that a full disk interrupted', async () => {
   complaint = 'core: barrier reports initialized but no seal configuration found'
   await expect(initCluster(hub, { ...how, waitMs: Infinity })).rejects.toMatchObject({
     problems: [{ code: 'cluster-keys-lost', message: expect.stringContaining(address) }],
   })
 })
 
-it('names a node that answers with an error', async () => {
+it('reports the address of a node that responds with an error', async () => {
   complaint = 'internal error'
   expect((await clusterStatus(hub, how)).errors).toMatchObject([{ message: expect.stringContaining(address) }])
 })
 
-it('points to the disks when the leader can audit nothing', async () => {
+it('suggests checking the disks when the leader cannot write its audit log', async () => {
   complaint = 'internal error'
   expect(await signIn(hub, how).catch(describeFailure)).toMatchObject({
     problems: [{ code: 'vault-server', hint: expect.stringContaining('check for a full disk') }],
   })
 })
 
-it('asks for a certificate by the name of its host, as clients do', async () => {
+it('sends the host name (SNI) when it requests a certificate, as clients do', async () => {
   const connected = once(server, 'secureConnection')
   await servedCertificate(address, { ca: tls.authority })
   expect(((await connected) as TLSSocket[])[0]?.servername).toBe('localhost')

@@ -23,13 +23,13 @@ function edited(from: string | RegExp, to: string, where = /^bao-2\/server/) {
 const keysOf = (findings: readonly { text: string }[]) => findings.map(({ text }) => text.split(' ')[0])
 const [TOP, LISTENER] = [/$/, /tls_auto_reload.*/]
 
-describe('the lint of a cluster', () => {
+describe('the cluster linter', () => {
   it.each<Partial<ClusterDescription>>([
     {},
     { seal: { kind: 'transit', address: 'https://seal.example.com:8200', mount: 'transit', key: 'k', hasCa: true } },
     { server: 'vault', seal: { kind: 'shamir' } },
     { platform: 'compose', nodes: THREE.nodes.slice(0, 1) },
-  ])('accepts what Plenum writes: %j', (choice) => {
+  ])('accepts the files that Plenum generates: %j', (choice) => {
     const cluster = { ...THREE, ...choice }
     expect(lintCluster(filesOf(cluster), cluster.server)).toEqual([])
   })
@@ -66,27 +66,27 @@ describe('the lint of a cluster', () => {
     ['disable_unauthed_generate_root_endpoints', LISTENER, 'disable_unauthed_generate_root_endpoints = "false"'],
     ['raw_storage_endpoint', TOP, 'raw_storage_endpoint = true'],
     ['unsafe_allow_api_audit_creation', TOP, 'unsafe_allow_api_audit_creation = true'],
-  ])('refuses %s where %s becomes %s', (keys, from, to) => {
+  ])('reports %s when %s is changed to %s', (keys, from, to) => {
     expect(keysOf(edited(from, to))).toEqual(keys.split(' '))
   })
 
-  it('allows initialize on one node alone', () => {
+  it('allows `initialize` on only one node', () => {
     expect(edited(TOP, 'initialize "a" {}')).toEqual([])
     expect(keysOf(edited(TOP, 'initialize "a" {}', /[23]\/server/))).toEqual(['initialize'])
   })
 
-  it('refuses -dev in a unit, at its place', () => {
+  it('rejects -dev in a unit file and reports its location', () => {
     expect(edited('bao server', 'bao server -dev', /1.*service/)).toMatchObject([
       { where: 'bao-1/openbao.service:12:35' },
     ])
   })
 
-  it('accepts another order of options, and a second listener that forwards', () => {
+  it('accepts options in a different order, and a second listener that forwards', () => {
     expect(edited(/(file_path.*)\n(.*mode.*)/, '$2\n$1')).toEqual([])
     expect(edited(/(listener[^}]*)\}/, '$&\n$1 consistency_missing_header_forward = true }')).toEqual([])
   })
 
-  it("reads JSON, and knows what HashiCorp's Vault lacks", () => {
+  it('reads JSON, and reports options that HashiCorp Vault does not support', () => {
     const json = JSON.stringify({ listener: [{ tcp: { tls_auto_reload: true } }], seal: { static: {} } })
     expect(keysOf(lintCluster(new Map([['a.json', json]]), 'vault'))).toEqual(
       expect.arrayContaining(['disable_mlock', 'static', 'tls_auto_reload']),
@@ -98,7 +98,7 @@ describe('the lint of a cluster', () => {
     ['openbao', 'enable_unauthenticated_access = ["generate-root"]', /OpenBao ignores.*disable_unauthed_generate_root/],
     ['vault', 'disable_unauthed_generate_root_endpoints = false', /Vault ignores.*enable_unauthenticated_access/],
     ['vault', 'disable_unauthed_rekey_endpoints = true', /Vault ignores.*enable_unauthenticated_access/],
-  ] as const)('knows what %s makes of %s', (server, line, expected) => {
+  ] as const)('explains how %s handles %s', (server, line, expected) => {
     const files = filesOf({ ...THREE, server, seal: { kind: 'shamir' } })
     const after = line.startsWith('enable') ? /^api_addr.*/m : /tls_key_file.*/
     files.set('bao-2/server.hcl', files.get('bao-2/server.hcl')?.replace(after, `$&\n${line}`) ?? '')

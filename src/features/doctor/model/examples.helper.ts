@@ -1,18 +1,22 @@
 /**
- * Makes tests of a rule's examples, one a line: `+` must fire, `~` must give notes alone, `-` must stay silent. Then come
- * the file, ` | ` and its content. `\n` is a line break, ` ;; ` begins a further file, and `VAULT:{…}` stands for the
- * two variables that set VaultBackend with these settings. Write them with `String.raw`, and `$\{` for `${`.
+ * Generates tests from a rule's examples, one per line. A line starts with `+` (the rule must fire), `~` (it must
+ * report only notes) or `-` (it must report nothing), followed by the file name, ` | ` and the file's content. `\n` is
+ * a line break, ` ;; ` starts another file, and `VAULT:{…}` stands for the two variables that configure VaultBackend
+ * with these settings. Write the examples with `String.raw`, and `$\{` for `${`.
  */
 import { describe, expect, it } from 'vitest'
 import { BACKEND } from '../../../airflow/index.ts'
 import { gatherFacts } from './gather.ts'
 import { checkRules } from './rules/index.ts'
 
-/** `pythonHead` is put before each Python file: the imports that the examples leave out. */
+/**
+ * Defines one test per example. `pythonHead` contains the imports that the examples omit, and is prepended to each
+ * Python file.
+ */
 export function examples(code: string, lines: string, pythonHead = ''): void {
   describe(`the rule ${code}`, () => {
     for (const line of lines.trim().split(/\n\s*/)) {
-      it(`judges ${line}`, async () => {
+      it(`checks ${line}`, async () => {
         const texts = new Map(
           line
             .slice(2)

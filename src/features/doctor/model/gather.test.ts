@@ -6,7 +6,7 @@ import { checkRules } from './rules/index.ts'
 const gather = (files: Record<string, string>) =>
   gatherFacts({ paths: Object.keys(files), read: (path) => files[path], isShared: () => true })
 
-it('finds what a script creates through wrappers', async () => {
+it('finds entries that a script creates through wrapper functions', async () => {
   const facts = await gather({
     'scripts/seed.py': `
 import os
@@ -41,7 +41,7 @@ if __name__ == "__main__":
   expect(JSON.stringify([findings, facts.dags])).not.toContain('CANARY')
 })
 
-it('calls a connection undefined only once the database was read', async () => {
+it('reports a connection as not defined anywhere only after the database was read', async () => {
   const facts = await gather({ 'plenum.yaml': 'projects: {}', 'dags/a.py': 'PostgresHook("kiln")' })
   const missing = (isDatabaseRead: boolean) => checkRules({ ...facts, isDatabaseRead }).find(({ id }) => id === 'kiln')
   expect(missing(false)?.text).toContain("not defined in any file (Airflow's database was not checked)")

@@ -7,7 +7,7 @@ import { statusLines } from './status-lines.ts'
 
 const style = { paint: PLAIN, calls: createHubFlagInserter({ environment: 'prod' }) }
 
-it('fits 80 by 24 with any number of problems, and names a command in each section', () => {
+it('fits in 80 by 24 with any number of problems, and suggests a command in each section', () => {
   const firing = ALERTS.map((alert) => ({
     ...alert,
     labels: { entry: 'connection:warehouse' },

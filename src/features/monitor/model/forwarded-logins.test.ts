@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { type AuditRecord, parseLine } from '../../../core/audit-log/record.ts'
 import { ForwardedLogins } from './forwarded-logins.ts'
 
-/** As OpenBao 2.7 logs them. */
+/** Builds a login record as OpenBao 2.7 writes it to the audit log. */
 function login(time: number, port: number, error?: string): AuditRecord {
   const request = { operation: 'update', path: 'auth/approle/login', remote_address: '10.0.0.1', remote_port: port }
   const response = error === undefined ? { auth: { policies: [] } } : { data: { error: 'hmac-sha256:05e7' } }
@@ -19,6 +19,6 @@ it('counts a failure on a standby only if no success on the same connection foll
   expect(logins.refused(300_000)).toEqual([])
 })
 
-it('does not hold back a wrong secret ID', () => {
+it('does not delay reporting a wrong secret ID', () => {
   expect(new ForwardedLogins().holds(login(0, 1, 'invalid credentials'))).toBe(false)
 })

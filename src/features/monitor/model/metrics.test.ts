@@ -7,13 +7,13 @@ import { METRICS, metricsText, sample } from './metrics.ts'
 const scope = { hub: 'h', environment: 'e' }
 const page = (name: string): string => readFileSync(new URL(`../../../../docs/${name}.md`, import.meta.url), 'utf8')
 
-it('keeps a label on its line, and the notes out', () => {
+it('escapes a label so that it stays on one line, and omits the notes', () => {
   const text = metricsText(scope, [sample('plenum_drift', -Infinity, { entry: 'a\\"} 1\nb' }, ['particular'])])
   expect(text).toContain(String.raw`plenum_drift{hub="h",environment="e",entry="a\\\"} 1\nb"} -Inf`)
   expect(text).not.toContain('particular')
 })
 
-it('tells times in days', () => {
+it('shows durations in days', () => {
   const samples = [
     sample('plenum_certificate_left_seconds', 129_600),
     sample('plenum_rotation_left_seconds', -259_200),
@@ -28,7 +28,7 @@ it('tells times in days', () => {
   ])
 })
 
-it('has a section for each alert, and a row for each metric', () => {
+it('the docs have a section for each alert, and a row for each metric', () => {
   expect(page('alerts').match(/(?<=^## )\w+/gm)).toEqual(rulesText(scope, '').match(/(?<=alert: )\w+/g))
   for (const name of Object.keys(METRICS)) expect(page('monitoring')).toContain(`\`${name}\``)
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Readers } from './readers.ts'
 
-it('names the readers that have only the old value, once the log shows the write', () => {
+it('lists the clients that have only the old value, once the audit log shows the write', () => {
   const readers = new Readers('kv', [{ path: 'a', version: 2, at: 100 }], ['reader'])
   let mark = {}
   const see = (address: string, time: number, version?: number, policy = 'reader', operation = 'read') => {

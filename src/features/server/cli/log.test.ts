@@ -21,7 +21,7 @@ function plant(format: LogFormat, level: LogLevel = 'info') {
 }
 
 describe('the log', () => {
-  it('as JSON has the keys of Vault', () => {
+  it("uses Vault's keys in JSON format", () => {
     const { log, lines } = plant('json')
     log.tell({ kind: 'mount-made', path: 'kv/', type: 'kv' })
     expect(lines).toEqual([
@@ -29,7 +29,7 @@ describe('the log', () => {
     ])
   })
 
-  it('says which PID file cannot be removed, and why', () => {
+  it('reports which PID file cannot be removed, and why', () => {
     const { log, lines } = plant('standard')
     const error = Object.assign(new Error("EACCES: permission denied, unlink '/run/p.pid'"), { code: 'EACCES' })
     log.tell({ kind: 'pid-file-left', path: '/run/p.pid', error })
@@ -38,7 +38,7 @@ describe('the log', () => {
     ])
   })
 
-  it('as text looks like that of Vault, with one line for each event', () => {
+  it("looks like Vault's log in text format, with one line per event", () => {
     const { log, lines } = plant('standard')
     log.tell({ kind: 'mount-made', path: 'a b/', type: 'kv' })
     log.tell({ kind: 'configuration-kept', reason: 'one\n  two' })
@@ -50,7 +50,7 @@ describe('the log', () => {
     ])
   })
 
-  it('as text escapes characters that would control the terminal', () => {
+  it('escapes terminal control characters in text format', () => {
     const { log, lines } = plant('standard')
     log.tell({ kind: 'mount-made', path: 'a\u001B[2Jb/', type: 'kv' })
     log.tell({ kind: 'audit-notice', severity: 'warn', text: 'little room in /a\r\u001B]0;b' })
@@ -60,7 +60,7 @@ describe('the log', () => {
     ])
   })
 
-  it('has only events that its level allows, and the level can be changed', () => {
+  it('filters events by level, and the level can be changed', () => {
     const { log, lines } = plant('standard', 'warn')
     log.tell({ kind: 'unsealed' })
     log.tell({ kind: 'audit-notice', severity: 'warn', text: 'little room' })
@@ -72,7 +72,7 @@ describe('the log', () => {
     ])
   })
 
-  it('may have another level for each part of the server, until the configured level is set again', () => {
+  it('supports a different level per subsystem, until the configured level is set again', () => {
     const { log, lines } = plant('standard', 'warn')
     log.loggers.setLevel('debug', 'expiration')
     log.loggers.setLevel('error', 'audit')
@@ -98,7 +98,7 @@ describe('the log', () => {
     ])
   })
 
-  it('repeats the same error at most once a minute, and limits nothing else', () => {
+  it('logs the same error at most once a minute, and throttles nothing else', () => {
     const { log, lines, clock } = plant('standard')
     const full = Object.assign(new Error('no space left'), { code: 'ENOSPC' })
     for (; clock.now <= 120_000; clock.now += 1000) log.tell({ kind: 'audit-failed', path: 'file/', error: full })
@@ -108,7 +108,7 @@ describe('the log', () => {
     expect(lines).toHaveLength(7)
   })
 
-  it('S10: says of an unexpected error where it was, and not what it quotes', () => {
+  it('S10: logs where an unexpected error occurred, but not the data in its message', () => {
     const { log, lines } = plant('json')
     let error: unknown
     try {
@@ -120,7 +120,7 @@ describe('the log', () => {
     log.tell({ kind: 'internal-error', error, requestId: 'r-1' })
     log.tell({ kind: 'internal-error', error: 'planted', requestId: '' })
     log.tell({ kind: 'internal-error', error: new TypeError('x\nat planted:1:1\n'), requestId: '' })
-    // An error with a code of Node itself, whose messages show the argument.
+    // An error with one of Node's own codes. The messages of such errors quote the argument.
     const argument = Object.assign(new TypeError('planted'), { code: 'ERR_INVALID_ARG_TYPE' })
     log.tell({ kind: 'internal-error', error: argument, requestId: '' })
     expect(lines.join('')).not.toContain('planted')

@@ -37,18 +37,18 @@ function failure(work: () => unknown): CommandError {
 }
 
 describe('the PID file', () => {
-  it('holds only the number, can be read by everybody, and is removed at the end', () => {
+  it('contains only the PID, is world-readable, and is removed on exit', () => {
     const file = writePidFile(path, 4711)
     expect(readFileSync(path, 'utf8')).toBe('4711')
     expect(statSync(path).mode & 0o777).toBe(0o644 & ~process.umask())
     expect(readdirSync(folder)).toEqual(['server.pid'])
     file.remove()
     expect(readdirSync(folder)).toEqual([])
-    // It is no error if the file is gone already.
+    // Removing a file that is already gone is not an error.
     file.remove()
   })
 
-  it('replaces an old file, and the temporary file that a killed server left', () => {
+  it('replaces an old file and the temporary file left by a killed server', () => {
     writeFileSync(path, '1234567\n')
     writeFileSync(`${path}.${process.pid}.new`, 'half')
     writePidFile(path, 12)
@@ -56,7 +56,7 @@ describe('the PID file', () => {
     expect(readdirSync(folder)).toEqual(['server.pid'])
   })
 
-  it('replaces a link, and does not touch the file behind it', () => {
+  it('replaces a symlink without touching its target', () => {
     const other = join(folder, 'other')
     writeFileSync(other, 'of somebody else')
     symlinkSync(other, path)
@@ -68,7 +68,7 @@ describe('the PID file', () => {
     expect([readFileSync(other, 'utf8'), readdirSync(folder)]).toEqual(['of somebody else', ['other']])
   })
 
-  it('is not removed if it belongs to another server by now, or is no file', () => {
+  it('is not removed if it now belongs to another server or is not a file', () => {
     const file = writePidFile(path, 12)
     writePidFile(path, 13)
     file.remove()

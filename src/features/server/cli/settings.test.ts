@@ -13,7 +13,7 @@ it.each([
   ['UTF-8', Buffer.from(CONFIG)],
   ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${CONFIG}`)],
   ['UTF-16 of Windows PowerShell', Buffer.from(`\uFEFF${CONFIG}`, 'utf16le')],
-])('a configuration is read: %s', (_, bytes) => {
+])('reads a configuration file: %s', (_, bytes) => {
   writeFileSync(file, bytes)
   expect(resolveServerSettings({ config: [file] })).toMatchObject({
     storage: { folder: '/srv/köln' },
@@ -24,7 +24,7 @@ it.each([
 it.each([
   ['another code page, which would name another folder', Buffer.from(CONFIG, 'latin1'), `${file}:3: invalid UTF-8`],
   ['a file that is too large', Buffer.alloc(1024 * 1024 + 1, '#'), `${file} is larger than 1 MB`],
-])('a configuration is refused: %s', (_, bytes, message) => {
+])('rejects a configuration file: %s', (_, bytes, message) => {
   writeFileSync(file, bytes)
   expect(() => resolveServerSettings({ config: [file] })).toThrow(
     expect.objectContaining({ code: 'server-config', message }),

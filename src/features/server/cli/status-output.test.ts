@@ -85,7 +85,7 @@ describe('the status of a server', () => {
     ['no-token', {}, /set VAULT_TOKEN/],
     ['denied', {}, /the token is invalid or is not allowed/],
     ['not-plenum', {}, /not a Plenum server/],
-  ])('%s: says why the details are missing', ([kind, seal, text]) => {
+  ])('%s: explains why the details are missing', ([kind, seal, text]) => {
     const short = report({ kind } as Details, seal)
     expect(statusText(short, PLAIN)).toMatch(text)
     expect(statusDocument(short)).toMatchObject({ sealed: seal.sealed ?? false, details: expect.any(String) })

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { createNonBlockingWriter } from './unblocked-writer.ts'
 
-/** A stream that takes one text and then sleeps until it is woken. */
+/** Returns a stream that accepts one write and then blocks until `wake` is called. */
 function sleeping() {
   const taken: string[] = []
   let wake: (() => void) | undefined
@@ -23,8 +23,8 @@ function sleeping() {
 
 const lost = (count: number): string => `${count} lost\n`
 
-describe('lines that nobody reads', () => {
-  it('are kept, and then written together and in order', () => {
+describe('lines written to a blocked stream', () => {
+  it('are buffered, then written together and in order', () => {
     const { taken, stream, wake } = sleeping()
     const lines = createNonBlockingWriter(stream, { lost, exit: () => undefined })
     for (const line of ['1\n', '2\n', '3\n']) lines.write(line)
@@ -39,7 +39,7 @@ describe('lines that nobody reads', () => {
   it('are dropped and counted if too many are waiting', () => {
     const { taken, stream, wake } = sleeping()
     const lines = createNonBlockingWriter(stream, { lost, most: 4, exit: () => undefined })
-    // The last line would fit, but is dropped too, so that all missing lines are missing in one place.
+    // The last line would fit, but it is dropped too, so that the output has only one gap.
     for (const line of ['1\n', '2\n', 'three\n', 'four\n', '5\n']) lines.write(line)
     wake()
     expect(taken).toEqual(['1\n', '2\n3 lost\n'])
@@ -48,7 +48,7 @@ describe('lines that nobody reads', () => {
     expect(taken.at(-1)).toBe('6\n')
   })
 
-  it('do not keep the process from ending', async () => {
+  it('do not prevent the process from exiting', async () => {
     const exit = vi.fn()
     const { stream, wake } = sleeping()
     const lines = createNonBlockingWriter(stream, { lost, exit, patience: 5 })

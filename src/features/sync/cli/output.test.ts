@@ -16,7 +16,7 @@ const WHYS: readonly (SkipReason | 'secret-in-vault')[] = [
   'secret-in-vault',
 ]
 
-describe('a line', () => {
+describe('an output line', () => {
   it.each<[Outcome, string]>([
     [
       { kind: 'created', version: 1, project: 'trading' },
@@ -40,7 +40,7 @@ describe('a line', () => {
       '  < variable    symbols  copied version 5 from Vault to Airflow: host, port',
     ],
     [{ kind: 'failed', code: 'vault-denied', text: 'permission denied' }, '  x variable    symbols  permission denied'],
-  ])('of %o', (outcome, expected) => {
+  ])('for %o', (outcome, expected) => {
     expect(line(outcome)).toBe(expected)
   })
 
@@ -57,11 +57,11 @@ describe('a line', () => {
   })
 })
 
-describe('countWords', () => {
+describe('countText', () => {
   const all = (...outcomes: readonly Outcome[]): (readonly [string, Outcome])[] =>
     outcomes.map((outcome, index) => [`variable:${index}`, outcome])
 
-  it('counts objects, and those that were only recorded as in step', () => {
+  it('counts entries, and treats those that were only recorded as in sync', () => {
     const created: Outcome = { kind: 'created', version: 1, project: 'p' }
     const outcomes = all({ kind: 'in-step' }, { kind: 'recorded', conflict: undefined }, created, { kind: 'nothing' })
     expect(countText(outcomes)).toBe('3 entries: 2 in sync, 1 created')
@@ -69,10 +69,10 @@ describe('countWords', () => {
     expect(countText([])).toBe('0 entries')
   })
 
-  it('has a word for every outcome', () => {
+  it('has a label for every outcome', () => {
     const words = OUTCOME_KINDS.map((kind) => countText([['variable:x', { kind } as Outcome]]))
     expect(words.join('\n')).not.toContain('undefined')
-    // `recorded` counts as in step.
+    // `recorded` counts as in sync.
     expect(new Set(words).size).toBe(OUTCOME_KINDS.length - 1)
   })
 })
@@ -80,12 +80,12 @@ describe('countWords', () => {
 describe('healthText', () => {
   const well = { status: 'ok', lagSeconds: 1.25, lastSuccess: '', conflicts: 0, problems: 0, trouble: null } as const
 
-  it('is one line while all is well', () => {
+  it('is one line when there are no problems', () => {
     expect(healthText(well)).toBe('ok: the last pass began 1.3 s ago')
     expect(healthText({ ...well, status: 'starting', lagSeconds: null })).toBe('starting: no pass has completed yet')
   })
 
-  it('counts what somebody has to look at, and shows a trouble with its hint', () => {
+  it('counts the entries that need attention, and shows an error with its hint', () => {
     const trouble = { side: 'database', code: 'x', text: 'rows are gone', hint: 'one\ntwo' } as const
     expect(healthText({ ...well, status: 'failing', conflicts: 1, problems: 3, trouble })).toBe(
       'failing: the last pass began 1.3 s ago; 3 needing attention (1 in conflict)\n  rows are gone\n  one\n  two',
@@ -102,7 +102,7 @@ describe('seconds', () => {
     [1000, '1.0 s'],
     [2000, '2.0 s'],
     [61_234, '61.2 s'],
-  ])('%d ms are %s', (ms, expected) => {
+  ])('formats %d ms as %s', (ms, expected) => {
     expect(seconds(ms)).toBe(expected)
   })
 })
@@ -121,7 +121,7 @@ describe('eventJson', () => {
       { kind: 'recovered', afterMs: 10 },
       { event: 'recovered', afterMs: 10 },
     ],
-  ])('is one line with the time: %o', (event, expected) => {
+  ])('is one line with a timestamp: %o', (event, expected) => {
     const text = eventJson(event, Date.UTC(2026, 0, 1))
     expect(text).not.toContain('\n')
     expect(JSON.parse(text)).toEqual({ formatVersion: 1, at: '2026-01-01T00:00:00.000Z', ...expected })

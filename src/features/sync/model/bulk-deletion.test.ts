@@ -5,9 +5,9 @@ import { KEY, rowOf } from './memory-vault.helper.ts'
 import { digestOf } from './record.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 
-describe('a mass', () => {
+describe('a bulk deletion', () => {
   it.each([
-    // Gone, still in step.
+    // Each case is [rows deleted, rows still in sync].
     [1, 0],
     [1, 2],
     [2, 1],
@@ -15,7 +15,7 @@ describe('a mass', () => {
     [3, 1],
     [5, 2],
     [5, 500],
-  ])('is not what people delete by hand: %d gone, %d as before', (gone, inSync) => {
+  ])('is not detected for a few manual deletions: %d deleted, %d unchanged', (gone, inSync) => {
     expect(isBulkDeletion(gone, inSync)).toBe(false)
   })
 
@@ -27,7 +27,7 @@ describe('a mass', () => {
     [6, 3],
     [6, 10_000],
     [400, 0],
-  ])('is more than a few, or nearly all: %d gone, %d as before', (gone, inSync) => {
+  ])('is detected for more than a few rows, or nearly all: %d deleted, %d unchanged', (gone, inSync) => {
     expect(isBulkDeletion(gone, inSync)).toBe(true)
   })
 })
@@ -69,27 +69,27 @@ function setOf(steps: readonly Step[], untouched = 0): string {
 }
 
 describe('a pass', () => {
-  it('takes all its steps while little is gone', () => {
+  it('runs all its steps if only a few rows were deleted', () => {
     const steps = [gone('a'), same('b'), same('c'), changed('d')]
     expect(checkBulkDeletion(steps, 0, undefined)).toEqual({ kind: 'go', steps })
     expect(checkBulkDeletion([gone('a'), gone('b')], 1, undefined).kind).toBe('go')
   })
 
-  it('stops for a mass, and counts all objects that sync follows', () => {
+  it('stops at a bulk deletion, and counts all entries that sync tracks', () => {
     const steps = [gone('a'), gone('b'), gone('c'), gone('d'), same('e'), changed('f')]
     expect(checkBulkDeletion(steps, 0, undefined)).toMatchObject({ kind: 'stop', gone: steps.slice(0, 4), followed: 6 })
   })
 
-  it('does not take changed rows for a sign of the same database: another one may have the same names', () => {
+  it('does not treat changed rows as proof of the same database, since another may use the same ids', () => {
     expect(checkBulkDeletion([gone('a'), gone('b'), changed('c'), changed('d')], 0, undefined).kind).toBe('stop')
   })
 
-  it('stays stopped for what is left of a mass, and not for a version that was written since', () => {
+  it('stays stopped for the rest of a bulk deletion, but not for a version written since', () => {
     expect(checkBulkDeletion([gone('a', { held: 3 })], 100, undefined)).toMatchObject({ kind: 'stop', followed: 101 })
     expect(checkBulkDeletion([gone('a', { held: 2 })], 100, undefined).kind).toBe('go')
   })
 
-  it('goes on when the answer names this very set: deletes it, or keeps it and does the rest', () => {
+  it('continues when the choice matches the set: deletes it, or keeps it and runs the other steps', () => {
     const steps = [gone('a'), gone('b'), changed('c')]
     const set = setOf(steps)
     expect(set).toMatch(/^[\da-f]{8}$/)
@@ -103,7 +103,7 @@ describe('a pass', () => {
     ])
   })
 
-  it('stops when the answer names another set', () => {
+  it('stops when the choice is for a different set', () => {
     const set = setOf([gone('a'), gone('b')])
     expect(setOf([gone('b'), gone('a')])).toBe(set)
     for (const other of [
@@ -116,8 +116,8 @@ describe('a pass', () => {
   })
 })
 
-describe('the stop', () => {
-  it('says what is gone, where, and how to answer; and no value', () => {
+describe('the bulk deletion error', () => {
+  it('reports what is missing, where, and how to continue, but no values', () => {
     const judgement = checkBulkDeletion([gone('a'), gone('b'), gone('c'), gone('d')], 1, undefined)
     if (judgement.kind === 'go') throw new Error('it goes')
     const { set } = judgement

@@ -1,6 +1,6 @@
 /**
- * All situations and what `decide` makes of them, in one table for all three rules. It is long so that a missing case
- * is noticed.
+ * Tests the result of `decide` in every situation, in one table for all three conflict rules. The table is exhaustive
+ * so that a missing case is noticed.
  */
 import { describe, expect, it } from 'vitest'
 import { HUB, marksOf, WRITTEN_VERSION } from '../../../hub/index.ts'
@@ -25,7 +25,7 @@ interface ObjectParts {
   readonly version?: number
   readonly isDeleted?: boolean
   readonly custom?: Readonly<Record<string, string>>
-  /** Version and digest. */
+  /** The version and digest that sync last recorded. */
   readonly synced?: readonly [version: number, digest: Digest]
   readonly claims?: readonly (readonly [version: number, digest: Digest])[]
   readonly held?: number
@@ -56,7 +56,7 @@ function situation({ row, object, declared = false, looked = [] }: Case, rule: C
   return { row, object, isDeclaredElsewhere: declared, hub: 'hub', rule, looked: new Map(looked) }
 }
 
-/** What is decided here is the same under each rule. */
+/** These decisions are the same under every conflict rule. */
 describe('without a conflict', () => {
   const NOTHING: Decision = { kind: 'nothing' }
   const look = (version: number): Decision => ({ kind: 'look', version })
@@ -88,7 +88,7 @@ describe('without a conflict', () => {
       gives: { kind: 'create' },
     },
 
-    // Sync follows the object, and only Airflow changes it.
+    // Sync tracks the entry, and only Airflow changes it.
     { name: 'in step', row: row(A), object: inSync, gives: NOTHING },
     {
       name: 'in step, with the claim that led there: not looked at again',
@@ -134,7 +134,7 @@ describe('without a conflict', () => {
       gives: record(4, GONE),
     },
 
-    // Sync was killed between claim, data and record.
+    // Sync was killed between writing the claim, the data and the record.
     {
       name: 'a claim of a version that was never written',
       row: row(B),
@@ -208,7 +208,7 @@ describe('without a conflict', () => {
       gives: record(3, GONE),
     },
 
-    // Only Vault changes.
+    // The entry changes only in Vault.
     {
       name: 'a version of unknown origin is looked at',
       row: row(A),
@@ -294,7 +294,7 @@ describe('without a conflict', () => {
       gives: record(3, A),
     },
 
-    // Vault had it before sync.
+    // The entry was in Vault before sync first ran.
     {
       name: 'an imported version is looked at: it is what both sides were',
       row: row(B),
@@ -358,7 +358,7 @@ describe('without a conflict', () => {
     },
     { name: 'without any mark: looked at first', row: row(A), object: object({ custom: {} }), gives: look(3) },
 
-    // Sync has to leave these alone.
+    // Sync must leave these entries unchanged.
     { name: 'an unusable row', row: UNUSABLE, object: object({ synced: [3, A] }), gives: NOTHING },
     { name: 'an unusable row that Vault does not have', row: UNUSABLE, object: ABSENT, gives: NOTHING },
     { name: 'an unusable row that is declared', row: UNUSABLE, object: ABSENT, declared: true, gives: NOTHING },
@@ -396,7 +396,7 @@ describe('without a conflict', () => {
       gives: NOTHING,
     },
 
-    // Description and team.
+    // Changes to the description and team.
     {
       name: 'another description',
       row: row(A, { description: 'new' }),
@@ -572,8 +572,8 @@ describe('a conflict', () => {
     expect(decided).toEqual(gives)
   })
 
-  /** What `vault-wins` recorded must not come up again. */
-  it('is settled once Vault has won', () => {
+  /** A conflict that `vault-wins` has resolved must not be reported again. */
+  it('is resolved once Vault has won', () => {
     const won = object({ version: 4, synced: [4, B] })
     expect(decide(situation({ name: '', row: row(B), object: won }))).toEqual({ kind: 'nothing' })
     const gone = object({ version: 4, synced: [4, GONE] })

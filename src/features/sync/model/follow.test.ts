@@ -20,8 +20,8 @@ async function follow(vault: MemoryVault, row: AirflowRow, rule: ConflictRule = 
 
 const MARKS = { 'managed-by': 'plenum', hub: 'hub', project: 'trading', owner: 'trading@example.com', source: 'sync' }
 
-describe('an object', () => {
-  it('is created in this order: marks and claim, data, record', async () => {
+describe('an entry', () => {
+  it('is created in this order: metadata and claim, data, record', async () => {
     const vault = new MemoryVault()
     const custom: unknown[] = []
     vault.fault = () => void custom.push({ ...vault.secrets.get(X)?.custom })
@@ -55,7 +55,7 @@ describe('an object', () => {
     })
   })
 
-  it('is deleted softly, by the number of its version, and written again when its row is back', async () => {
+  it('is soft-deleted by version number, and written again when its row is restored', async () => {
     const vault = new MemoryVault()
     await follow(vault, rowOf(X, 'one'))
     expect(await follow(vault, NO_ROW)).toEqual({ kind: 'deleted', version: 1, conflict: undefined })
@@ -78,7 +78,7 @@ describe('an object', () => {
     expect(vault.asked).toEqual([])
   })
 
-  it('keeps its description and team when it is not marked as this hub’s', async () => {
+  it('keeps its description and team when it is not marked as managed by this hub', async () => {
     const vault = new MemoryVault()
     vault.put(X, 'one', { description: 'theirs', 'plenum-version': '7' })
     expect(await follow(vault, rowOf(X, 'one', { description: 'ours' }))).toEqual({
@@ -94,7 +94,7 @@ describe('an object', () => {
     ['report', { kind: 'conflict', what: 'both-changed' }, 'theirs'],
     ['airflow-wins', { kind: 'updated', version: 3, conflict: 'both-changed' }, 'two'],
     ['vault-wins', { kind: 'recorded', conflict: 'both-changed' }, 'theirs'],
-  ])('changed on both sides is decided by %s', async (rule, outcome, value) => {
+  ])('that changed in both Airflow and Vault is handled according to %s', async (rule, outcome, value) => {
     const vault = new MemoryVault()
     await follow(vault, rowOf(X, 'one'))
     vault.put(X, 'theirs')
@@ -104,7 +104,7 @@ describe('an object', () => {
     else expect(await follow(vault, rowOf(X, 'two'), rule)).toEqual({ kind: 'in-step' })
   })
 
-  it('is left when it was changed in Vault alone', async () => {
+  it('is left unchanged when it was changed only in Vault', async () => {
     const vault = new MemoryVault()
     await follow(vault, rowOf(X, 'one'))
     vault.put(X, 'theirs')
@@ -112,7 +112,7 @@ describe('an object', () => {
     expect(vault.asked).toEqual([`read ${X} 2`])
   })
 
-  it('whose write comes too late is looked at again, and nobody’s version is replaced', async () => {
+  it('is rechecked if its write loses a race, and the other version is not overwritten', async () => {
     const vault = new MemoryVault()
     await follow(vault, rowOf(X, 'one'))
     vault.fault = (request) => {
@@ -124,7 +124,7 @@ describe('an object', () => {
     expect(await follow(vault, rowOf(X, 'two'))).toEqual({ kind: 'conflict', what: 'both-changed' })
   })
 
-  it('that somebody else created first is looked at again', async () => {
+  it('is rechecked if another client created it first', async () => {
     const vault = new MemoryVault()
     vault.fault = (request) => {
       if (request.startsWith('write')) vault.put(X, 'theirs')
@@ -135,7 +135,7 @@ describe('an object', () => {
     expect(vault.value(X)).toBe('theirs')
   })
 
-  it('that vanished before it was recorded is looked at again', async () => {
+  it('is rechecked if it vanished before it was recorded', async () => {
     const vault = new MemoryVault()
     vault.put(X, 'one', {})
     vault.fault = (request) => {
@@ -148,7 +148,7 @@ describe('an object', () => {
     ['a change', rowOf(X, 'two')],
     ['a deletion', NO_ROW],
     ['another description', rowOf(X, 'one', { description: 'new' })],
-  ])('that vanished with all its metadata is not made again for %s', async (_, row) => {
+  ])('that vanished with all its metadata is not recreated for %s', async (_, row) => {
     const vault = new MemoryVault()
     await follow(vault, rowOf(X, 'one'))
     vault.fault = (request) => {
@@ -158,7 +158,7 @@ describe('an object', () => {
     expect(vault.secrets.has(X)).toBe(false)
   })
 
-  it('that Vault refuses for a hundred edits is written once it no longer does', async () => {
+  it('is written once Vault allows it, even after a hundred denied writes', async () => {
     const vault = new MemoryVault()
     await follow(vault, rowOf(X, 'one'))
     vault.fault = (request) => {
@@ -172,22 +172,25 @@ describe('an object', () => {
     expect(await follow(vault, rowOf(X, 'last'))).toEqual({ kind: 'in-step' })
   })
 
-  it.each(['create', 'patch', 'write'])('whose creation failed at a %s is completed the next time', async (at) => {
-    for (const isDone of [false, true]) {
-      const vault = new MemoryVault()
-      let requests = 0
-      vault.fault = (request) => {
-        if (!request.startsWith(at)) return
-        requests += 1
-        // The last patch too.
-        if (requests === (at === 'patch' && isDone ? 2 : 1)) throw vaultError('vault-timeout')
+  it.each(['create', 'patch', 'write'])(
+    'whose creation failed at a %s is completed on the next attempt',
+    async (at) => {
+      for (const isDone of [false, true]) {
+        const vault = new MemoryVault()
+        let requests = 0
+        vault.fault = (request) => {
+          if (!request.startsWith(at)) return
+          requests += 1
+          // For `patch`, also test a failure of the last patch.
+          if (requests === (at === 'patch' && isDone ? 2 : 1)) throw vaultError('vault-timeout')
+        }
+        await expect(follow(vault, rowOf(X, 'one'))).rejects.toMatchObject({ code: 'vault-timeout' })
+        vault.fault = () => undefined
+        await follow(vault, rowOf(X, 'one'))
+        expect(vault.secrets.get(X)?.versions).toHaveLength(1)
+        expect(await follow(vault, rowOf(X, 'one'))).toEqual({ kind: 'in-step' })
+        expect(vault.secrets.get(X)?.custom).toMatchObject({ ...MARKS, 'sync-version': '1' })
       }
-      await expect(follow(vault, rowOf(X, 'one'))).rejects.toMatchObject({ code: 'vault-timeout' })
-      vault.fault = () => undefined
-      await follow(vault, rowOf(X, 'one'))
-      expect(vault.secrets.get(X)?.versions).toHaveLength(1)
-      expect(await follow(vault, rowOf(X, 'one'))).toEqual({ kind: 'in-step' })
-      expect(vault.secrets.get(X)?.custom).toMatchObject({ ...MARKS, 'sync-version': '1' })
-    }
-  })
+    },
+  )
 })

@@ -1,4 +1,4 @@
-/** Rows whose ids collide because they differ only in case: sync can use neither until one of them is gone. */
+/** Tests rows whose ids collide because they differ only in case. Sync can use neither row until one is deleted. */
 import { describe, expect, it } from 'vitest'
 import { fingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
 import type { AirflowRow } from './follow.ts'
@@ -8,7 +8,7 @@ import type { AirflowContent } from './tables.ts'
 
 const key = fingerprintKey(Buffer.alloc(32, 1))
 
-/** Passes over rows with these ids. As soon as there are two, they collide. */
+/** Sets up sync passes over rows with these ids. Any two rows collide. */
 function follow(rows: ReadonlySet<string>): { readonly passes: Passes; readonly written: readonly string[] } {
   const written: string[] = []
   const custom = new Map<string, Record<string, string>>()
@@ -64,8 +64,8 @@ function follow(rows: ReadonlySet<string>): { readonly passes: Passes; readonly 
   return { passes, written }
 }
 
-describe('a pass of changes', () => {
-  it('follows a row once the row that it collided with is gone, though nothing changed in the row itself', async () => {
+describe('a pass over changes', () => {
+  it('syncs an unchanged row once the row that it collided with is deleted', async () => {
     const rows = new Set(['Orders', 'orders'])
     const { passes, written } = follow(rows)
     await passes.full()

@@ -1,13 +1,16 @@
-/** Tests sync with random orders of events (`order-of-events.helper.ts`). PLENUM_SYNC_RUNS sets how many are tried. */
+/**
+ * Tests sync with random sequences of events (`order-of-events.helper.ts`). PLENUM_SYNC_RUNS sets the number of
+ * sequences.
+ */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { events, outOfStep, play } from './order-of-events.helper.ts'
 
 const RUNS = { numRuns: Number(process.env['PLENUM_SYNC_RUNS'] ?? 400) }
 
-describe('sync, killed anywhere', () => {
+describe('sync, killed at any point', () => {
   it.each([1, 2])(
-    'loses no edit and writes none twice, when only Airflow is edited (%i at once)',
+    'never loses or duplicates an edit when only Airflow is edited (instances: %i)',
     async (instances) => {
       await fc.assert(
         fc.asyncProperty(events([], ['delete']), async (all) => {
@@ -21,7 +24,7 @@ describe('sync, killed anywhere', () => {
   )
 
   it.each([1, 2])(
-    'never deletes a mass that nobody confirmed, nor what was kept or brought back (%i at once)',
+    'never runs an unconfirmed bulk deletion or deletes kept or restored entries (instances: %i)',
     async (instances) => {
       await fc.assert(
         fc.asyncProperty(events([], ['delete', 'keep']), async (all) => {
@@ -32,7 +35,7 @@ describe('sync, killed anywhere', () => {
     },
   )
 
-  it('never writes over, and never deletes, what a person wrote in Vault', async () => {
+  it('never overwrites or deletes a value that a user wrote in Vault', async () => {
     await fc.assert(
       fc.asyncProperty(events(['vault-edit', 'vault-same'], ['delete', 'keep']), async (all) => {
         expect((await play(all, 1)).violations).toEqual([])
@@ -41,7 +44,7 @@ describe('sync, killed anywhere', () => {
     )
   })
 
-  it('never does either with two instances at once, while people also delete in Vault', async () => {
+  it("never overwrites or deletes a user's value with two instances, while users also delete in Vault", async () => {
     await fc.assert(
       fc.asyncProperty(events(['vault-edit', 'vault-same', 'vault-drop'], ['delete']), async (all) => {
         expect((await play(all, 2)).violations).toEqual([])
@@ -51,12 +54,12 @@ describe('sync, killed anywhere', () => {
   })
 
   it.each(['airflow-wins', 'vault-wins'] as const)(
-    'writes no value twice, and no older row over a newer one, under %s',
+    'never writes a value twice or an older row over a newer one, under %s',
     async (rule) => {
       await fc.assert(
         fc.asyncProperty(events(['vault-edit', 'vault-same', 'vault-drop'], ['delete']), async (all) => {
           const { violations } = await play(all, 2, rule)
-          // Under these rules sync may overwrite or delete what a person wrote.
+          // Under these rules, sync may overwrite or delete a value that a user wrote.
           expect(violations.filter((violation) => !violation.includes('a person'))).toEqual([])
         }),
         RUNS,

@@ -1,4 +1,4 @@
-/** A KV v2 engine in memory for this folder's tests: remembers what was asked, and fails where a test says so. */
+/** An in-memory KV v2 engine for the tests in this folder. It records every request and lets a test inject failures. */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type FingerprintKey, fingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
 import { VaultError, type VaultErrorCode } from '../../../vault/index.ts'
@@ -8,7 +8,7 @@ import type { SyncVault, VaultObject } from './vault-object.ts'
 
 export const KEY: FingerprintKey = fingerprintKey(Buffer.alloc(32, 1))
 
-/** The most keys of custom_metadata. */
+/** The maximum number of keys in custom_metadata. */
 const MAX_KEYS = 64
 
 export interface StoredSecret {
@@ -18,21 +18,21 @@ export interface StoredSecret {
 
 export class MemoryVault implements SyncVault {
   readonly secrets: Map<string, StoredSecret> = new Map()
-  /** `look variable:x`, in the order they came. */
+  /** The requests received, in order, such as `look variable:x`. */
   readonly asked: string[] = []
-  /** Unix ms, for deletions. */
+  /** The current time in Unix ms, used to timestamp deletions. */
   now = 0
   /** Called before each request. */
   fault: (request: string) => void = () => undefined
 
-  /** Writes as somebody else would. */
+  /** Writes a new version as another Vault client would. */
   put(path: string, value: string, custom?: Readonly<Record<string, string>>): void {
     const secret = this.#secret(path)
     secret.versions.push({ data: { value }, isDeleted: false })
     if (custom !== undefined) secret.custom = { ...custom }
   }
 
-  /** What Airflow would be given; undefined for nothing. */
+  /** Returns the value that Airflow would read, or undefined if there is none. */
   value(path: string): unknown {
     const newest = this.secrets.get(path)?.versions.at(-1)
     return newest === undefined || newest.isDeleted ? undefined : newest.data['value']
@@ -91,7 +91,7 @@ export class MemoryVault implements SyncVault {
     })
   }
 
-  /** Sync itself has no right to do this. */
+  /** Restores a deleted version. Sync itself has no permission to do this. */
   undelete(path: string, version: number): Promise<void> {
     return this.#ask(`undelete ${path} ${version}`, () => {
       const found = this.secrets.get(path)?.versions[version - 1]

@@ -1,8 +1,8 @@
 /**
- * Plays a random order of events in a `World`, to test sync. People edit rows and secrets, and the database is reset.
- * Instances of sync run, are killed between any two requests (a request that was sent may still arrive), and start
- * again. People answer when sync stops, and bring back what it deleted. At the end one instance runs undisturbed, and
- * every stop is confirmed.
+ * Tests sync by playing a random sequence of events in a `World`. Users edit rows and secrets, and the database is
+ * reset. Sync instances run, are killed between any two requests (a request already sent may still arrive), and
+ * restart. When sync stops at a bulk deletion, users choose what to do, and they restore entries that sync deleted. At
+ * the end, one instance runs uninterrupted and every bulk deletion is confirmed.
  */
 import fc from 'fast-check'
 import type { ConflictRule } from './decide.ts'
@@ -22,7 +22,8 @@ const ID = fc.nat(1)
 type InVault = 'vault-edit' | 'vault-same' | 'vault-drop'
 
 /**
- * `people`: what people do in Vault, besides editing and deleting rows. `answers`: how they may answer a stop of sync.
+ * Generates event sequences. `people` lists the actions that users perform in Vault, in addition to editing and
+ * deleting rows. `answers` lists their possible choices when sync stops at a bulk deletion.
  */
 export function events(
   people: readonly InVault[],
@@ -39,7 +40,7 @@ export function events(
       weight: 1,
       arbitrary: fc.record({ kind: fc.constant('answer'), instance: fc.nat(1), meant: fc.constant(meant) }),
     })),
-    // People who keep what is gone also bring back what was deleted.
+    // Users who choose to keep entries whose rows are gone also restore deleted entries.
     ...(answers.includes('keep') ? [{ weight: 1, arbitrary: fc.constant({ kind: 'undelete' } as const) }] : []),
   ]
   return fc.array(fc.oneof(...choices), { minLength: 10, maxLength: 150, size: 'max' })
@@ -50,9 +51,9 @@ class Driver {
   readonly #rule: ConflictRule
   readonly #instances: (Passes | undefined)[] = [undefined, undefined]
   readonly #busy = [false, false]
-  /** The answer with which each instance was started. */
+  /** The bulk deletion choice that each instance was started with. */
   readonly #answers: (BulkDeletionChoice | undefined)[] = []
-  /** The name of the set of deletions at which sync last stopped. */
+  /** The ID of the set of deletions that sync last stopped at. */
   #stop: string | undefined
 
   constructor(rule: ConflictRule) {
@@ -63,7 +64,7 @@ class Driver {
     for (const event of all) await this.#happen(event, instances)
     await this.#quiet()
     this.#instances.fill(undefined)
-    // A new process runs undisturbed. This happens twice, as the first may have to leave something to the next.
+    // Run a new process without interruption. Do it twice, because the first run may leave work for the next.
     for (let n = 0; n < 2; n += 1) {
       this.#stop = undefined
       this.#start(0, true)
@@ -109,7 +110,7 @@ class Driver {
     this.#run(instance, passes, known === undefined || full)
   }
 
-  /** Answers the last stop, if there is one, by starting a new process with the answer. */
+  /** If sync has stopped at a bulk deletion, starts a new process with the user's choice. */
   #answer(instance: number, meant: BulkDeletionChoice['meant']): void {
     if (this.#busy[instance] === true || this.#stop === undefined) return
     const answer = { set: this.#stop, meant }
@@ -143,13 +144,13 @@ class Driver {
     await settle()
   }
 
-  /** Kills an instance. The requests that it had sent still arrive, or are lost. */
+  /** Kills an instance. Its in-flight requests still arrive if `arrives` is true, and are lost otherwise. */
   async #kill(instance: number, arrives: boolean): Promise<void> {
     const { waiting } = this.world
     const sent = waiting.filter((request) => request.instance === instance)
     const others = waiting.filter((request) => request.instance !== instance)
     waiting.splice(0, waiting.length, ...others)
-    // Nobody waits for the answers: what would follow them is cut off below.
+    // The killed instance must not act on the responses, so any follow-up requests are discarded below.
     if (arrives) for (const { run } of sent) run()
     this.#instances[instance] = undefined
     this.#busy[instance] = false
@@ -159,26 +160,29 @@ class Driver {
   }
 
   async #quiet(): Promise<void> {
-    // A pass can be between two requests, or behind its last one, when none waits.
+    // Even with no request waiting, a pass may still be running: between two requests, or after its last one.
     const isAtWork = () => this.world.waiting.length > 0 || this.#busy.includes(true)
     for (let n = 0; n < 2_000 && isAtWork(); n += 1) await this.#serve(0)
     if (isAtWork()) this.world.violations.push('the requests never end')
   }
 }
 
-/** Waits for everything that follows an answer without another request. */
+/** Waits until the code that handles a response has finished or sent its next request. */
 async function settle(): Promise<void> {
   for (let n = 0; n < 12; n += 1) await Promise.resolve()
 }
 
-/** @returns the world afterwards, with nothing under way. */
+/** Plays the events and returns the resulting world, with no requests in flight. */
 export async function play(all: readonly Event[], instances: number, rule: ConflictRule = 'report'): Promise<World> {
   const driver = new Driver(rule)
   await driver.play(all, instances)
   return driver.world
 }
 
-/** Ids whose row is not what Vault serves, or that Vault still serves though their row has gone. */
+/**
+ * Returns the ids whose row differs from the value that Vault serves, or that Vault still serves although the row was
+ * deleted.
+ */
 export function outOfStep(world: World): string[] {
   return [...new Set([...world.rows.keys(), ...world.secrets.keys()])].filter((id) => {
     const newest = world.newest(id)

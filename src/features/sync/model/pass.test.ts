@@ -4,7 +4,7 @@ import type { Outcome } from './outcome.ts'
 import { inSync, Stage } from './stage.helper.ts'
 
 describe('a full pass', () => {
-  it('brings every row to Vault, and only the first time', async () => {
+  it('writes every row to Vault, and only once', async () => {
     const stage = new Stage()
     stage.rows.set('a', '1').set('b', '2').set('unusable', undefined)
     expect(await stage.passes.full()).toEqual({ kind: 'full', looked: 3, findings: [] })
@@ -22,7 +22,7 @@ describe('a full pass', () => {
     })
   })
 
-  it('ignores an object in Vault that never had a row', async () => {
+  it('ignores an entry in Vault that never had a row', async () => {
     const stage = new Stage()
     stage.vault.put('theirs', 'x')
     await stage.passes.full()
@@ -30,7 +30,7 @@ describe('a full pass', () => {
     expect(stage.outcomes()).toEqual({})
   })
 
-  it('finds in a new process what changed before it started, also rows that are gone', async () => {
+  it('finds changes made before the process started, including deleted rows', async () => {
     const stage = await inSync('a', 'b')
     stage.rows.delete('a')
     stage.rows.set('b', 'two')
@@ -40,7 +40,7 @@ describe('a full pass', () => {
     expect([stage.vault.value('a'), stage.vault.value('b')]).toEqual([undefined, 'two'])
   })
 
-  it('forgets what is on neither side any more', async () => {
+  it('forgets an entry that no longer exists in Airflow or Vault', async () => {
     const stage = await inSync('a')
     stage.rows.delete('a')
     stage.vault.secrets.delete('a')
@@ -48,7 +48,7 @@ describe('a full pass', () => {
     expect(stage.outcomes()).toEqual({})
   })
 
-  it('looks at Vault before it reads the rows that it writes there', async () => {
+  it('checks Vault before it reads the rows to write', async () => {
     const stage = await inSync('a')
     stage.rows.set('a', 'two')
     await stage.passes.full()
@@ -59,7 +59,7 @@ describe('a full pass', () => {
 })
 
 describe('a pass over changes', () => {
-  it('asks Vault nothing while nothing changes', async () => {
+  it('sends no requests to Vault while nothing changes', async () => {
     const stage = await inSync('a', 'b')
     stage.rows.set('c', undefined)
     await stage.passes.changes(false)
@@ -71,21 +71,21 @@ describe('a pass over changes', () => {
     expect(stage.since()).toEqual({ asked: ['read digest'], told: [] })
   })
 
-  it('looks at what changed, came or went, and at nothing else', async () => {
+  it('checks only rows that were changed, added or deleted', async () => {
     const stage = await inSync('same', 'edited', 'gone')
     stage.rows.set('edited', 'two').set('new', 'one').delete('gone')
     expect(await stage.passes.changes(false)).toEqual({ kind: 'changes', looked: 3, findings: [] })
     const { asked, told } = stage.since()
     expect(told.toSorted()).toEqual(['edited updated', 'gone deleted', 'new created'])
     expect(asked.filter((request) => request.includes('same'))).toEqual([])
-    // The next pass looks once more at what has no row now; later ones do not.
+    // The next pass checks the entry of the deleted row once more. Later passes do not.
     await stage.passes.changes(false)
     stage.since()
     await stage.passes.changes(false)
     expect(stage.since()).toEqual({ asked: ['read digest'], told: [] })
   })
 
-  it('makes no version of rows that are only encrypted anew', async () => {
+  it('writes no new version for rows that were only re-encrypted', async () => {
     const stage = await inSync('a', 'b')
     stage.key = 'another'
     await stage.passes.changes(false)
@@ -97,7 +97,7 @@ describe('a pass over changes', () => {
     expect(stage.since().asked).toEqual(['read digest', 'read digests'])
   })
 
-  it('looks at a trouble again when it is told to, and sees that somebody settled it', async () => {
+  it('rechecks a conflict on request, and notices that a user resolved it', async () => {
     const stage = await inSync('a', 'b')
     stage.rows.set('a', 'two').set('b', 'b one')
     stage.vault.put('a', 'theirs')
@@ -112,13 +112,13 @@ describe('a pass over changes', () => {
     stage.vault.put('a', 'two')
     stage.vault.put('b', 'b one')
     await stage.passes.changes(true)
-    // What was left is looked at only in a full pass, as there may be thousands of such objects.
+    // Skipped entries are rechecked only in a full pass, because there may be thousands of them.
     expect(stage.outcomes()).toEqual({ a: 'recorded', b: 'left' })
     await stage.passes.full()
     expect(stage.outcomes()).toEqual({ a: 'in-step', b: 'recorded' })
   })
 
-  it('looks again in the next pass at an object that somebody else wrote first', async () => {
+  it('rechecks an entry in the next pass if another client wrote it first', async () => {
     const stage = await inSync('a')
     stage.rows.set('a', 'two')
     stage.vault.fault = (request) => {
@@ -131,7 +131,7 @@ describe('a pass over changes', () => {
     expect(stage.since().told).toEqual(['a recorded'])
   })
 
-  it('does the same after a full pass, though no row has changed since', async () => {
+  it('also rechecks an entry after a race in a full pass, although no row has changed', async () => {
     const stage = await inSync('a')
     stage.vault.put('a', 'a one')
     stage.vault.fault = (request) => {
@@ -144,7 +144,7 @@ describe('a pass over changes', () => {
     expect(stage.since().told).toEqual(['a created'])
   })
 
-  it('leaves what plenum.yaml declares', async () => {
+  it('skips entries that plenum.yaml declares', async () => {
     const stage = new Stage()
     stage.declared.add('a')
     stage.rows.set('a', '1')
@@ -153,7 +153,7 @@ describe('a pass over changes', () => {
     expect(stage.vault.secrets.size).toBe(0)
   })
 
-  it('asks Vault nothing about an id that cannot be a path', async () => {
+  it('sends no request to Vault for an id that is not a valid path', async () => {
     const stage = await inSync('a')
     stage.rows.set('no path', '1')
     await stage.passes.changes(false)
@@ -163,12 +163,12 @@ describe('a pass over changes', () => {
   })
 })
 
-describe('a refusal by Vault', () => {
+describe('an error from Vault', () => {
   it.each([
     ['look', 'vault-denied'],
     ['write', 'vault-too-large'],
     ['patch', 'vault-bad-request'],
-  ] as const)('of one object at a %s fails only that object, which is tried again', async (at, code) => {
+  ] as const)('for one entry during a %s fails only that entry, which is retried', async (at, code) => {
     const stage = await inSync('a', 'b', 'c')
     for (const id of ['a', 'b', 'c']) stage.rows.set(id, 'two')
     stage.vault.fault = (request) => {
@@ -186,7 +186,7 @@ describe('a refusal by Vault', () => {
     expect(stage.vault.value('b')).toBe('two')
   })
 
-  it('of everything ends the pass; what was done stands, and the next one does the rest', async () => {
+  it('for all requests stops the pass, keeps completed writes, and leaves the rest to the next pass', async () => {
     const stage = new Stage()
     for (const id of ['a', 'b', 'c', 'd', 'e', 'f']) stage.rows.set(id, '1')
     stage.vault.fault = (request) => {
@@ -201,7 +201,7 @@ describe('a refusal by Vault', () => {
     expect([...stage.vault.secrets.values()].map(({ versions }) => versions.length)).toEqual(Array(6).fill(1))
   })
 
-  it('of everything from the start: no row is read, and nothing is written', async () => {
+  it('on the first request stops the pass before any row is read or written', async () => {
     const stage = await inSync('a', 'b')
     stage.rows.set('a', 'two').set('b', 'two')
     stage.vault.fault = () => {
@@ -223,7 +223,7 @@ describe('a pass', () => {
     await expect(stage.passes.changes(false)).rejects.toBe(bug)
   })
 
-  it('begins no further object once it is interrupted', async () => {
+  it('starts no more entries once it is interrupted', async () => {
     const stage = new Stage()
     for (const id of ['a', 'b', 'c', 'd', 'e', 'f']) stage.rows.set(id, '1')
     stage.vault.fault = (request) => {
@@ -254,7 +254,7 @@ describe('a pass', () => {
         if (secret !== undefined) secret.custom['description'] = 'of a row that has none'
       },
     ],
-  ])('in a dry run foresees %o and writes nothing', async (outcome, change) => {
+  ])('in a dry run predicts %o and writes nothing', async (outcome, change) => {
     const stage = await inSync('a')
     change(stage)
     const before = JSON.stringify([...stage.vault.secrets])

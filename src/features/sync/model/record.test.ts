@@ -8,12 +8,12 @@ const KEY = fingerprintKey(Buffer.alloc(32, 1))
 describe('digestOf', () => {
   const digest = digestOf('variable:x', sensitive({ value: 'one', other: 1 }), KEY)
 
-  it('is the same for the same content, in whichever order', () => {
+  it('is the same for the same content in any key order', () => {
     expect(digestOf('variable:x', sensitive({ other: 1, value: 'one' }), KEY)).toBe(digest)
     expect(digest).toMatch(/^[\da-f]{64}$/)
   })
 
-  it('is another for another content, object or key', () => {
+  it('differs for different content, a different entry or a different key', () => {
     expect(digestOf('variable:x', sensitive({ value: 'two', other: 1 }), KEY)).not.toBe(digest)
     expect(digestOf('variable:y', sensitive({ value: 'one', other: 1 }), KEY)).not.toBe(digest)
     const other = fingerprintKey(Buffer.alloc(32, 2))
@@ -34,12 +34,12 @@ describe('a record', () => {
     expect(recordOf(custom)).toEqual({ synced: { version: 3, digest: A }, claims })
   })
 
-  it('says which version a stop holds', () => {
+  it('stores the version that is held back when sync stops', () => {
     expect(recordOf(heldChanges(3) as Record<string, string>)).toEqual({ synced: undefined, claims: [], held: 3 })
     expect(recordOf({ 'sync-held': 'x' }).held).toBeUndefined()
   })
 
-  it('may say that a row is gone, or that nothing was written yet', () => {
+  it('can show that a row was deleted, or that nothing has been written yet', () => {
     expect(recordOf({ 'sync-digest': GONE, 'sync-version': '2' }).synced).toEqual({ version: 2, digest: GONE })
     expect(recordOf({ 'sync-digest': A, 'sync-version': '0' }).synced).toEqual({ version: 0, digest: A })
   })
@@ -55,7 +55,7 @@ describe('a record', () => {
     ['a number like no version', { 'sync-digest': A, 'sync-version': '03' }],
     ['a number that is too large', { 'sync-digest': A, 'sync-version': '9'.repeat(16) }],
     ['a negative number', { 'sync-digest': A, 'sync-version': '-1' }],
-  ])('that somebody edited counts as none: %s', (_, custom) => {
+  ])('is ignored if it is malformed: %s', (_, custom) => {
     expect(recordOf(custom)).toEqual({ synced: undefined, claims: [] })
   })
 
@@ -70,7 +70,7 @@ describe('a record', () => {
 })
 
 describe('claimChanges', () => {
-  it('does not overwrite the claim that another instance made of the same version', () => {
+  it("does not overwrite another instance's claim on the same version", () => {
     const mine = claimChanges({}, 3, { version: 4, digest: A })
     const theirs = claimChanges({}, 3, { version: 4, digest: B })
     expect(Object.keys(mine)).not.toEqual(Object.keys(theirs))
@@ -79,7 +79,7 @@ describe('claimChanges', () => {
     ).toHaveLength(2)
   })
 
-  it('removes claims once their version cannot be the newest again, and nothing else', () => {
+  it('removes only the claims whose version can no longer be the newest', () => {
     const custom = {
       description: 'kept',
       'sync-digest': A,
@@ -94,7 +94,7 @@ describe('claimChanges', () => {
     })
   })
 
-  it('forgets attempts at a version that was never written, once there are many, and no other', () => {
+  it('removes the claims on a version that was never written once there are many, and no others', () => {
     const attempts = (count: number): Record<string, string> =>
       Object.fromEntries(Array.from({ length: count }, (_, index) => [`sync-claim-4-${index}`, A]))
     const standing = { 'sync-claim-3-bbbbbbbbbbbbbbbb': B }
@@ -103,11 +103,11 @@ describe('claimChanges', () => {
     const forgotten = Object.fromEntries(Object.keys(attempts(16)).map((key) => [key, null]))
     const changes = claimChanges({ ...standing, ...attempts(16) }, 3, { version: 4, digest: B })
     expect(changes).toEqual({ ...forgotten, ...claim })
-    // Claims of the newest version stay, because they show who wrote it.
+    // Claims on the newest version are kept, because they show who wrote that version.
     expect(claimChanges(attempts(40), 4, { version: 4, digest: GONE })).toEqual({ 'sync-claim-4-gone': GONE })
   })
 
-  /** Vault takes keys of 128 bytes, and values of 512. */
+  /** Vault limits metadata keys to 128 bytes and values to 512 bytes. */
   it('fits into custom_metadata', () => {
     const changes = claimChanges({}, 0, { version: 999_999_999_999_999, digest: A })
     for (const [key, value] of Object.entries(changes)) expect([key.length, value?.length]).toEqual([43, 64])

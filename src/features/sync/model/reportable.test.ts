@@ -6,7 +6,7 @@ import type { Outcome } from './outcome.ts'
 const CONFLICT: Outcome = { kind: 'conflict', what: 'both-changed' }
 const IN_STEP: Outcome = { kind: 'in-step' }
 
-describe('News', () => {
+describe('ReportFilter', () => {
   it.each<Outcome>([
     { kind: 'created', version: 1, project: 'p' },
     { kind: 'updated', version: 2, conflict: undefined },
@@ -23,7 +23,7 @@ describe('News', () => {
     expect(new ReportFilter().isNews('variable:x', quiet)).toBe(false)
   })
 
-  it('reports a trouble once for each object, until it is another one', () => {
+  it('reports a problem once per entry, until the problem changes', () => {
     const news = new ReportFilter()
     expect(news.isNews('variable:x', CONFLICT)).toBe(true)
     expect(news.isNews('variable:x', CONFLICT)).toBe(false)
@@ -36,7 +36,7 @@ describe('News', () => {
   })
 
   it.each<Outcome>([IN_STEP, { kind: 'updated', version: 3, conflict: undefined }])(
-    'reports a trouble again that came back after $kind',
+    'reports a problem again if it recurs after $kind',
     (between) => {
       const news = new ReportFilter()
       news.isNews('variable:x', CONFLICT)
@@ -45,7 +45,7 @@ describe('News', () => {
     },
   )
 
-  it('reports findings that were not there the last time', () => {
+  it('reports findings that are new since the previous pass', () => {
     const news = new ReportFilter()
     const one: Finding = {
       severity: 'error',

@@ -8,7 +8,7 @@ import { backoff } from './outage.ts'
 const vaultError = (code: VaultErrorCode): VaultError =>
   new VaultError(code, `${code}: told`, { method: 'GET', path: 'x', address: 'http://vault' })
 
-/** A clock that moves only while the loop waits, and by one millisecond in each pass. */
+/** A fake clock that advances only while the loop waits, and by one millisecond per pass. */
 class Clock {
   now = 0
   readonly calls: string[] = []
@@ -16,7 +16,10 @@ class Clock {
   readonly events: SyncEvent[] = []
   readonly stop = new AbortController()
 
-  /** Runs the loop and stops it after so many passes. `outcome` gives the error that a pass throws, or nothing. */
+  /**
+   * Runs the loop and stops it after `passes` passes. `outcome` returns the error for a pass to throw, or undefined for
+   * success.
+   */
   async run(passes: number, outcome: (pass: number) => unknown, options: Partial<RunOptions> = {}): Promise<void> {
     let count = 0
     const pass = (kind: PassResult['kind'], name: string): Promise<PassResult> => {
@@ -59,7 +62,7 @@ const failing =
     failures.includes(pass) ? vaultError('vault-unreachable') : undefined
 
 describe('runSync', () => {
-  it('looks at everything first, then at changes, an interval after each other', async () => {
+  it('runs a full pass first, then a pass over changes after each interval', async () => {
     const clock = new Clock()
     await clock.run(4, well)
     expect(clock.calls).toEqual(['full', 'changes', 'changes', 'changes'])
@@ -67,7 +70,7 @@ describe('runSync', () => {
     expect(clock.events[0]).toEqual({ kind: 'pass', result: expect.objectContaining({ kind: 'full' }), durationMs: 1 })
   })
 
-  it('looks at troubles every fifteen seconds, and at everything as often as it is told', async () => {
+  it('rechecks problems every fifteen seconds, and runs a full pass at the configured interval', async () => {
     const clock = new Clock()
     await clock.run(14, well, { intervalMs: 4999, fullEveryMs: 40_000 })
     const three = ['changes', 'changes', 'changes and troubles']
@@ -75,7 +78,7 @@ describe('runSync', () => {
     expect(clock.calls).toEqual([...round, ...round].slice(0, 14))
   })
 
-  it('waits longer after each failure, within bounds, and says what is wrong', async () => {
+  it('waits longer after each failure, up to a limit, and reports the error', async () => {
     const clock = new Clock()
     await clock.run(10, () => vaultError('vault-sealed'))
     expect(clock.calls).toEqual(Array(10).fill('full'))
@@ -84,11 +87,11 @@ describe('runSync', () => {
       trouble: { side: 'vault', code: 'vault-sealed', text: 'vault-sealed: told', hint: undefined },
       retryInMs: 1500,
     })
-    // The loop is stopped in the tenth pass, so that no wait follows.
+    // The loop is stopped during the tenth pass, so there is no tenth wait.
     expect(clock.waits).toEqual([1500, 3000, 6000, 12_000, 24_000, 45_000, 45_000, 45_000, 45_000])
   })
 
-  it('reports the end of an outage and how long it took, looks at everything, and begins with short waits again', async () => {
+  it('reports the end and duration of an outage, runs a full pass, and resets the backoff', async () => {
     const clock = new Clock()
     await clock.run(7, failing(2, 3, 6))
     expect(clock.calls).toEqual(['full', 'changes', 'full', 'full', 'changes', 'changes', 'full'])
@@ -107,7 +110,7 @@ describe('runSync', () => {
     expect([first?.afterMs, second?.afterMs]).toEqual([1 + 1500 + 1 + 3000 + 1, 1 + 1500 + 1])
   })
 
-  it('says which side is unreachable', async () => {
+  it('reports whether Vault or the database is unreachable', async () => {
     const clock = new Clock()
     const gone = new AirflowDatabaseError('import-database-lost', 'the connection broke', { hint: 'is it running?' })
     await clock.run(2, (pass) => (pass === 1 ? gone : undefined))
@@ -116,7 +119,7 @@ describe('runSync', () => {
     })
   })
 
-  it('ends with an error that waiting does not mend', async () => {
+  it('stops on an error that retrying cannot fix', async () => {
     const bug = new TypeError('a bug')
     const clock = new Clock()
     await expect(clock.run(9, (pass) => (pass === 3 ? bug : undefined))).rejects.toBe(bug)
@@ -124,7 +127,7 @@ describe('runSync', () => {
     expect(clock.kinds()).toEqual(['pass', 'pass'])
   })
 
-  it('does nothing when it was stopped before', async () => {
+  it('does nothing if it has already been stopped', async () => {
     const clock = new Clock()
     clock.stop.abort()
     await clock.run(1, well)
@@ -134,7 +137,7 @@ describe('runSync', () => {
   it.each([
     ['the reason of the stop', new Error('interrupted')],
     ['an outage', vaultError('vault-timeout')],
-  ])('ends quietly when it is stopped during a pass that then fails with %s', async (_, error) => {
+  ])('exits quietly when it is stopped during a pass that then fails with %s', async (_, error) => {
     const clock = new Clock()
     await clock.run(2, (pass) => {
       if (pass < 2) return undefined
@@ -146,12 +149,12 @@ describe('runSync', () => {
 })
 
 describe('backoff', () => {
-  it('lies between half and all of a time that doubles, whatever the random number is', () => {
+  it('is between half and all of a delay that doubles, for any random number', () => {
     expect([0, 1, 2, 3].map((failures) => backoff(failures, 2000, 0))).toEqual([1000, 2000, 4000, 8000])
     expect([0, 1, 2, 3].map((failures) => backoff(failures, 2000, 1))).toEqual([2000, 4000, 8000, 16_000])
   })
 
-  it('is never longer than a minute, and never nothing', () => {
+  it('is never longer than a minute, and never zero', () => {
     expect(backoff(1_000_000, 3_600_000, 1)).toBe(60_000)
     expect(backoff(0, 100, 0)).toBe(125)
   })

@@ -1,4 +1,4 @@
-/** An Airflow and a Vault in memory, for tests of whole passes. */
+/** An in-memory Airflow and Vault for testing whole sync passes. */
 import type { ConflictRule } from './decide.ts'
 import type { AirflowRow } from './follow.ts'
 import type { BulkDeletionChoice } from './bulk-deletion.ts'
@@ -6,10 +6,10 @@ import { KEY, MemoryVault, rowOf } from './memory-vault.helper.ts'
 import type { Outcome } from './outcome.ts'
 import { Passes, type PassOptions } from './pass.ts'
 
-/** An Airflow table and a Vault, and one process of sync between them. */
+/** A test fixture with an Airflow table, a Vault, and one sync process between them. */
 export class Stage {
   readonly vault: MemoryVault = new MemoryVault()
-  /** Value by address; an unusable row has none. */
+  /** Row values by address. An unusable row has the value undefined. */
   readonly rows: Map<string, string | undefined> = new Map()
   readonly told: string[] = []
   readonly stop: AbortController = new AbortController()
@@ -74,13 +74,13 @@ export class Stage {
     return Object.fromEntries([...this.passes.outcomes()].map(([address, { kind }]) => [address, kind]))
   }
 
-  /** What was asked, and what was told, since the last time. */
+  /** Returns the requests made and the outcomes reported since the previous call. */
   since(): { readonly asked: readonly string[]; readonly told: readonly string[] } {
     return { asked: this.vault.asked.splice(0), told: this.told.splice(0) }
   }
 }
 
-/** A stage on which sync has already brought rows with these ids to Vault. */
+/** Returns a stage in which rows with these ids have already been synced to Vault. */
 export async function inSync(...ids: readonly string[]): Promise<Stage> {
   const stage = new Stage()
   for (const id of ids) stage.rows.set(id, `${id} one`)

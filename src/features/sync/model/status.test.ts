@@ -49,7 +49,7 @@ const FINDING: Extract<SyncEvent, { kind: 'finding' }>['finding'] = {
 }
 
 describe('health', () => {
-  it('is starting until the first pass is through', () => {
+  it('is `starting` until the first pass completes', () => {
     expect(new Watched().status.health()).toEqual({
       status: 'starting',
       lagSeconds: null,
@@ -60,7 +60,7 @@ describe('health', () => {
     })
   })
 
-  it('is well after a pass, and counts from its beginning', () => {
+  it('is `ok` after a pass, and measures the lag from the start of that pass', () => {
     const watched = new Watched()
     watched.pass()
     watched.now += 2500
@@ -71,7 +71,7 @@ describe('health', () => {
     })
   })
 
-  it('fails while something is not there, also at the start, and says what; then it is well again', () => {
+  it('is `failing` with the cause during an outage, even at startup, and `ok` again afterwards', () => {
     const watched = new Watched()
     watched.trouble()
     const trouble = { side: 'vault', code: 'vault-sealed', text: 'Vault is sealed' }
@@ -94,7 +94,7 @@ describe('health', () => {
     expect(watched.status.health()).toMatchObject({ status: 'failing', trouble: null })
   })
 
-  it('counts what somebody has to look at: conflicts, failures, and findings of the last pass that looked for them', () => {
+  it('counts conflicts, failures and the most recent findings as problems', () => {
     const watched = new Watched()
     watched.object(CONFLICT, 'a')
     watched.object(FAILED, 'b')
@@ -111,8 +111,8 @@ describe('health', () => {
 })
 
 /**
- * Reads Prometheus text format 0.0.4 strictly: each family once, with HELP, TYPE, then its samples. Returns the samples
- * by name and labels.
+ * Strictly parses Prometheus text format 0.0.4: each family must appear once, with HELP, TYPE and then its samples.
+ * Returns the samples by name and labels.
  */
 function parsePrometheus(text: string): { readonly types: Map<string, string>; readonly samples: Map<string, number> } {
   const types = new Map<string, string>()
@@ -150,7 +150,7 @@ function parsePrometheus(text: string): { readonly types: Map<string, string>; r
 }
 
 describe('metrics', () => {
-  it('are valid before anything happened', () => {
+  it('are valid before the first pass', () => {
     const { types, samples } = parsePrometheus(new Watched().status.metrics())
     expect(Object.fromEntries(types)).toEqual({
       plenum_sync_up: 'gauge',
@@ -168,7 +168,7 @@ describe('metrics', () => {
     expect(samples.get('plenum_sync_objects{outcome="conflict"}')).toBe(0)
   })
 
-  it('count what happened and say what stands', () => {
+  it('count past events and report the current state', () => {
     const watched = new Watched()
     watched.object(CREATED, 'variable:a')
     watched.object(CREATED, 'variable:b')
@@ -201,7 +201,7 @@ describe('metrics', () => {
     expect(parsePrometheus(watched.status.metrics()).samples.get('plenum_sync_up')).toBe(1)
   })
 
-  it('and health name no object', () => {
+  it('and the health report contain no entry names', () => {
     const watched = new Watched()
     watched.object(CONFLICT)
     watched.object(FAILED)

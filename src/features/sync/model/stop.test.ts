@@ -1,4 +1,4 @@
-/** Sync stops when the database was reset, restored, or is another one. */
+/** Tests that sync stops when the database was reset, restored or replaced by a different one. */
 import { describe, expect, it } from 'vitest'
 import { RowsGoneError } from './bulk-deletion.ts'
 import { vaultError } from './memory-vault.helper.ts'
@@ -20,17 +20,17 @@ const values = ({ vault }: Stage, ids: readonly string[] = IDS): unknown[] => id
 const asBefore = (ids: readonly string[] = IDS): string[] => ids.map((id) => `${id} one`)
 const writes = (asked: readonly string[]): string[] => asked.filter((one) => /^(?:create|write|delete) /.test(one))
 
-/** The pass of the process that runs, and that of a new one. */
+/** Each test runs twice: with a pass of the running process, and with a pass of a new process. */
 const PROCESSES: readonly [string, (stage: Stage) => Promise<unknown>][] = [
   ['the process that runs', ({ passes }) => passes.changes(false)],
   ['a new process', (stage) => stage.process({}).full()],
 ]
 
 describe.each(PROCESSES)('in %s', (_, pass) => {
-  it('a reset database deletes, writes and creates nothing', async () => {
+  it('a database reset causes nothing to be deleted, written or created', async () => {
     const stage = await inSync(...IDS)
     stage.rows.clear()
-    // The new database has a default of its own, and one id with another value.
+    // The new database has a default entry of its own, and one existing id with a different value.
     stage.rows.set('airflow_db', 'default').set('a', 'other')
     const stop = await stopOf(pass(stage))
     expect(stop.message).toContain('a database: the rows of 7 of 8 synced entries are missing')
@@ -39,7 +39,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
     expect(stage.vault.secrets.has('airflow_db')).toBe(false)
   })
 
-  it('five rows that somebody deletes one after another are followed without a question', async () => {
+  it('five rows deleted one after another are synced without confirmation', async () => {
     const stage = await inSync(...IDS)
     for (const id of IDS.slice(0, 5)) stage.rows.delete(id)
     await pass(stage)
@@ -50,7 +50,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
     [3, 1],
     [3, 2],
     [1, 1],
-  ])('of %d objects %d may be deleted', async (all, gone) => {
+  ])('with %d entries, deleting %d needs no confirmation', async (all, gone) => {
     const ids = IDS.slice(0, all)
     const stage = await inSync(...ids)
     for (const id of ids.slice(0, gone)) stage.rows.delete(id)
@@ -58,7 +58,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
     expect(values(stage, ids)).toEqual([...Array<undefined>(gone), ...asBefore(ids.slice(gone))])
   })
 
-  it('a small hub whose rows are all gone is held too', async () => {
+  it('sync also stops if all rows of a small hub are deleted', async () => {
     const stage = await inSync('a', 'b')
     stage.rows.clear()
     await stopOf(pass(stage))
@@ -66,7 +66,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
   })
 })
 
-describe('a stop', () => {
+describe('a stop after a bulk deletion', () => {
   async function stopped(): Promise<{ readonly stage: Stage; readonly set: string }> {
     const stage = await inSync(...IDS)
     stage.rows.clear()
@@ -75,7 +75,7 @@ describe('a stop', () => {
   }
   const next = (stage: Stage, options: Parameters<Stage['process']>[0] = {}): Passes => stage.process(options)
 
-  it('holds for a new process too, and while rows come back one by one; then all goes on', async () => {
+  it('persists across restarts and while rows are restored one by one, then sync resumes', async () => {
     const { stage } = await stopped()
     for (const id of IDS.slice(0, 7)) {
       stage.rows.set(id, `${id} one`)
@@ -85,13 +85,13 @@ describe('a stop', () => {
     stage.rows.set('h', 'h two')
     await next(stage).full()
     expect(values(stage)).toEqual([...asBefore(IDS.slice(0, 7)), 'h two'])
-    // The stop is over: a single row that is deleted is followed again.
+    // Sync has resumed, so the deletion of a single row is synced again.
     stage.rows.delete('a')
     await next(stage).full()
     expect(stage.vault.value('a')).toBeUndefined()
   })
 
-  it('is confirmed by the name of its set, and the next one is not', async () => {
+  it('is confirmed by the ID of its set, which does not confirm the next stop', async () => {
     const { stage, set } = await stopped()
     const answer = { set, meant: 'delete' } as const
     stage.rows.set('new', '1')
@@ -105,7 +105,7 @@ describe('a stop', () => {
     expect(values(stage)).toEqual(IDS.map(() => 'again'))
   })
 
-  it('that is answered with `keep` leaves all objects as they are, and sync follows the rest from then on', async () => {
+  it('that is answered with `keep` leaves its entries unchanged, and sync resumes for the rest', async () => {
     const { stage, set } = await stopped()
     stage.rows.set('new', '1').set('other', '1')
     await next(stage, { answer: { set, meant: 'keep' } }).full()
@@ -113,13 +113,13 @@ describe('a stop', () => {
     for (const rule of ['report', 'airflow-wins', 'vault-wins'] as const) await next(stage, { rule }).full()
     expect(values(stage)).toEqual(asBefore())
     expect(['new', 'other'].map((id) => stage.vault.value(id))).toEqual([undefined, '1'])
-    // A row that comes back as it was makes no version.
+    // A row that is restored with the same value creates no new version.
     stage.rows.set('a', 'a one').set('b', 'b two')
     await next(stage).full()
     expect(['a', 'b'].map((id) => stage.vault.secrets.get(id)?.versions.length)).toEqual([1, 2])
   })
 
-  it('in a dry run is only reported', async () => {
+  it('is only reported in a dry run', async () => {
     const stage = await inSync(...IDS)
     stage.rows.clear()
     await stopOf(next(stage, { isDryRun: true }).full())
@@ -128,7 +128,7 @@ describe('a stop', () => {
     expect(told.toSorted()).toEqual(IDS.map((id) => `${id} held`))
   })
 
-  it('holds although Vault refuses to note it for one object', async () => {
+  it('stays in effect even if Vault denies recording it for one entry', async () => {
     const stage = await inSync(...IDS)
     stage.rows.clear()
     stage.vault.fault = (request) => {

@@ -34,7 +34,7 @@ function keyAt(path: string, asking: Asking = {}): Promise<Sensitive<Buffer> | u
 }
 
 const bytes = (key: Sensitive<Buffer> | undefined): Buffer | undefined => key?.reveal()
-/** A client whose token has only these capabilities on the path. */
+/** Returns a client whose token has only these capabilities on the path. */
 async function clientWith(capabilities: string, path: string): Promise<VaultClient> {
   const policy = path.replaceAll('/', '-')
   await writePolicy(server.client, policy, `path "secret/data/${path}" { capabilities = [${capabilities}] }`)
@@ -45,14 +45,14 @@ async function clientWith(capabilities: string, path: string): Promise<VaultClie
 const put = (path: string, data: Record<string, string>, cas = 0): Promise<unknown> =>
   writeSecret(server.client, 'secret', path, sensitive(data), cas)
 
-describe('the key of sync', () => {
-  it('is made once, and only read from then on', async () => {
+describe('the sync key', () => {
+  it('is created once, and only read after that', async () => {
     expect(bytes(await keyAt('plenum/a/sync'))).toEqual(Buffer.alloc(32, 1))
     expect(bytes(await keyAt('plenum/a/sync', { made: 2 }))).toEqual(Buffer.alloc(32, 1))
     expect(await readSecret(server.client, 'secret', 'plenum/a/sync')).toMatchObject({ version: 1 })
   })
 
-  it('is not made by a dry run, which takes one that is there', async () => {
+  it('is not created by a dry run, which uses an existing key', async () => {
     expect(await keyAt('plenum/b/sync', { isDryRun: true })).toBeUndefined()
     expect(await readSecret(server.client, 'secret', 'plenum/b/sync')).toEqual({ kind: 'absent' })
     await keyAt('plenum/b/sync', { made: 3 })
@@ -66,7 +66,7 @@ describe('the key of sync', () => {
     for (const key of all) expect(bytes(key)).toEqual(first)
   })
 
-  it('is made with no more rights than to create and read it', async () => {
+  it('can be created with only the create and read capabilities', async () => {
     const client = await clientWith('"create", "read"', 'plenum/d/sync')
     try {
       expect(bytes(await keyAt('plenum/d/sync', { client }))).toEqual(Buffer.alloc(32, 1))
@@ -76,7 +76,7 @@ describe('the key of sync', () => {
     }
   })
 
-  it('is that of another instance that made it first, with no more rights than that', async () => {
+  it('is taken from another instance that created it first, with only create and read capabilities', async () => {
     const client = await clientWith('"create", "read"', 'plenum/g/sync')
     const request = client.request.bind(client)
     client.request = async (method, path, options) => {
@@ -90,7 +90,7 @@ describe('the key of sync', () => {
     }
   })
 
-  it('is not made without the right to create it', async () => {
+  it('is not created without the create capability', async () => {
     const client = await clientWith('"read"', 'plenum/h/sync')
     try {
       await expect(keyAt('plenum/h/sync', { client })).rejects.toMatchObject({ code: 'vault-denied' })
@@ -104,7 +104,7 @@ describe('the key of sync', () => {
     ['a key that is too short', { key: Buffer.alloc(31, 1).toString('base64') }],
     ['a key that is too long', { key: Buffer.alloc(33, 1).toString('base64') }],
     ['an empty key', { key: '' }],
-  ])('is refused where Vault has %s instead, which is not replaced', async (what, data) => {
+  ])('causes an error, and overwrites nothing, if Vault has %s instead', async (what, data) => {
     const path = `plenum/${what.replaceAll(' ', '-')}/sync`
     await put(path, data)
     const refusal = await keyAt(path).catch((error: unknown) => error)
@@ -114,7 +114,7 @@ describe('the key of sync', () => {
     expect(await readSecret(server.client, 'secret', path)).toMatchObject({ kind: 'found', version: 1 })
   })
 
-  it('is refused when it was deleted: the records under it would mean nothing', async () => {
+  it('causes an error if it was deleted, because a new key would invalidate the records', async () => {
     await keyAt('plenum/e/sync')
     await deleteSecretVersion(server.client, 'secret', 'plenum/e/sync', 1)
     for (const isDryRun of [false, true]) {
@@ -122,7 +122,7 @@ describe('the key of sync', () => {
     }
   })
 
-  it('passes on what Vault refuses', async () => {
+  it('propagates a permission error from Vault', async () => {
     const client = new VaultClient({ address: server.address, tokens: staticToken(sensitive('hvs.none')) })
     try {
       await expect(keyAt('plenum/f/sync', { client })).rejects.toMatchObject({ code: 'vault-denied' })

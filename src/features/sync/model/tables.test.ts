@@ -27,7 +27,7 @@ function connection(rowId: number, key: string, password: string): RawRow {
   return { table: 'connection', rowId, key, columns }
 }
 
-/** A database that gives its rows page by page, as a large table does. */
+/** Returns a fake database that delivers its rows in pages, as a large table does. */
 function databaseOf(rows: readonly RawRow[]): AirflowDatabase {
   return {
     target: { label: 'SQLite at airflow.db' } as AirflowDatabase['target'],
@@ -70,8 +70,8 @@ function contentOf(rows: readonly RawRow[], except: readonly string[] = [], keep
   return readContent(databaseOf(rows), options, SIGNAL)
 }
 
-describe('digests of rows', () => {
-  it('are one for each address, and the same when nothing changed', async () => {
+describe('row digests', () => {
+  it('are one per address, and stay the same when nothing changes', async () => {
     const rows = [variable(1, 'x', '1'), connection(1, 'x', 'p'), variable(2, 'y', '1')]
     const digests = await digestsOf(rows)
     expect([...digests.keys()]).toEqual(['variable:x', 'connection:x', 'variable:y'])
@@ -89,14 +89,14 @@ describe('digests of rows', () => {
     expect((await digestsOf([row])).get('variable:x')).not.toBe(before.get('variable:x'))
   })
 
-  it('reveal nothing to anybody without the key', async () => {
+  it('reveal nothing without the key', async () => {
     const rows = [variable(1, 'x', 'planted')]
     const other = await digestsOf(rows, fingerprintKey(Buffer.alloc(32, 2)))
     expect(other).not.toEqual(await digestsOf(rows))
     expect(JSON.stringify([...other])).not.toContain('planted')
   })
 
-  it('change when either of two rows with one id does', async () => {
+  it('change when either of two rows with the same id changes', async () => {
     const two = (a: string, b: string): Promise<string | undefined> =>
       digestsOf([variable(1, 'x', a), variable(2, 'x', b)]).then((digests) => digests.get('variable:x'))
     const all = await Promise.all([two('1', '2'), two('1', '3'), two('3', '2'), two('2', '1')])
@@ -110,7 +110,7 @@ describe('digests of rows', () => {
 })
 
 describe('content', () => {
-  it('is the object as it would lie in Vault, with its project, its owner and its digest', async () => {
+  it('is the entry as it would be stored in Vault, with its project, owner and digest', async () => {
     const { rows, findings } = await contentOf([variable(1, 'trading_x', under(NEW, 'one')), connection(1, 'c', 'p')])
     const data = sensitive({ value: 'one' })
     const expected = {
@@ -126,7 +126,7 @@ describe('content', () => {
     expect(findings).toEqual([])
   })
 
-  it('is the same when a row is encrypted anew, with the same key or another, or not at all', async () => {
+  it('is the same when a row is re-encrypted with the same or another key, or is unencrypted', async () => {
     const forms = [under(NEW, 'one', 1), under(NEW, 'one', 2), under(OLD, 'one'), 'one']
     const all = await Promise.all(forms.map((val) => contentOf([variable(1, 'x', val)])))
     expect(new Set(all.map(({ digests }) => digests.get('variable:x'))).size).toBe(4)
@@ -147,14 +147,14 @@ describe('content', () => {
     ['of bytes that are no text', variable(1, 'x', '1', { unreadable: ['val'] }), 'import-row-bytes'],
     ['without a value', variable(1, 'x', null), 'import-row-empty'],
     ['too large for Vault', variable(1, 'x', 'x'.repeat(2 * 1024 * 1024)), 'import-too-large'],
-  ])('of a row %s is unusable, and the rest goes on', async (_, row, code) => {
+  ])('of a row %s is unusable, and the other rows are still read', async (_, row, code) => {
     const { rows, findings } = await contentOf([row, variable(2, 'y', 'two')])
     expect(rows.get('variable:x')).toEqual({ kind: 'unusable' })
     expect(rows.get('variable:y')).toMatchObject({ kind: 'present' })
     expect(findings.map((finding) => finding.code)).toEqual(code === undefined ? [] : [code])
   })
 
-  it('of an id that nobody asked for is unusable, without a finding', async () => {
+  it('of an excluded id is unusable, without a finding', async () => {
     const { rows, findings } = await contentOf([variable(1, 'x', '1'), variable(2, 'other', '2')], ['other'])
     expect(rows.get('variable:other')).toEqual({ kind: 'unusable' })
     expect(rows.get('variable:x')).toMatchObject({ kind: 'present' })
@@ -167,7 +167,7 @@ describe('content', () => {
     expect(findings.map(({ code }) => code)).toEqual(['import-case-twins', 'import-case-twins'])
   })
 
-  it('of an id with two values is unusable, with one value twice it is one', async () => {
+  it('of a duplicate id is unusable if the values differ, and usable if they are equal', async () => {
     const different = await contentOf([variable(1, 'x', '1'), variable(2, 'x', '2')])
     expect(different.rows.get('variable:x')).toEqual({ kind: 'unusable' })
     expect(different.findings.map(({ code }) => code)).toEqual(['import-collision'])
@@ -175,7 +175,7 @@ describe('content', () => {
     expect(same.rows.get('variable:x')).toMatchObject({ kind: 'present' })
   })
 
-  it('has the rows as they are stored only when they are asked for', async () => {
+  it('includes the raw rows only on request', async () => {
     const row = variable(1, 'x', '1')
     expect((await contentOf([row])).raw).toEqual(new Map())
     expect((await contentOf([row], [], true)).raw).toEqual(new Map([['variable:x', row]]))

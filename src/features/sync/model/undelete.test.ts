@@ -12,8 +12,8 @@ async function undelete(stage: Stage): Promise<void> {
     await restoreDeletedEntry(one, vault, (path, version) => vault.undelete(path, version))
 }
 
-describe('what sync deleted', () => {
-  it('is found with its time; what people deleted in Vault is not, nor what was not deleted', async () => {
+describe('an entry that sync deleted', () => {
+  it('is found with its deletion time, unlike live entries and those that users deleted in Vault', async () => {
     const stage = await inSync('a', 'b', 'c')
     stage.vault.now = 5000
     stage.rows.delete('a')
@@ -24,7 +24,7 @@ describe('what sync deleted', () => {
     expect(await find(stage)).toEqual([{ address: 'a', path: 'a', version: 1, at: 5000, isSettled: true }])
   })
 
-  it('comes back as it was, and no later pass deletes it again though its row is still away', async () => {
+  it('is restored unchanged, and no later pass deletes it again although its row is still missing', async () => {
     const stage = await inSync('a', 'b')
     const before = structuredClone(stage.vault.secrets.get('a')?.versions)
     stage.rows.delete('a')
@@ -36,7 +36,7 @@ describe('what sync deleted', () => {
     expect(await find(stage)).toEqual([])
   })
 
-  it('stays also when sync was killed before it could settle the deletion', async () => {
+  it('stays restored even if sync was killed before it recorded the deletion', async () => {
     const stage = await inSync('a', 'b')
     stage.rows.delete('a')
     let patches = 0
@@ -53,7 +53,7 @@ describe('what sync deleted', () => {
   })
 })
 
-/** `count` deleted objects, all within one second. */
+/** Returns `count` deleted entries, all deleted within one second. */
 function deletedAt(seconds: number, count = 1): DeletedObject[] {
   return Array.from({ length: count }, (_, index) => {
     const address = `${seconds}:${index}`
@@ -62,7 +62,7 @@ function deletedAt(seconds: number, count = 1): DeletedObject[] {
 }
 
 describe('passes', () => {
-  it('are told apart by the time between deletions', () => {
+  it('are distinguished by the time between deletions', () => {
     const deleted = [...deletedAt(0, 3), ...deletedAt(9), ...deletedAt(30), ...deletedAt(3600, 2)]
     expect(groupByPass(deleted).map(({ length }) => length)).toEqual([4, 1, 2])
     expect(groupByPass([])).toEqual([])
@@ -73,14 +73,14 @@ describe('passes', () => {
     ['the last one of two', [7, 400, 1, 8], 8],
     ['the last several of a small hub', [1, 3, 1], 3],
     ['a single one, where there is nothing else', [1, 1], 1],
-  ])('the last mass is %s', (_, sizes, expected) => {
+  ])('the last bulk deletion is %s', (_, sizes, expected) => {
     const passes = groupByPass(sizes.flatMap((size, index) => deletedAt(index * 100, size)))
     const mass = lastBulkDeletion(passes)
     expect(mass?.length).toBe(expected)
     expect(mass).toBe(passes.findLast(({ length }) => length === expected))
   })
 
-  it('have no mass where nothing was deleted', () => {
+  it('include no bulk deletion if nothing was deleted', () => {
     expect(lastBulkDeletion([])).toBeUndefined()
   })
 })

@@ -6,7 +6,7 @@ afterEach(() => void vi.useRealTimers())
 
 const NEVER = new AbortController().signal
 
-/** Tells whether the wait has ended, without waiting itself. */
+/** Returns a function that checks whether the wait has ended, without blocking. */
 function watched(wait: Promise<void>): { readonly ended: () => Promise<boolean> } {
   let hasEnded = false
   void wait.finally(() => (hasEnded = true))
@@ -14,7 +14,7 @@ function watched(wait: Promise<void>): { readonly ended: () => Promise<boolean> 
 }
 
 describe('Alarm', () => {
-  it('waits as long as it is told', async () => {
+  it('waits for the specified time', async () => {
     const { ended } = watched(new Alarm().wait(1000, NEVER))
     await vi.advanceTimersByTimeAsync(999)
     expect(await ended()).toBe(false)
@@ -22,7 +22,7 @@ describe('Alarm', () => {
     expect(await ended()).toBe(true)
   })
 
-  it('ends at once when it rings, and leaves no timer behind', async () => {
+  it('stops waiting immediately when it rings, and leaves no timer behind', async () => {
     const alarm = new Alarm()
     const { ended } = watched(alarm.wait(60_000, NEVER))
     alarm.ring()
@@ -30,7 +30,7 @@ describe('Alarm', () => {
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  it('keeps what rang while nobody waited, until it is reset', async () => {
+  it('remembers a ring that happened before the wait, until it is reset', async () => {
     const alarm = new Alarm()
     alarm.ring()
     expect(await watched(alarm.wait(60_000, NEVER)).ended()).toBe(true)
@@ -61,7 +61,7 @@ describe('Alarm', () => {
     expect(listen).toHaveBeenCalledOnce()
   })
 
-  it('ends when aborted, also before it began, and never rejects', async () => {
+  it('stops waiting when aborted, even before the wait began, and never rejects', async () => {
     const stop = new AbortController()
     const { ended } = watched(new Alarm().wait(60_000, stop.signal))
     stop.abort(new Error('stopped'))

@@ -1,8 +1,7 @@
 /**
- * A simulated world for tests of sync: an Airflow table, a KV v2 engine, people who edit either, and instances of sync.
- * Each request waits until the test lets it happen, so that instances can be killed between any two. `violations`
- * collects what sync must never do. Values are numbers that only grow, so that a version shows by itself which edit it
- * holds.
+ * A simulated world for testing sync: an Airflow table, a KV v2 engine, users who edit both, and sync instances. Each
+ * request waits until the test releases it, so an instance can be killed between any two requests. `violations` records
+ * every forbidden action by sync. Values are increasing numbers, so a version's value identifies the edit it came from.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type FingerprintKey, fingerprintKey, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -19,7 +18,7 @@ export interface Version {
   readonly value: number
   readonly by: 'sync' | 'person'
   isDeleted: boolean
-  /** Airflow's row had this value at some time since. */
+  /** Whether Airflow's row has had this value at some point since the version was written. */
   isAgreed: boolean
 }
 
@@ -28,25 +27,25 @@ interface Secret {
   custom: Record<string, string>
 }
 
-/** What the test notes about a pass, to judge its deletions. */
+/** The facts that the test records about a pass in order to validate its deletions. */
 interface PassSeen {
-  /** Versions that had to stay when the pass began. */
+  /** The versions that were protected from deletion when the pass began. */
   readonly kept: ReadonlyMap<string, number>
-  /** Objects whose deletion somebody confirmed. */
+  /** The entries whose deletion a user confirmed. */
   readonly mayGo: ReadonlySet<string>
   readonly deleted: Set<string>
   readonly held: Set<string>
-  /** The newest versions, as the pass saw them. */
+  /** The newest version of each entry, as seen by the pass. */
   readonly looked: Map<string, number>
   hasRows: boolean
 }
 
-/** A person who brings back what sync deleted: no instance of sync. */
+/** The instance number for requests from a user who restores deleted entries, rather than from sync. */
 const PERSON = -1
 
 export interface WaitingRequest {
   readonly instance: number
-  /** What the server does, whether or not anybody waits for the answer. */
+  /** Executes the request on the server, whether or not the client is still waiting for the response. */
   readonly run: () => void
 }
 
@@ -54,23 +53,23 @@ export class World {
   readonly key: FingerprintKey = fingerprintKey(Buffer.alloc(32, 1))
   readonly rows: Map<string, number> = new Map()
   readonly secrets: Map<string, Secret> = new Map()
-  /** Objects that a person touched in Vault. */
+  /** The entries that a user wrote or deleted in Vault. */
   readonly touched: Set<string> = new Set()
   readonly waiting: WaitingRequest[] = []
   readonly violations: string[] = []
-  /** Rows that went by a reset, and were not written since. */
+  /** The rows that a database reset removed and that have not been written since. */
   readonly #vanished = new Set<string>()
   /**
-   * Versions that no pass may delete while their row is gone: sync stopped because of them, or a person brought them
-   * back.
+   * The versions that no pass may delete while their row is missing, because sync stopped at their deletion or a user
+   * restored them.
    */
   readonly #kept = new Map<string, number>()
-  /** The objects of each stop, by the name of its set. */
+  /** The entries of each bulk deletion that stopped sync, by set ID. */
   readonly #stops = new Map<string, ReadonlySet<string>>()
   readonly #passes = new Map<number, PassSeen>()
   #counter = 0
 
-  /** @returns the passes of a new instance; every request of it waits in `waiting`. */
+  /** Returns the passes of a new sync instance. Each of its requests is queued in `waiting`. */
   instance(number: number, rule: ConflictRule, answer?: BulkDeletionChoice): Passes {
     const vault = this.#vaultFor(number)
     return new Passes({
@@ -84,7 +83,7 @@ export class World {
     })
   }
 
-  /** To be called before each pass. */
+  /** Starts tracking a pass. Must be called before each pass. */
   begins(instance: number, answer: BulkDeletionChoice | undefined): void {
     const mayGo = answer?.meant === 'delete' ? this.#stops.get(answer.set) : undefined
     this.#passes.set(instance, {
@@ -97,7 +96,7 @@ export class World {
     })
   }
 
-  /** To be called when a pass ended with this stop. */
+  /** Records that a pass stopped at the bulk deletion `set`. Must be called after each such pass. */
   stopped(instance: number, set: string): void {
     const pass = this.#passes.get(instance)
     if (pass === undefined) return
@@ -105,13 +104,13 @@ export class World {
     for (const id of pass.held) if (this.#vanished.has(id)) this.#kept.set(id, pass.looked.get(id) ?? 0)
   }
 
-  /** A database that was reset, and migrated anew. */
+  /** Simulates resetting the database and running its migrations again, which removes all rows. */
   reset(): void {
     for (const id of this.rows.keys()) this.#vanished.add(id)
     this.rows.clear()
   }
 
-  /** A person brings back all that sync deleted. */
+  /** Simulates a user restoring every entry that sync deleted. */
   async undelete(): Promise<void> {
     const vault = this.#vaultFor(PERSON)
     const deleted = await findDeleted([...this.secrets.keys()], { vault, pathOf: (id) => id, concurrency: 4 })
@@ -139,7 +138,7 @@ export class World {
     this.rows.delete(id)
   }
 
-  /** A person writes a secret in Vault. `isSame`: with the value that the row has. */
+  /** Simulates a user writing a secret in Vault. With `isSame`, the user writes the row's current value. */
   writeByPerson(id: string, isSame: boolean): void {
     this.#counter += 1
     this.touched.add(id)
@@ -170,7 +169,7 @@ export class World {
     return secret
   }
 
-  /** What a server does for a request, at the moment that the test chooses. */
+  /** Queues a request. The server executes `work` when the test releases the request. */
   #ask<T>(instance: number, work: () => T): Promise<T> {
     return new Promise((resolve) => {
       this.waiting.push({ instance, run: () => resolve(work()) })

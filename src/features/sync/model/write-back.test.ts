@@ -102,8 +102,8 @@ function carry(raw: RawRow, data: JsonObject, sides: Sides, isDryRun = false): R
   return writeBack(subject, 4, { raw: new Map([[address, raw]]) }, sides.carrying(isDryRun))
 }
 
-describe('a change in Vault, brought back', () => {
-  it('changes the columns that differ, in the row as it was read, and then the record', async () => {
+describe('writing a change in Vault back to Airflow', () => {
+  it('updates the differing columns of the row as it was read, then the sync record', async () => {
     const sides = new Sides({ ...IN_ROW, host: 'new.example.com', port: 5433, schema: '' })
     expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({
       kind: 'carried-back',
@@ -125,7 +125,7 @@ describe('a change in Vault, brought back', () => {
     ])
   })
 
-  it('encrypts an extra as Airflow does, with what was secret in it untouched', async () => {
+  it('encrypts `extra` as Airflow does, and leaves its secret values unchanged', async () => {
     const sides = new Sides({ ...IN_ROW, extra: { sslmode: 'disable', api_key: 'k-1' } })
     expect(await carry(CONNECTION, IN_ROW, sides)).toMatchObject({ kind: 'carried-back', fields: ['extra.sslmode'] })
     const { extra, is_extra_encrypted: flag } = sides.changes[0]?.after ?? {}
@@ -138,13 +138,13 @@ describe('a change in Vault, brought back', () => {
     ['a key in extra', { ...IN_ROW, extra: { sslmode: 'require', api_key: 'k-2' } }],
     ['a secret beside others', { ...IN_ROW, host: 'x', password: 'secret two' }],
     ['an extra that is one text', { ...IN_ROW, extra: '{"sslmode":"require"}' }],
-  ])('%s stays in Vault', async (_, value) => {
+  ])('leaves %s in Vault only', async (_, value) => {
     const sides = new Sides(value)
     expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'left', why: 'secret-in-vault' })
     expect([sides.changes, sides.patches]).toEqual([[], []])
   })
 
-  it('a variable is brought back, unless its name says that it is a secret', async () => {
+  it('writes back a variable, unless its name marks it as a secret', async () => {
     const sides = new Sides({ value: '8' })
     expect(await carry(VARIABLE, { value: '5' }, sides)).toMatchObject({ kind: 'carried-back', fields: ['value'] })
     expect(FERNET.decrypt(String(sides.changes[0]?.after?.['val'])).reveal()).toBe('8')
@@ -152,20 +152,20 @@ describe('a change in Vault, brought back', () => {
     expect(await carry({ ...VARIABLE, key: 'token_variable' }, { value: '5' }, secret)).toMatchObject({ kind: 'left' })
   })
 
-  it('only says so in a dry run', async () => {
+  it('only reports the change in a dry run', async () => {
     const sides = new Sides({ ...IN_ROW, host: 'new.example.com' })
     expect(await carry(CONNECTION, IN_ROW, sides, true)).toMatchObject({ kind: 'carried-back', fields: ['host'] })
     expect([sides.changes, sides.patches]).toEqual([[], []])
   })
 
-  it('a row that was saved meanwhile is not changed, and nothing is recorded', async () => {
+  it('changes and records nothing if the row was saved in the meantime', async () => {
     const sides = new Sides({ ...IN_ROW, host: 'new.example.com' })
     sides.isRowChanged = true
     expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'raced' })
     expect(sides.patches).toEqual([])
   })
 
-  it('what Airflow could not read is left in Vault', async () => {
+  it('skips a value that Airflow could not read', async () => {
     const sides = new Sides({ ...IN_ROW, port: 'http' })
     expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'left', why: 'vault-ahead' })
     expect(await carry(CONNECTION, IN_ROW, new Sides(undefined))).toEqual({ kind: 'left', why: 'vault-ahead' })

@@ -60,7 +60,7 @@ it.each([
   ['KubernetesHook', {}],
   ['SmtpHook', { password: 'unused' }],
   ['GoogleBaseHook', { extra: { is_anonymous: true } }],
-])('does not take a pass of %s with %j for a login', (tester, fields) => {
+])('does not treat a passed test of %s with %j as a verified login', (tester, fields) => {
   expect(verdictOfPassedHook(subject('any', fields), { kind: 'passed', hook: tester, tester }).status).toBe(
     'unverified',
   )
@@ -75,7 +75,7 @@ it.each([
   ['postgres', { target_session_attrs: 'standby', channel_binding: 'require', service: 's' }, ['service']],
   ['http', { 'X-Api-Key': 'key', cert: '/cert.pem' }, ['cert']],
   ['odbc', { driver: '/lib.so' }, ['driver']],
-])('asks before the hook of %s gets %j', (type, extra, keys) => {
+])('requires confirmation before the hook of %s receives %j', (type, extra, keys) => {
   expect(localKeysOf(subject(type, { extra }), 'hook')).toEqual(keys)
 })
 

@@ -96,7 +96,7 @@ examples(
 - plenum.yaml | airflow: {options: {smtp.smtp_password: p/key}} ;; values.yaml | airflowVersion: 3.3.2`,
 )
 
-it('names the Secret of a key, and the line of an option in a ConfigMap', async () => {
+it('reports the Secret that contains a key, and the line of an option in a ConfigMap', async () => {
   const text = `kind: Secret\nmetadata: {name: db}\nstringData: {password: Lamp-71x}\n---\nkind: ConfigMap\ndata:\n  airflow.cfg: |\n    [smtp]\n    smtp_password = Lamp-71x\n`
   const facts = await gatherFacts({ paths: ['a.yaml'], read: () => text, isShared: () => true })
   expect(checkRules(facts).map(({ text, at }) => [text, at?.line])).toEqual([

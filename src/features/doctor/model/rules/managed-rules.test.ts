@@ -1,4 +1,4 @@
-/** What doctor finds in projects for Astro, Amazon MWAA and Cloud Composer. */
+/** Tests doctor's findings in projects for Astro, Amazon MWAA and Cloud Composer. */
 import { expect, it } from 'vitest'
 import { examples } from '../examples.helper.ts'
 import { gatherFacts } from '../gather.ts'

@@ -1,10 +1,12 @@
-/** What each rule on settings and containers must find, and the false alarms that it must not give. */
+/**
+ * Tests the rules for settings and containers: the problems each must report, and the false positives it must avoid.
+ */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { examples } from '../examples.helper.ts'
 import { rulesPage } from '../rules-page.ts'
 
-it('has all rules in docs/doctor-rules.md: `npm run docs` makes it', () => {
+it('lists every rule in docs/doctor-rules.md, which `npm run docs` generates', () => {
   expect(readFileSync(new URL('../../../../../docs/doctor-rules.md', import.meta.url), 'utf8')).toBe(rulesPage())
 })
 
