@@ -1,4 +1,4 @@
-/** How often others had their turn before something was done. */
+/** Counts the event loop turns that pass while `work` runs. */
 export async function turnsDuring(work: () => Promise<unknown>): Promise<number> {
   let turns = 0
   let going = true

@@ -19,11 +19,11 @@ const failed: NotDone = {
 }
 
 describe('the summary of applied changes', () => {
-  it('says so when there was nothing to do', () => {
+  it('reports when there was nothing to do', () => {
     expect(applySummary(applied([]))).toBe('no changes')
   })
 
-  it('counts kinds when everything was created', () => {
+  it('counts by kind when everything was created', () => {
     const done = ['mount:secret', 'policy:a', 'policy:b', 'connection:x'].map((address) => ({
       action: 'create' as const,
       address,
@@ -31,7 +31,7 @@ describe('the summary of applied changes', () => {
     expect(applySummary(applied(done))).toBe('4 of 4 created: 1 mount, 2 policies, 1 connection (0.4 s)')
   })
 
-  it('counts actions when they are mixed', () => {
+  it('counts by action when the actions are mixed', () => {
     const done = [
       { action: 'create' as const, address: 'variable:a' },
       { action: 'update' as const, address: 'variable:b' },
@@ -42,7 +42,7 @@ describe('the summary of applied changes', () => {
     )
   })
 
-  it('does not hide that nothing worked', () => {
+  it('reports when no change succeeded', () => {
     expect(applySummary(applied([], { notDone: [failed] }))).toBe('0 of 1 applied (0.4 s)')
   })
 })
@@ -57,7 +57,7 @@ it('a change that was not made is shown with its reason and a hint', () => {
   ])
 })
 
-it('a hint that several lines in a row share is shown once, below the last of them', () => {
+it('a hint that consecutive lines share is shown once, after the last line', () => {
   const problem = (id: string, hint: string) => ({ address: `secret:${id}`, text: 'gone', hint })
   expect(problemLines([problem('a', 'one\ntwo'), problem('b', 'one\ntwo'), problem('c', 'three')], '!', PLAIN)).toEqual(
     [

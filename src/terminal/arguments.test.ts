@@ -17,7 +17,7 @@ describe('parseDuration', () => {
   })
 
   it.each(['', '2', 's', '0s', '99ms', '-1s', '2 s', ' 2s', '2S', '1w', '1e3s', '2s5', '1000001d', '٢s'])(
-    '%s is none',
+    'rejects %s',
     (text) => {
       expect(() => parseDuration(text)).toThrow(
         'Expected a duration of at least 100ms, such as 500ms, 2s, 1m, 1h or 30d.',
@@ -41,18 +41,18 @@ describe('parseMoment', () => {
     ['2026-01-31', Date.UTC(2026, 0, 31)],
     ['2026-01-31T12:00Z', Date.UTC(2026, 0, 31, 12)],
     ['2026-01-31T12:00:05+02:00', Date.UTC(2026, 0, 31, 10, 0, 5)],
-  ])('%s is that time', (text, time) => {
+  ])('parses %s as an absolute time', (text, time) => {
     expect(parseMoment(text)).toBe(time)
   })
 
-  it.each(['', 'soon', '2', 'h', '2 h', '1', '2026', '2026-13-01', '100ms', '-2h'])('%s is none', (text) => {
+  it.each(['', 'soon', '2', 'h', '2 h', '1', '2026', '2026-13-01', '100ms', '-2h'])('rejects %s', (text) => {
     expect(() => parseMoment(text)).toThrow(
       'Expected a relative time (30m, 2h, 3d) or a date such as 2026-01-31T12:00Z.',
     )
   })
 })
 
-describe('parsePlace', () => {
+describe('parseHostAndPort', () => {
   it.each([
     ['127.0.0.1:9464', '127.0.0.1', 9464],
     ['0.0.0.0:80', '0.0.0.0', 80],
@@ -64,7 +64,7 @@ describe('parsePlace', () => {
     expect(parseHostAndPort(text)).toEqual({ host, port })
   })
 
-  it('may be none', () => {
+  it('accepts "none"', () => {
     expect(parseHostAndPort('none')).toBe('none')
   })
 
@@ -80,11 +80,11 @@ describe('parsePlace', () => {
     '[::1]',
     '[]:80',
     '[::1:80',
-  ])('%s is none', (text) => {
+  ])('rejects %s', (text) => {
     expect(() => parseHostAndPort(text)).toThrow('Expected HOST:PORT, PORT or none.')
   })
 
-  it('refuses a port above 65535', () => {
+  it('rejects a port above 65535', () => {
     expect(() => parseHostAndPort('127.0.0.1:65536')).toThrow('Expected a port from 0 to 65535')
   })
 })
@@ -98,7 +98,7 @@ describe('parsePort', () => {
     expect(parsePort(text)).toBe(port)
   })
 
-  it.each(['', '-1', '65536', '80a', '1.5', '0x50', ' 80'])('%s is none', (text) => {
+  it.each(['', '-1', '65536', '80a', '1.5', '0x50', ' 80'])('rejects %s', (text) => {
     expect(() => parsePort(text)).toThrow('Expected a port from 0 to 65535')
   })
 })
@@ -107,11 +107,11 @@ describe('parseMebibytes', () => {
   it.each([
     ['0', 0],
     ['64', 64],
-  ])('takes %s', (text, size) => {
+  ])('accepts %s', (text, size) => {
     expect(parseMebibytes(text)).toBe(size)
   })
 
-  it.each(['', '-1', '1.5', '64MiB', '12345678'])('refuses "%s"', (text) => {
+  it.each(['', '-1', '1.5', '64MiB', '12345678'])('rejects "%s"', (text) => {
     expect(() => parseMebibytes(text)).toThrow('Expected a whole number of MiB')
   })
 })

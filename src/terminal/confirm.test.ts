@@ -3,7 +3,7 @@ import { confirmOrFail } from './confirm.ts'
 
 const unattended = { interactive: false }
 
-it('asks nothing with --yes', async () => {
+it('does not prompt with --yes', async () => {
   expect(await confirmOrFail('remove x', { yes: true }, unattended)).toBe(true)
 })
 

@@ -11,7 +11,7 @@ class FakeProcess extends EventEmitter {
 }
 
 describe('an interruption', () => {
-  it.each(['SIGINT', 'SIGTERM', 'SIGHUP'])('by %s aborts, and says how to go on', async (name) => {
+  it.each(['SIGINT', 'SIGTERM', 'SIGHUP'])('by %s aborts, with a hint on how to continue', async (name) => {
     const process = new FakeProcess()
     const { signal, arrived } = watchInterruption(process)
     expect(signal.aborted).toBe(false)
@@ -21,7 +21,7 @@ describe('an interruption', () => {
     expect(process.status).toBeUndefined()
   })
 
-  it('ends the process at once if it comes a second time', () => {
+  it('exits the process immediately on a second signal', () => {
     const process = new FakeProcess()
     watchInterruption(process)
     process.emit('SIGINT')
@@ -29,7 +29,7 @@ describe('an interruption', () => {
     expect(process.status).toBe(130)
   })
 
-  it('does not come from SIGHUP in a server that opens its logs again at that signal', () => {
+  it('is not triggered by SIGHUP in a server that reopens its logs on that signal', () => {
     const process = new FakeProcess()
     let hangups = 0
     const { signal, release } = watchInterruption(process, () => {
@@ -44,7 +44,7 @@ describe('an interruption', () => {
     expect(process.listenerCount('SIGHUP')).toBe(0)
   })
 
-  it('is no longer watched for after `release`', () => {
+  it('is no longer handled after `release`', () => {
     const process = new FakeProcess()
     watchInterruption(process).release()
     expect(['SIGINT', 'SIGTERM', 'SIGHUP'].map((name) => process.listenerCount(name))).toEqual([0, 0, 0])

@@ -17,7 +17,7 @@ describe('a paste', () => {
     }),
   )
 
-  it.each(cases)('is whole and waits for Enter, wherever it is split: $input', ({ text, input }) => {
+  it.each(cases)('is read completely and waits for Enter, wherever it is split: $input', ({ text, input }) => {
     const characters = [...input]
     for (const at of characters.keys()) {
       const chunks = [characters.slice(0, at).join(''), characters.slice(at).join('')]
@@ -32,7 +32,7 @@ describe('a paste', () => {
     expect(outcome('-----BEGIN PRIVATE KEY-----\r', PAUSE)[1]).toBeUndefined()
   })
 
-  it('can be cancelled when its end mark never comes', () => {
+  it('can be cancelled if its end marker never arrives', () => {
     expect(outcome('\u001B[200~a', PAUSE, '\u0003')[1]).toBe('cancel')
   })
 })

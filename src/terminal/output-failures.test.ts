@@ -19,7 +19,7 @@ function plant() {
 
 const failure = (code: string) => Object.assign(new Error(`${code}: planted`), { code })
 
-it('the exit status stays 0 if the reader of a pipe leaves', () => {
+it('the exit status stays 0 if the reader closes the pipe', () => {
   const { stdout, stderr, process, output } = plant()
   stdout.emit('error', failure('EPIPE'))
   stderr.emit('error', failure('EPIPE'))
@@ -27,7 +27,7 @@ it('the exit status stays 0 if the reader of a pipe leaves', () => {
   expect([process.exitCode, stderr.written]).toEqual([0, []])
 })
 
-it.each(['before', 'after'])('data that cannot be written %s the end is a failure, and is reported once', (when) => {
+it.each(['before', 'after'])('a write error %s the command finishes is a failure, and is reported once', (when) => {
   const { stdout, stderr, process, output } = plant()
   if (when === 'after') output.finish(0)
   for (let n = 0; n < 3; n += 1) stdout.emit('error', failure('ENOSPC'))
@@ -36,7 +36,7 @@ it.each(['before', 'after'])('data that cannot be written %s the end is a failur
   expect(stderr.written).toEqual(['plenum: cannot write to standard output: ENOSPC: planted  [system]\n'])
 })
 
-it('a status other than 0 is kept', () => {
+it('a non-zero exit status is preserved', () => {
   const { stdout, process, output } = plant()
   stdout.emit('error', failure('ENOSPC'))
   output.finish(3)

@@ -21,7 +21,7 @@ function record(isTTY: boolean) {
 }
 
 describe('progress', () => {
-  it('shows share, rate and time left', () => {
+  it('shows a bar, the rate and the time left', () => {
     expect(renderProgress('apply', 50, 200, 10)).toBe('apply  [======------------------]  50/200  5/s  0:30 left')
   })
 
@@ -31,7 +31,7 @@ describe('progress', () => {
     expect([text.length, text]).toEqual([59, 'read Vault  [========-------]  1500/3000  1500/s  0:01 left'])
   })
 
-  it('says nothing about short work', () => {
+  it('prints nothing for short operations', () => {
     const { written, at } = record(true)
     at(100).update(1, 10)
     at(400).update(9, 10)
@@ -49,7 +49,7 @@ describe('progress', () => {
     expect(written.every((text) => text.startsWith('\r\u001b[2K'))).toBe(true)
   })
 
-  it('prints a few whole lines if there is no terminal', () => {
+  it('prints a few complete lines when not running in a terminal', () => {
     const { written, at } = record(false)
     for (let ms = 0; ms <= 12_000; ms += 100) at(ms).update(ms / 100, 120)
     at(12_000).end()

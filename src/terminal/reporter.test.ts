@@ -15,7 +15,7 @@ function plant() {
 
 const full = Object.assign(new Error('no space left'), { code: 'ENOSPC' })
 
-it('reports errors of the server in this process', () => {
+it('reports errors from the in-process server', () => {
   const { told, server } = plant()
   server({ kind: 'unsealed' })
   server({ kind: 'internal-error', error: full, requestId: 'r' })
@@ -29,7 +29,7 @@ it('reports errors of the server in this process', () => {
   ])
 })
 
-it('reports the same text at most once a minute', () => {
+it('reports the same message at most once a minute', () => {
   const { told, clock, server } = plant()
   for (clock.now = 0; clock.now <= 120_000; clock.now += 1000) {
     server({ kind: 'audit-failed', path: 'file/', error: full })

@@ -27,7 +27,7 @@ it('keeps an error and its annotation on one line each', () => {
   ])
 })
 
-it("keeps its own colours, and not those in a user's text", () => {
+it('keeps its own colours, but escapes colour codes in user input', () => {
   const text = shown((screen) => screen.print(screen.paint.bad('a\u001b[32m')), { isTTY: true })
   expect(text).toBe('\u001b[31ma\\u{1b}[32m\u001b[39m\n')
 })

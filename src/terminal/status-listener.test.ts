@@ -17,7 +17,7 @@ afterAll(() => listener.close())
 const pass = (): void => status.note({ kind: 'pass', result: { kind: 'full', looked: 0, findings: [] }, durationMs: 0 })
 
 describe('/healthz', () => {
-  it('is 200 while sync starts and while it is well', async () => {
+  it('returns 200 while sync is starting or healthy', async () => {
     const starting = await fetch(`${listener.url}/healthz`)
     expect([starting.status, await starting.json()]).toEqual([200, expect.objectContaining({ status: 'starting' })])
     pass()
@@ -30,7 +30,7 @@ describe('/healthz', () => {
     ])
   })
 
-  it('is 503 while it fails', async () => {
+  it('returns 503 while sync is failing', async () => {
     clock.now += 3_600_000
     const failing = await fetch(`${listener.url}/healthz`)
     expect([failing.status, await failing.json()]).toEqual([503, expect.objectContaining({ status: 'failing' })])
@@ -40,7 +40,7 @@ describe('/healthz', () => {
 })
 
 describe('/metrics', () => {
-  it('is Prometheus text, and names no object', async () => {
+  it('returns Prometheus text without entry names', async () => {
     const answer = await fetch(`${listener.url}/metrics`)
     expect(answer.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8')
     const text = await answer.text()
@@ -48,14 +48,14 @@ describe('/metrics', () => {
     expect(text).not.toContain('planted')
   })
 
-  it('answers HEAD without a body', async () => {
+  it('responds to HEAD without a body', async () => {
     const answer = await fetch(`${listener.url}/metrics`, { method: 'HEAD' })
     expect([answer.status, await answer.text()]).toEqual([200, ''])
   })
 })
 
-describe('anything else', () => {
-  it.each(['POST', 'PUT', 'DELETE', 'PATCH', 'OPTIONS'])('%s is refused', async (method) => {
+describe('other requests', () => {
+  it.each(['POST', 'PUT', 'DELETE', 'PATCH', 'OPTIONS'])('%s is rejected', async (method) => {
     const answer = await fetch(`${listener.url}/healthz`, { method })
     expect([answer.status, answer.headers.get('allow')]).toEqual([405, 'GET, HEAD'])
     await answer.text()
@@ -68,8 +68,8 @@ describe('anything else', () => {
   })
 })
 
-describe('an address to listen on', () => {
-  it('is refused with a hint if its port is taken', async () => {
+describe('a listen address', () => {
+  it('is rejected with a hint if its port is in use', async () => {
     const port = Number(new URL(listener.url).port)
     await expect(listenForStatus({ host: '127.0.0.1', port }, status)).rejects.toMatchObject({
       code: 'listen-port-taken',
@@ -78,14 +78,14 @@ describe('an address to listen on', () => {
     })
   })
 
-  it('is refused with the reason of the system otherwise', async () => {
+  it('is rejected with the system error for other failures', async () => {
     await expect(listenForStatus({ host: '192.0.2.1', port: 0 }, status)).rejects.toMatchObject({
       code: 'listen-refused',
       message: expect.stringContaining('cannot listen on 192.0.2.1:0'),
     })
   })
 
-  it('is free again after the listener was closed', async () => {
+  it('is free again after the listener is closed', async () => {
     const first = await listenForStatus({ host: '127.0.0.1', port: 0 }, status)
     const port = Number(new URL(first.url).port)
     await (await fetch(`${first.url}/healthz`)).text()

@@ -13,7 +13,7 @@ const file = join(folder, 'shares.txt')
 const key = randomBytes(32)
 const shares = (await split(Uint8Array.from(key), 3, 2)).map((share) => Buffer.from(share).toString('base64'))
 const PLAIN = shares.join('\n')
-/** What `vault operator init` prints, without the end of its advice. */
+/** The output of `vault operator init`, with its closing advice shortened. */
 const PRINTED = `${shares.map((share, index) => `Unseal Key ${index + 1}: ${share}`).join('\n')}
 
 Initial Root Token: hvs.planted
@@ -40,7 +40,7 @@ it.each([
     Buffer.alloc(1024 * 1024 + 1, 'a'),
     `${file} is larger than 1 MB, which is too large for a file of unseal shares`,
   ],
-])('a wrong share is reported by its place, not by its text: %s', async (_, bytes, message) => {
+])('an invalid share is reported by location, without its content: %s', async (_, bytes, message) => {
   writeFileSync(file, bytes)
   await expect(keyFromFiles([file], 2, process)).rejects.toMatchObject({ code: 'unseal-shares', message })
 })

@@ -4,8 +4,8 @@ import { AuditRecord } from './audit-record.ts'
 const line = (path: string, type: 'request' | 'response', port = 4000): string =>
   `${JSON.stringify({ time: '2030-01-01T00:00:00Z', type, request: { id: '1', operation: 'read', path, remote_port: port } })}\n`
 
-describe('the record of the audit log', () => {
-  it('returns the requests that came over the network, by path and type', () => {
+describe('the audit log record', () => {
+  it('returns network requests, filtered by path and type', () => {
     const record = new AuditRecord()
     record.take(line('a/b', 'request') + line('a/b', 'response'))
     record.take(line('a/c', 'request') + line('sys/mounts', 'request', 0))
@@ -18,7 +18,7 @@ describe('the record of the audit log', () => {
     expect(told({})).toEqual([])
   })
 
-  it('throws instead of returning a part of the log', () => {
+  it('throws instead of returning an incomplete log', () => {
     const record = new AuditRecord()
     for (let index = 0; index < 50_001; index += 1) record.take('{}\n')
     expect(() => record.entries({})).toThrow(expect.objectContaining({ code: 'testing-audit' }))

@@ -11,8 +11,8 @@ function clockAt(start: number) {
   return { clock, system, moves }
 }
 
-describe('the clock of a test', () => {
-  it('runs with the system clock until it is moved', () => {
+describe('the test clock', () => {
+  it('follows the system clock until it is moved', () => {
     const { clock, system } = clockAt(1000)
     system.time = 5000
     expect(clock.now()).toBe(5000)
@@ -25,7 +25,7 @@ describe('the clock of a test', () => {
     ['90', 90_000],
     [250, 250],
     [0, 0],
-  ])('advances by %j and then stands still', async (by, ms) => {
+  ])('advances by %j and then stays frozen', async (by, ms) => {
     const { clock, system, moves } = clockAt(1000)
     await clock.advance(by)
     system.time = 99_000
@@ -37,13 +37,13 @@ describe('the clock of a test', () => {
     [new Date(0), 0],
     [86_400_000, 86_400_000],
     ['2030-01-01T00:00:00Z', Date.UTC(2030, 0, 1)],
-  ])('can be set to %j, which is back in time', async (to, time) => {
+  ])('can be set back to %j', async (to, time) => {
     const { clock } = clockAt(Date.UTC(2040, 0, 1))
     await clock.set(to)
     expect(clock.now()).toBe(time)
   })
 
-  it('runs on from the time that it shows', async () => {
+  it('resumes from the time that it shows', async () => {
     const { clock, system } = clockAt(1000)
     await clock.advance('1h')
     clock.run()
@@ -52,13 +52,13 @@ describe('the clock of a test', () => {
     expect(clock.now()).toBe(3_601_500)
   })
 
-  it.each([-1, Number.NaN, Number.POSITIVE_INFINITY, 'soon', '', '-5s'])('does not advance by %j', async (by) => {
+  it.each([-1, Number.NaN, Number.POSITIVE_INFINITY, 'soon', '', '-5s'])('refuses to advance by %j', async (by) => {
     const { clock, moves } = clockAt(1000)
     await expect(clock.advance(by)).rejects.toMatchObject({ code: 'testing-clock' })
     expect([clock.now(), moves]).toEqual([1000, []])
   })
 
-  it.each([new Date(Number.NaN), Number.NaN, 'tomorrow', 9e15])('is not set to %j', async (to) => {
+  it.each([new Date(Number.NaN), Number.NaN, 'tomorrow', 9e15])('cannot be set to %j', async (to) => {
     const { clock, moves } = clockAt(1000)
     await expect(clock.set(to)).rejects.toMatchObject({ code: 'testing-clock' })
     expect([clock.now(), moves]).toEqual([1000, []])

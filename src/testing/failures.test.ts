@@ -3,8 +3,8 @@ import { createFailures, type FailureOptions } from './failures.ts'
 
 const read = { method: 'GET', path: 'secret/data/a/b' } as const
 
-describe('failures on purpose', () => {
-  it('apply to as many requests as `times` says, the oldest first', async () => {
+describe('injected failures', () => {
+  it('apply to `times` requests each, oldest failure first', async () => {
     const { add, source } = createFailures()
     const two = add({ path: 'secret/*', status: 503, times: 2 })
     const one = add({ breaks: true })
@@ -32,7 +32,7 @@ describe('failures on purpose', () => {
     expect(failure.hits).toBe(2)
   })
 
-  it('end their delays when the server closes', async () => {
+  it('cancel their delays when the server closes', async () => {
     const { add, source, close } = createFailures()
     add({ delayMs: 1_000_000 })
     const waiting = source(read)
@@ -49,7 +49,7 @@ describe('failures on purpose', () => {
     { delayMs: -1 },
     { breaks: true, status: 503 } as unknown as FailureOptions,
     { path: 'x' } as unknown as FailureOptions,
-  ])('cannot be made of %j', (options) => {
+  ])('reject the options %j', (options) => {
     expect(() => createFailures().add(options)).toThrow(expect.objectContaining({ code: 'testing-failure' }))
   })
 })

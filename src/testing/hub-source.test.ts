@@ -20,16 +20,16 @@ function values(given: HubValues): unknown {
   return [...(entry?.fields.values() ?? [])].map((field) => (field.kind === 'value' ? field.value.reveal() : field))
 }
 
-it('a test can give files as text or bytes', () => {
+it('a test can provide files as strings or bytes', () => {
   expect(values({ files: { keytab: Buffer.from([5, 2, 0xff]), text: 'ä\n' } })).toEqual(['BQL/', 'ä'])
   expect(values({ files: { text: Buffer.from('ä') } })).toEqual([btoa('placeholder-keytab'), 'ä'])
 })
 
-it('given bytes that are not text are an error, and are not replaced by a placeholder', () => {
+it('provided bytes that are not valid text cause an error instead of a placeholder', () => {
   expect(() => values({ files: { text: Buffer.from([0xff]) } })).toThrow(/text:1 is not valid UTF-8 text/)
 })
 
-it('a connection whose URI is not given gets a placeholder that is a valid URI', () => {
+it('a connection without a provided URI gets a valid placeholder URI', () => {
   const text = `${HUB}    connections:\n      shop: { uri: { env: SHOP_URL } }\n`
   const [shop] = resolveHub(readHub(text), {})
   const fields = [...(shop?.fields ?? [])].map(([name, field]) => [
@@ -39,7 +39,7 @@ it('a connection whose URI is not given gets a placeholder that is a valid URI',
   expect(Object.fromEntries(fields)).toEqual({ conn_type: 'generic', host: 'placeholder-shop_url' })
 })
 
-it('a hub that is not UTF-8 is refused', () => {
+it('a plenum.yaml that is not valid UTF-8 is rejected', () => {
   const folder = mkdtempSync(join(tmpdir(), 'plenum-testing-'))
   try {
     writeFileSync(join(folder, 'plenum.yaml'), Buffer.from(`${HUB}# \xfc\n`, 'latin1'))

@@ -7,8 +7,8 @@ const hub = emptyHub('secret')
 const seeds = (secrets: TestSecrets) =>
   Object.fromEntries([...seedsOf(secrets, hub)].map(([path, data]) => [path, data.reveal()]))
 
-describe('secrets as a test writes them', () => {
-  it('accepts a connection as URI, as JSON and as object', () => {
+describe('seeding secrets in a test', () => {
+  it('accepts a connection as a URI, JSON or an object', () => {
     const stored = { conn_type: 'postgres', host: 'db.example.com', login: 'ann', password: 'p/w', port: 5432 }
     const { port, ...rest } = stored
     expect(
@@ -24,7 +24,7 @@ describe('secrets as a test writes them', () => {
     ).toEqual(Object.fromEntries(['a', 'b', 'c', 'd', 'e'].map((id) => [`airflow/connections/${id}`, stored])))
   })
 
-  it('keeps text of a variable and writes all else as JSON', () => {
+  it('keeps string variables unchanged and writes other values as JSON', () => {
     expect(
       seeds({
         variables: { text: '{"a": 1}', list: [1, 2], secret: sensitive('planted'), deep: { list: [sensitive('in')] } },
@@ -50,7 +50,7 @@ describe('secrets as a test writes them', () => {
     ['a key with an empty segment', { variables: { 'a//b': 'x' } }],
     ['a path with an empty segment', { kv: { '/a': { x: 'y' } } }],
     ['one path twice', { variables: { a: 'x' }, kv: { 'airflow/variables/a': { value: 'y' } } }],
-  ])('refuses %s', (_, secrets) => {
+  ])('rejects %s', (_, secrets) => {
     expect(() => seeds(secrets)).toThrow(expect.objectContaining({ code: 'testing-secrets' }))
   })
 

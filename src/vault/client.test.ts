@@ -26,7 +26,7 @@ async function fake(answer: (asked: Asked, count: number) => Answer): Promise<Fa
   return vault
 }
 
-/** Gives the answers in turn, and then the last one for ever. */
+/** Creates a handler that returns the responses in order, then keeps repeating the last one. */
 function inTurn(...answers: Answer[]): (asked: Asked, count: number) => Answer {
   return (_, count) => answers[Math.min(count, answers.length) - 1] ?? ABSENT
 }
@@ -42,13 +42,13 @@ describe('a request', () => {
     ['sys/auth', 'team'],
     ['sys/seal-status', 'team'],
     ['secret/data/sys/audit', 'team'],
-  ])('to %s names the namespace %s', async (path, namespace) => {
+  ])('to %s sends the namespace %s', async (path, namespace) => {
     const { asked, connect } = await fake(() => OK)
     await connect({ namespace: 'team' }).request('GET', path)
     expect(asked[0]?.headers['x-vault-namespace']).toBe(namespace)
   })
 
-  it('carries token, namespace, X-Vault-Request, query and body', async () => {
+  it('includes the token, namespace, X-Vault-Request, query and body', async () => {
     const { asked, connect } = await fake(() => OK)
     const client = connect({ namespace: 'team/a' })
     const answer = await client.request('POST', 'secret/data/a%20b', {
@@ -69,7 +69,7 @@ describe('a request', () => {
     })
   })
 
-  it('sends LIST as GET ?list=true and PATCH as a merge patch, and no token header when there is no token', async () => {
+  it('sends LIST as GET ?list=true, PATCH as a merge patch, and no token header without a token', async () => {
     const { asked, connect } = await fake(() => OK)
     const client = connect({ tokens: noToken })
     await client.request('LIST', 'secret/metadata')
@@ -85,7 +85,7 @@ describe('a request', () => {
     expect(asked[0]?.url).toBe('/vault/v1/sys/mounts')
   })
 
-  it('returns null for a 204, and returns the 404 of something absent', async () => {
+  it('returns a null body for a 204, and returns the 404 for a missing path', async () => {
     const { connect } = await fake(inTurn({ status: 204 }, ABSENT, { status: 404, json: { data: { data: null } } }))
     const client = connect()
     expect(await client.request('DELETE', 'a')).toEqual({ status: 204, body: null })
@@ -93,7 +93,7 @@ describe('a request', () => {
     expect(await client.request('GET', 'a')).toEqual({ status: 404, body: { data: { data: null } } })
   })
 
-  it('refuses a path that was not encoded, before anything is sent', async () => {
+  it('rejects an unencoded path before anything is sent', async () => {
     const { asked, connect } = await fake(() => OK)
     const client = connect()
     for (const path of ['', '/a', 'a/', 'a//b', 'a/../b', 'a/%2E%2e/b', 'a b', 'a?b', 'a#b', 'a\nb', 'a\\b']) {
@@ -103,10 +103,10 @@ describe('a request', () => {
   })
 })
 
-describe('the pace', () => {
-  it('is fixed by `connections`, but a pace from newPace() grows with a server that is far away', async () => {
+describe('the concurrency limit', () => {
+  it('is fixed by `connections`, but grows with newPace() if the server has high latency', async () => {
     const { connect } = await fake(() => OK)
-    // This clock moves on by 15 ms each time it is read.
+    // This clock advances by 15 ms each time it is read.
     const far = { now: ticking(15) }
     const fixed = connect({ ...far, connections: 3 })
     const found = connect({ ...far, pace: newPace() })
@@ -133,13 +133,16 @@ function ticking(ms: number): () => number {
 }
 
 describe('retries', () => {
-  it.each([500, 502, 503, 429, 412])('%d: three attempts, after waits of 1-1.5 s and twice that', async (status) => {
-    const { asked, slept, connect } = await fake(() => refused(status, 'try later'))
-    const error = await failure(connect().request('GET', 'a'))
-    expect(error.status).toBe(status)
-    expect(asked).toHaveLength(3)
-    expect(slept).toEqual([1250, 2500])
-  })
+  it.each([500, 502, 503, 429, 412])(
+    '%d: three attempts, with a wait of 1-1.5 s and then twice as long',
+    async (status) => {
+      const { asked, slept, connect } = await fake(() => refused(status, 'try later'))
+      const error = await failure(connect().request('GET', 'a'))
+      expect(error.status).toBe(status)
+      expect(asked).toHaveLength(3)
+      expect(slept).toEqual([1250, 2500])
+    },
+  )
 
   it.each([400, 403, 404, 405, 501])('%d is not retried', async (status) => {
     const { asked, connect } = await fake(() => refused(status, 'no'))
@@ -147,7 +150,7 @@ describe('retries', () => {
     expect(asked).toHaveLength(1)
   })
 
-  it('honours Retry-After of 429 and 503, and gives up at once when it is beyond the time limit', async () => {
+  it('honours Retry-After on 429 and 503, and fails at once if it exceeds the timeout', async () => {
     const busy: Answer = { status: 429, json: { errors: ['quota'] }, headers: { 'retry-after': '7' } }
     const { asked, slept, connect } = await fake(inTurn(busy, OK, busy))
     expect((await connect().request('GET', 'a')).status).toBe(200)
@@ -170,7 +173,7 @@ describe('retries', () => {
     expect(slept.slice(5)).toEqual([3000])
   })
 
-  it('after a minute of nothing but 429, also from a proxy, requests fail without waiting again', async () => {
+  it('after a minute of only 429s, even from a proxy, requests fail without waiting again', async () => {
     const busy: Answer = { status: 429, text: '<html>slow down</html>', headers: { 'retry-after': '20' } }
     const { slept, connect } = await fake(() => busy)
     const client = connect({ cluster: new Cluster(), timeoutMs: 0, now: () => slept.reduce((sum, ms) => sum + ms, 0) })
@@ -178,14 +181,14 @@ describe('retries', () => {
     expect(slept).toEqual([20_000, 20_000, 20_000])
   })
 
-  it('a write with retry: false is not sent again after a 500, and says that its effect is unknown', async () => {
+  it('a write with retry: false is not retried after a 500, and reports an unknown effect', async () => {
     const { asked, connect } = await fake(() => refused(500, 'internal error'))
     const error = await failure(connect().request('POST', 'a', { body: {}, retry: false }))
     expect(error).toMatchObject({ code: 'vault-server', effect: 'unknown' })
     expect(asked).toHaveLength(1)
   })
 
-  it('a write with retry: false is sent again after an answer that proves it had no effect', async () => {
+  it('a write with retry: false is retried after a response that proves it had no effect', async () => {
     const { asked, connect } = await fake(
       inTurn(refused(503, 'Vault is sealed'), refused(429, 'quota'), { status: 204 }),
     )
@@ -193,7 +196,7 @@ describe('retries', () => {
     expect(asked).toHaveLength(3)
   })
 
-  it('the effect stays unknown when an earlier attempt may have had one', async () => {
+  it('the effect stays unknown if an earlier attempt may have taken effect', async () => {
     const { connect } = await fake(inTurn(refused(500, 'internal error'), refused(400, 'cannot')))
     expect(await failure(connect().request('POST', 'a', { body: {} }))).toMatchObject({
       status: 400,
@@ -201,7 +204,7 @@ describe('retries', () => {
     })
   })
 
-  it('after a broken connection a read is sent again, and a write is not', async () => {
+  it('after a broken connection, a read is retried but a write is not', async () => {
     const { asked, connect } = await fake(() => (response) => response.destroy())
     const read = await failure(connect().request('GET', 'a'))
     expect(read).toMatchObject({ code: 'vault-unreachable', effect: 'none' })
@@ -211,7 +214,7 @@ describe('retries', () => {
     expect(asked).toHaveLength(4)
   })
 
-  it('after a refused connection any request is sent again; the error names address, cause and remedy', async () => {
+  it('after a refused connection, any request is retried, and the error has the address, cause and fix', async () => {
     const gone = await startFakeVault(() => OK)
     await gone.close()
     const { slept, connect } = await fake(() => OK)
@@ -230,7 +233,7 @@ describe('a cluster', () => {
   const DONE = { status: 204 } as const
   const LEADERLESS = refused(500, 'local node not active but active cluster node not found')
 
-  it('gets the newest state that it has named, from every client that shares a `Cluster`', async () => {
+  it('receives the newest X-Vault-Index it returned from every client that shares a `Cluster`', async () => {
     const { asked, connect } = await fake(inTurn(stating(40), stating(39), stating(41)))
     const cluster = new Cluster()
     const [writer, reader] = [connect({ cluster }), connect({ cluster })]
@@ -243,7 +246,7 @@ describe('a cluster', () => {
     ])
   })
 
-  it('that names no state gets no such headers', async () => {
+  it('that returns no X-Vault-Index receives no consistency headers', async () => {
     const { asked, connect } = await fake(() => OK)
     const client = connect()
     for (const path of ['a', 'b']) await client.request('GET', path)
@@ -256,7 +259,7 @@ describe('a cluster', () => {
   it.each([
     [400, 'Waiting for the primary to upgrade from non-versioned to versioned data'],
     [400, 'Upgrading from non-versioned to versioned data'],
-  ])('%d %s: any request is sent again until the mount is ready', async (status, text) => {
+  ])('%d %s: any request is retried until the mount is ready', async (status, text) => {
     const answers = [...Array.from({ length: 9 }, () => refused(status, text)), OK]
     const { slept, connect } = await fake(inTurn(...answers))
     expect((await connect().request('POST', 'a', { body: {}, retry: false })).status).toBe(200)
@@ -264,7 +267,7 @@ describe('a cluster', () => {
     expect(slept).toHaveLength(9)
   })
 
-  it('without an active node is waited for, but not by a write with `retry: false`', async () => {
+  it('without an active node causes retries, except for a write with `retry: false`', async () => {
     const lost = [LEADERLESS, LEADERLESS, LEADERLESS, LEADERLESS]
     const { asked, connect } = await fake(
       inTurn(...lost, refused(400, 'check-and-set parameter did not match'), LEADERLESS),
@@ -277,7 +280,7 @@ describe('a cluster', () => {
     expect(asked).toHaveLength(6)
   })
 
-  it('without an active node is given up after half a minute', async () => {
+  it('without an active node causes a failure after 30 seconds', async () => {
     const { slept, connect } = await fake(() => LEADERLESS)
     const error = await failure(connect({ timeoutMs: 0 }).request('GET', 'a'))
     expect(error).toMatchObject({ code: 'vault-server', effect: 'none' })
@@ -287,7 +290,7 @@ describe('a cluster', () => {
     expect(waited).toBeLessThan(36_000)
   })
 
-  it('that has answered is waited for when connections break; a write that may have arrived is not repeated', async () => {
+  it('that responded before is retried on broken connections, except for writes that may have arrived', async () => {
     const broken: Answer = (response) => response.destroy()
     const { asked, connect } = await fake(inTurn(OK, broken, broken, broken, broken, broken, OK, broken, OK))
     const client = connect()
@@ -298,7 +301,7 @@ describe('a cluster', () => {
   })
 })
 
-describe('time and cancellation', () => {
+describe('timeouts and cancellation', () => {
   const silence: Answer = () => undefined
 
   it('a timeout has an unknown effect for a write, and none for a read', async () => {
@@ -309,12 +312,12 @@ describe('time and cancellation', () => {
     expect(write).toMatchObject({ code: 'vault-timeout', effect: 'unknown' })
   })
 
-  it('an answer that never ends runs into the timeout', async () => {
+  it('a response that never ends times out', async () => {
     const { connect } = await fake(() => (response) => void response.writeHead(200).write('{'))
     expect((await failure(connect({ timeoutMs: 40 }).request('GET', 'a'))).code).toBe('vault-timeout')
   })
 
-  it("rejects with the caller's own reason: aborted during the request, before it, and while waiting for a retry", async () => {
+  it("rejects with the caller's abort reason before the request, during it, or between retries", async () => {
     const { asked, connect } = await fake((one) => (one.url.endsWith('retry') ? refused(500, 'x') : silence))
     const reason = new Error('the user pressed Ctrl-C')
     const controller = new AbortController()
@@ -332,11 +335,11 @@ describe('time and cancellation', () => {
   })
 })
 
-describe('answers', () => {
+describe('responses', () => {
   it.each([
     ['declared', { 'content-length': '2000' }],
     ['streamed', {}],
-  ])('beyond the size limit are dropped (%s)', async (_, headers) => {
+  ])('over the size limit are discarded (%s)', async (_, headers) => {
     const { connect } = await fake(() => (response) => {
       response.writeHead(200, headers)
       response.write('"'.padEnd(1000, 'x'))
@@ -369,7 +372,7 @@ describe('answers', () => {
     expect((await failure(connect().request('GET', 'a'))).code).toBe(code)
   })
 
-  it("put Go's list of errors on one line of the message and keep the text itself", async () => {
+  it('with a Go error list produce a one-line message, and the original text is preserved', async () => {
     const { connect } = await fake(() =>
       refused(403, '2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n'),
     )
@@ -380,7 +383,7 @@ describe('answers', () => {
 })
 
 describe('secrets', () => {
-  it('S10: neither token nor request values reach an error, however it is printed', async () => {
+  it('S10: an error contains neither the token nor request values, however it is printed', async () => {
     const echo = (one: Asked): Answer => refused(400, `bad ${one.headers['x-vault-token']} in ${one.body}`)
     const { connect } = await fake(echo)
     const body = sensitive({ data: { password: 'planted "pass" word' } })
@@ -395,14 +398,14 @@ describe('secrets', () => {
     ['cut by the server', (one) => refused(500, one.body.slice(0, 50))],
     ['escaped twice', (one) => refused(400, JSON.stringify(one.body))],
     ['as the place to go to', (one) => ({ status: 302, headers: { location: `/x?${encodeURIComponent(one.body)}` } })],
-  ])('S10: request values that come back %s are not shown in part either', async (_, echo) => {
+  ])('S10: request values that are echoed %s are not shown, even in part', async (_, echo) => {
     const { connect } = await fake(echo)
     const body = sensitive({ data: { password: 'planted "pass" word and planted end' } })
     const error = await failure(connect({ maxRetries: 0 }).request('POST', 'a', { body }))
     expect(`${inspect(error, { depth: 9, showHidden: true })}${error.stack}`).not.toContain('planted')
   })
 
-  it('S10: a connection error of the library shows neither, and the client itself hides its token', async () => {
+  it('S10: a connection error shows no token or request values, and the client hides its token', async () => {
     const { connect } = await fake(() => (response) => response.destroy())
     const client = connect()
     const body = sensitive({ x: 'planted-body' })
@@ -412,7 +415,7 @@ describe('secrets', () => {
 })
 
 describe('redirects', () => {
-  it('follows one, with method, body and token, as a standby sends it', async () => {
+  it('follows one redirect from a standby, keeping the method, body and token', async () => {
     const active = await startFakeVault(() => ({ status: 204 }))
     const { connect } = await fake((one) => ({ status: 307, headers: { location: `${active.address}${one.url}` } }))
     await connect().request('PUT', 'sys/policies/acl/x', { body: { policy: '' } })
@@ -421,7 +424,7 @@ describe('redirects', () => {
     await active.close()
   })
 
-  it('blames the node that it was sent to, not the one that answered', async () => {
+  it('reports the redirect target as unreachable, not the node that redirected', async () => {
     const active = await startFakeVault(() => ({ status: 204 }))
     const { connect } = await fake(() => ({ status: 307, headers: { location: active.address } }))
     await active.close()
@@ -429,7 +432,7 @@ describe('redirects', () => {
     expect(message).toMatch(/cannot reach the node that \S+ redirects to: .*api_addr/)
   })
 
-  it('does not follow a second one or one to another protocol', async () => {
+  it('does not follow a second redirect or a redirect to another protocol', async () => {
     const { asked, connect } = await fake((one) => ({ status: 307, headers: { location: one.url } }))
     expect((await failure(connect().request('GET', 'a'))).message).toContain('redirected to')
     expect(asked).toHaveLength(2)
@@ -449,7 +452,7 @@ describe('settings', () => {
     ['timeoutMs', { timeoutMs: Number.NaN }],
     ['maxRetries', { maxRetries: -1 }],
     ['connections', { connections: 0 }],
-  ])('a bad %s is refused without showing it', async (subject, options) => {
+  ])('an invalid %s is rejected without showing its value', async (subject, options) => {
     await fake(() => OK)
     const make = (): VaultClient => new VaultClient({ address: 'http://x', tokens: noToken, ...options })
     expect(make).toThrow(VaultUsageError)

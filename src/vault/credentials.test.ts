@@ -18,7 +18,7 @@ afterEach(async () => {
   fake = client = undefined
 })
 
-/** A fake Vault that gives every AppRole login a new token, and has one secret. */
+/** Starts a fake Vault that issues a new token for every AppRole login and stores one secret. */
 async function vault(auth: Readonly<Record<string, unknown>> = {}): Promise<FakeVault> {
   let logins = 0
   const lease = { accessor: 'a', policies: [], lease_duration: 3600, renewable: true, metadata: null, ...auth }
@@ -36,7 +36,7 @@ async function vault(auth: Readonly<Record<string, unknown>> = {}): Promise<Fake
   return fake
 }
 
-describe('a client with plain strings', () => {
+describe('a client with plain string credentials', () => {
   it('logs in with AppRole before its first request, and only once', async () => {
     const { address, asked } = await vault()
     client = new VaultClient({ address, roleId: ROLE_ID, secretId: SECRET_ID })
@@ -51,7 +51,7 @@ describe('a client with plain strings', () => {
     expect(asked[1]?.headers['x-vault-token']).toBe('hvs.login-1')
   })
 
-  it('logs in again before the token expires, by the clock of the client', async () => {
+  it("logs in again before the token expires, according to the client's clock", async () => {
     const { address, asked } = await vault()
     let now = 0
     client = new VaultClient({ address, roleId: ROLE_ID, secretId: SECRET_ID, now: () => now })
@@ -61,14 +61,14 @@ describe('a client with plain strings', () => {
     expect(asked.at(-1)?.headers['x-vault-token']).toBe('hvs.login-2')
   })
 
-  it('sends a token as it is', async () => {
+  it('sends a token unchanged', async () => {
     const { address, asked } = await vault()
     client = new VaultClient({ address, token: TOKEN })
     await client.request('GET', 'secret/data/a/b')
     expect(asked.map(({ headers }) => headers['x-vault-token'])).toEqual([TOKEN])
   })
 
-  it('reports a failed login without the credentials, even when the server repeats them', async () => {
+  it('reports a failed login without the credentials, even if the server echoes them', async () => {
     const errors = [`no role ${ROLE_ID} with ${SECRET_ID}`]
     fake = await startFakeVault(() => ({ status: 400, json: { errors } }))
     client = new VaultClient({ address: fake.address, roleId: ROLE_ID, secretId: SECRET_ID })
@@ -85,7 +85,7 @@ describe('a client with plain strings', () => {
   })
 })
 
-describe('credentials that cannot be used', () => {
+describe('invalid credentials', () => {
   const tokens = staticToken(sensitive(TOKEN))
   const address = 'http://127.0.0.1:1'
 
@@ -99,7 +99,7 @@ describe('credentials that cannot be used', () => {
     [{ tokens, token: TOKEN }, 'got tokens and token'],
     [{ tokens, roleId: ROLE_ID, secretId: SECRET_ID }, 'got tokens and roleId and secretId'],
     [{ token: TOKEN, roleId: ROLE_ID, secretId: SECRET_ID }, 'got token and roleId and secretId'],
-  ])('%o: the error names the options and shows no value', (credentials, got) => {
+  ])('%o: the error lists the options and shows no values', (credentials, got) => {
     const options = { address, ...credentials } as unknown as ConstructorParameters<typeof VaultClient>[0]
     const error = thrownBy(() => new VaultClient(options))
     expect(error).toMatchObject({ code: 'vault-credentials' })
@@ -107,7 +107,7 @@ describe('credentials that cannot be used', () => {
     expect(inspect(error)).not.toMatch(/planted-|hvs\./)
   })
 
-  it('are refused by the compiler too', () => {
+  it('are also rejected by the compiler', () => {
     // @ts-expect-error nothing to log in with
     expect(() => new VaultClient({ address })).toThrow(VaultUsageError)
     // @ts-expect-error two ways
@@ -116,7 +116,7 @@ describe('credentials that cannot be used', () => {
     expect(() => new VaultClient({ address, roleId: ROLE_ID })).toThrow(VaultUsageError)
   })
 
-  it('and a missing address, which the error names', () => {
+  it('or a missing address cause an error that identifies the option', () => {
     expect(thrownBy(() => new VaultClient({ address: undefined, token: TOKEN }))).toMatchObject({ subject: 'address' })
   })
 })
@@ -131,7 +131,7 @@ function thrownBy(make: () => unknown): Error {
 }
 
 describe('the fields of a secret', () => {
-  it('are plain strings from one read, under their own names', async () => {
+  it('are returned by name as plain strings, from a single read', async () => {
     const { address, asked } = await vault()
     client = new VaultClient({ address, token: TOKEN })
     const { user, password }: { user: string; password: string } = await readFields(client, 'secret', 'a/b', [

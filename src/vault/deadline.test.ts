@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import { Deadline } from './deadline.ts'
 
-it('lets many calls share one signal without a warning of Node', () => {
+it('lets many calls share one signal without triggering a Node warning', () => {
   const warn = vi.spyOn(process, 'emitWarning')
   const { signal } = new AbortController()
   for (const deadline of Array.from({ length: 50 }, () => new Deadline(0, signal, 0))) deadline.dispose()

@@ -1,4 +1,7 @@
-/** A loopback HTTP server for this folder's tests: answers as the test says, and remembers what it was asked. */
+/**
+ * A loopback HTTP server for this folder's tests. It returns the responses that a test specifies and records the
+ * requests.
+ */
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { sensitive } from '../base/sensitive/index.ts'
@@ -26,7 +29,7 @@ export type Answer =
 export interface FakeVault {
   readonly address: string
   readonly asked: Asked[]
-  /** Waits that clients of `connect` asked for, in ms; none of them is really waited. */
+  /** The delays, in ms, that clients from `connect` requested. The clients do not actually wait. */
   readonly slept: number[]
   connect(options?: Partial<VaultClientOptions>): VaultClient
   close(): Promise<void>
@@ -76,7 +79,7 @@ export async function startFakeVault(answer: (asked: Asked, count: number) => An
   }
 }
 
-/** The VaultError of a call that must fail. */
+/** Returns the VaultError from a call that is expected to fail. */
 export async function failure(call: Promise<unknown>): Promise<VaultError> {
   const outcome = await call.then(
     () => 'it succeeded',

@@ -29,7 +29,7 @@ const found = (data: unknown): Answer => ({ status: 200, json: { data } })
 const T = '2026-01-31T12:00:00Z'
 const AT = Date.parse(T)
 
-describe('a write whose answer was lost with the active node', () => {
+describe('a write whose response was lost when the active node failed', () => {
   const version = (value: string) =>
     found({ data: { value }, metadata: { version: 1, created_time: T, custom_metadata: null } })
   const write = async (there: Answer): Promise<unknown> => {
@@ -41,7 +41,7 @@ describe('a write whose answer was lost with the active node', () => {
     return writeSecret(client, 'kv', 'a', sensitive({ value: 'ours' }), 0)
   }
 
-  it('has succeeded when its value is there, and is a mismatch when another value is', async () => {
+  it('succeeds if its value is stored, and is a check-and-set mismatch if another value is', async () => {
     expect(await write(version('ours'))).toEqual({ version: 1 })
     await fake.close()
     expect((await failure(write(version('theirs')))).code).toBe('vault-cas-mismatch')
@@ -67,7 +67,7 @@ describe('a write that failed and changed nothing', () => {
     }
   }
 
-  it('is an error, unless the client has a `cluster`: then it writes again', async () => {
+  it('is retried if the client has a `cluster`, and is an error otherwise', async () => {
     expect(await write({})).toMatchObject({ written: { effect: 'unknown' }, writes: 1 })
     await fake.close()
     expect(await write({ cluster: new Cluster() })).toEqual({ written: { version: 1 }, writes: 2 })
@@ -75,7 +75,7 @@ describe('a write that failed and changed nothing', () => {
 })
 
 describe('KV version 1', () => {
-  it('reads the data as it is, wrapped', async () => {
+  it('returns the data unchanged, wrapped as a sensitive value', async () => {
     const client = await answering(() => found({ data: { nested: 1 }, ttl: '1h' }))
     const read = await readPlainSecret(client, 'kv', 'a b/c')
     expect(fake.asked[0]?.url).toBe('/v1/kv/a%20b/c')
@@ -83,7 +83,7 @@ describe('KV version 1', () => {
     expect(read?.reveal()).toEqual({ data: { nested: 1 }, ttl: '1h' })
   })
 
-  it('returns undefined for an absent secret, and throws when it may not read', async () => {
+  it('returns undefined for a missing secret, and throws if permission is denied', async () => {
     const client = await answering(({ url }) => (url.includes('none') ? ABSENT : { status: 403, json: { errors: [] } }))
     expect(await readPlainSecret(client, 'kv', 'none')).toBeUndefined()
     expect((await failure(readPlainSecret(client, 'kv', 'x'))).code).toBe('vault-denied')
@@ -101,7 +101,7 @@ describe('KV version 1', () => {
     ])
   })
 
-  it.each(['../x', '', 'a//b', 'a/b/'])('refuses a list with %j, which is not the name of a child', async (key) => {
+  it.each(['../x', '', 'a//b', 'a/b/'])('rejects a list that contains the invalid child name %j', async (key) => {
     const client = await answering(() => found({ keys: ['fine', key] }))
     expect((await failure(listPlainSecrets(client, 'kv', 'f'))).code).toBe('vault-malformed-answer')
     expect((await failure(listSecrets(client, 'kv', 'f'))).code).toBe('vault-malformed-answer')
@@ -113,7 +113,7 @@ describe('versions of a KV version 2 secret', () => {
     found({ current_version: 11, updated_time: T, custom_metadata: { owner: 'a' }, versions })
   const standing = { created_time: T, deletion_time: '', destroyed: false }
 
-  it('come oldest first, by number and not by text', async () => {
+  it('are sorted oldest first, numerically', async () => {
     const client = await answering(() =>
       record({ 10: { ...standing, deletion_time: T }, 2: standing, 11: { ...standing, destroyed: true } }),
     )
@@ -129,18 +129,18 @@ describe('versions of a KV version 2 secret', () => {
     })
   })
 
-  it('are none for metadata that was written before any data', async () => {
+  it('are empty if metadata was written before any data', async () => {
     const client = await answering(() => record({}))
     expect((await readSecretVersions(client, 'kv', 'x'))?.versions).toEqual([])
   })
 
-  it('are undefined when there is no secret', async () => {
+  it('are undefined if the secret does not exist', async () => {
     const client = await answering(() => ABSENT)
     expect(await readSecretVersions(client, 'kv', 'x')).toBeUndefined()
   })
 
   it.each([[{ one: standing }], [{ 0: standing }], [undefined], [{ 1: { ...standing, destroyed: 'no' } }]])(
-    'are an error when they are malformed: %j',
+    'cause an error if they are malformed: %j',
     async (versions) => {
       const client = await answering(() => record(versions))
       expect((await failure(readSecretVersions(client, 'kv', 'x'))).code).toBe('vault-malformed-answer')

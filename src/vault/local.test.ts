@@ -14,8 +14,8 @@ function clientOf(answer: LocalServer['answer'], options: { readonly maxResponse
   })
 }
 
-describe('a client of a server in its own process', () => {
-  it('sends what it would send over the wire, and reads the answer the same way', async () => {
+describe('a client of an in-process server', () => {
+  it('sends requests and reads responses as it would over the network', async () => {
     const seen: unknown[] = []
     const client = clientOf(async (request) => {
       seen.push(request)
@@ -44,12 +44,12 @@ describe('a client of a server in its own process', () => {
     await expect(client.request('GET', 'secret/data/a')).rejects.toMatchObject({ code: 'vault-denied' })
   })
 
-  it('drops an answer that is too large', async () => {
+  it('discards a response that is too large', async () => {
     const client = clientOf(async () => ({ status: 200, text: `"${'x'.repeat(200)}"` }), { maxResponseBytes: 100 })
     await expect(client.request('GET', 'secret/data/a')).rejects.toMatchObject({ code: 'vault-too-large' })
   })
 
-  it('stops when the caller aborts or the time is up; a write may then have been done', async () => {
+  it('stops on abort or timeout, in which case a write may have taken effect', async () => {
     const { signal, abort } = aborting()
     const client = clientOf(() => new Promise(() => undefined))
     const request = client.request('POST', 'secret/data/a', { body: {}, signal })

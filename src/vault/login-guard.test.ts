@@ -26,7 +26,7 @@ function setUp() {
   return { folder, vault, sends, guard: (where?: string) => new LoginGuard(() => vault.now, where) }
 }
 
-it.each(['memory', 'file', 'missing folder'])('outwaits the count of failures (%s)', async (kind) => {
+it.each(['memory', 'file', 'missing folder'])('waits for the failed login count to reset (%s)', async (kind) => {
   const { folder, vault, sends, guard } = setUp()
   const one = guard(kind === 'memory' ? undefined : kind === 'file' ? folder : join(folder, 'absent'))
   const sentAt: number[] = []
@@ -44,7 +44,7 @@ it.each(['vault-denied', 'vault-sealed', 'vault-unreachable'] as const)('retries
   expect([await sends(one), await sends(one)]).toEqual([true, true])
 })
 
-it('remembers across a restart in an empty file, until that is deleted', async () => {
+it('remembers a refusal across restarts in an empty file, until the file is deleted', async () => {
   const { folder, sends, guard } = setUp()
   const first = guard(folder)
   expect([await sends(first), await sends(guard(folder))]).toEqual([true, false])
@@ -54,7 +54,7 @@ it('remembers across a restart in an empty file, until that is deleted', async (
   expect(await sends(first)).toBe(true)
 })
 
-it('neither obeys nor writes through a link in a shared folder', async () => {
+it('neither trusts nor writes through a symlink in a shared folder', async () => {
   const { folder, vault, sends, guard } = setUp()
   vault.now = Date.now()
   await sends(guard(folder))

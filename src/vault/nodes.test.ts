@@ -11,9 +11,9 @@ afterEach(async () => {
 type Health = 200 | 429 | 472 | 473 | 474 | 501 | 503 | 530
 
 interface Node extends FakeVault {
-  /** What `sys/health` says from now on. */
+  /** The status that `sys/health` returns. Tests can change it. */
   health: Health
-  /** What it answers to everything else. */
+  /** The node's response to all other requests. */
   answer: Answer
   served(): string[]
 }
@@ -58,7 +58,7 @@ describe('with several addresses', () => {
     expect(nodes[chosen]?.asked.find(({ url }) => url.endsWith('health'))?.headers['x-vault-token']).toBeUndefined()
   })
 
-  it('when a node dies, the next one is asked at once', async () => {
+  it('when a node goes down, the next node is used immediately', async () => {
     const { nodes } = await startNodes(200, 429)
     const [active, standby] = nodes
     const client = standby?.connect({ address: active?.address ?? '', otherAddresses: [standby.address] })
@@ -76,7 +76,7 @@ describe('with several addresses', () => {
     expect(standby?.served()).toEqual([])
   })
 
-  it('when a node is sealed another one is asked, for a write too', async () => {
+  it('when a node is sealed, another node is used, even for a write', async () => {
     const { nodes, client } = await startNodes(200, 429)
     const [active, standby] = nodes
     await client.request('GET', 'a')
@@ -85,14 +85,14 @@ describe('with several addresses', () => {
     expect(standby?.served()).toEqual(['/v1/a'])
   })
 
-  it('when all nodes are sealed the error says so, after each was asked', async () => {
+  it('when all nodes are sealed, each is tried and the error reports the seal', async () => {
     const { nodes, client } = await startNodes(503, 503)
     for (const node of nodes) node.answer = SEALED
     expect(await failure(client.request('GET', 'a'))).toMatchObject({ code: 'vault-sealed' })
     expect(Math.min(...served(nodes))).toBeGreaterThan(0)
   })
 
-  it('clients that share a cluster look for its active node once', async () => {
+  it('clients that share a cluster discover its active node only once', async () => {
     const { nodes } = await startNodes(429, 200)
     const cluster = new Cluster()
     const clients = [connectTo(nodes, cluster), connectTo(nodes, cluster)]
@@ -100,7 +100,7 @@ describe('with several addresses', () => {
     expect(nodes.map(({ asked }) => asked.filter(({ url }) => url.endsWith('health')).length)).toEqual([1, 1])
   })
 
-  it('a frozen node is not waited for', async () => {
+  it('the client does not wait for an unresponsive node', async () => {
     const { nodes } = await startNodes(200, 429)
     const frozen = await startFakeVault(() => silence)
     running.push(frozen)

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { VaultUsageError } from './errors.ts'
 import { checkEncoded, encodeFolder, encodeName, encodePath } from './path.ts'
 
-/** Text with many characters that could lead a path out of its folder. */
+/** Generates strings with many characters that could make a path escape its folder. */
 const nasty = fc
   .array(
     fc.oneof(fc.constantFrom('/', '.', '..', '%', '%2e', '%2F', '?', '#', '\\', '\0', ' ', '\ud800', 'é'), fc.string()),
@@ -41,7 +41,7 @@ describe('encodePath', () => {
   })
 
   it.each(['', '/', 'a/', '/a', 'a//b', '.', '..', 'a/./b', 'a/../b', '../a', 'a/..', 'a\ud800'])(
-    'refuses %j',
+    'rejects %j',
     (path) => {
       expect(() => encodePath(path)).toThrow(VaultUsageError)
     },
@@ -59,7 +59,7 @@ describe('encodePath', () => {
 })
 
 describe('encodeFolder and encodeName', () => {
-  it('a folder may end in one slash, a name may hold none', () => {
+  it('a folder may end in one slash, and a name may not contain a slash', () => {
     expect(encodeFolder('team/hub/')).toBe('team/hub')
     expect(() => encodeFolder('team//')).toThrow(VaultUsageError)
     expect(() => encodeFolder('/')).toThrow(VaultUsageError)

@@ -13,7 +13,7 @@ function refusal(status: number, text: string, sent = call): VaultError {
   throw new Error('it is no refusal')
 }
 
-describe('the error for a request that is too large has its size, and names the limit of', () => {
+describe('the error for an oversized request reports its size and the limit of', () => {
   it.each([
     ['the request size', 413, '{"errors":["http: request body too large"]}', 'max_request_size'],
     ['a proxy', 413, '<html>413 Request Entity Too Large', 'a size limit of the server or a proxy'],
@@ -50,7 +50,7 @@ it('the error for a missing namespace does not blame the mount', () => {
   expect(message).toMatch(/VAULT_NAMESPACE/)
 })
 
-it('an empty 404 means "absent" for a PATCH; after any other method it does not come from a Vault', () => {
+it('an empty 404 means "not found" for PATCH, and is a malformed response for other methods', () => {
   const empty = { status: 404, text: '', location: undefined }
   expect(interpretResponse(empty, { ...call, method: 'PATCH' }, 'none', (text) => text)).toEqual({
     status: 404,

@@ -5,7 +5,7 @@ import { isRetryable, parseRetryAfter, retryDelay } from './retry.ts'
 const now = Date.parse('2026-01-31T12:00:00Z')
 
 describe('retryDelay', () => {
-  it('stays within 1-1.5 s times the number of the retry', () => {
+  it('stays within 1-1.5 s multiplied by the retry number', () => {
     fc.assert(
       fc.property(fc.nat(9), fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (retry, random) => {
         const ms = retryDelay({ retry, status: 500, retryAfter: '900', now, random })
@@ -33,7 +33,7 @@ it('parseRetryAfter returns undefined for a missing or empty header', () => {
   expect(parseRetryAfter('', now)).toBeUndefined()
 })
 
-it('isRetryable follows the Go client', () => {
+it('isRetryable matches the Go client', () => {
   const retried = Array.from({ length: 500 }, (_, index) => index + 100).filter(isRetryable)
   const expected = [
     412,

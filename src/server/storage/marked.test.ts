@@ -10,7 +10,7 @@ const put = (storage: Storage, key: string, value: Uint8Array | undefined): Prom
 const text = (entries: MarkedEntries, path: string): string | undefined => entries.get(path)?.toString('utf8')
 
 describe('marked entries', () => {
-  it('give back what was written, list it, and lose it whole', async () => {
+  it('can be written, read, listed and removed completely', async () => {
     const storage = createMemoryStorage()
     const entries = open(storage)
     expect([entries.has('a/b'), entries.get('a/b')]).toEqual([false, undefined])
@@ -24,7 +24,7 @@ describe('marked entries', () => {
     expect([entries.get('a/b'), storage.list('v/'), storage.list('m/')]).toEqual([undefined, ['c'], ['c']])
   })
 
-  it('S46: find a value or a mark that was rolled back or lost, also when the clock stood still or went back', async () => {
+  it('S46: detect a rolled-back or lost value or mark, even if the clock stopped or went back', async () => {
     for (const later of [1000, 1, 2000]) {
       const storage = createMemoryStorage()
       await open(storage).put('a', Buffer.from('old'))
@@ -43,7 +43,7 @@ describe('marked entries', () => {
     }
   })
 
-  it('can be written again, and removed, when damaged', async () => {
+  it('can be overwritten or removed when damaged', async () => {
     const storage = createMemoryStorage()
     await open(storage).put('a', Buffer.from('old'))
     await put(storage, 'm/a', undefined)
@@ -54,7 +54,7 @@ describe('marked entries', () => {
     expect(open(storage).has('a')).toBe(false)
   })
 
-  it('read a pair again whose second half became visible in between', async () => {
+  it('read a value and its mark again when a write became visible between the two reads', async () => {
     const storage = createMemoryStorage()
     await open(storage).put('a', Buffer.from('old'))
     const old = storage.get('v/a')
@@ -71,7 +71,7 @@ describe('marked entries', () => {
     expect(text(open(between), 'a')).toBe('new')
   })
 
-  it('do not guess at a format they do not know', async () => {
+  it('reject an unknown format', async () => {
     const storage = createMemoryStorage()
     await put(storage, 'v/a', Buffer.from('\u0002 of another format'))
     await put(storage, 'm/a', Buffer.from('\u0002 of another format'))

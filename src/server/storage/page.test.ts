@@ -15,7 +15,7 @@ async function filled(keys: readonly string[]): Promise<(folder: string) => stri
 const inSlices = (list: (folder: string) => string[]) => (folder: string) => Promise.resolve(list(folder))
 
 describe('a page of names', () => {
-  it('is what lies behind a name, and no more than asked for', () => {
+  it('contains the names after a given name, up to the limit', () => {
     const names = ['Z', 'a', 'a-b', 'a/', 'b']
     expect(pageOf(names, ALL)).toEqual(names)
     expect(pageOf(names, { after: 'a', limit: 2 })).toEqual(['a-b', 'a/'])
@@ -26,14 +26,14 @@ describe('a page of names', () => {
 })
 
 describe('a scan', () => {
-  it('gives all keys of a tree in the order of their bytes', async () => {
+  it('returns all keys of a tree in byte order', async () => {
     const list = await filled(['b', 'a', 'a/x/y', 'a-b', 'a0', 'a/b'])
     expect([...keysBelow(list)]).toEqual(['a', 'a-b', 'a/b', 'a/x/y', 'a0', 'b'])
     expect(await scanPage(inSlices(list), 'a/', ALL)).toEqual(['b', 'x/y'])
     expect(await scanPage(inSlices(list), 'none/', ALL)).toEqual([])
   })
 
-  it('lists no folder that lies before the page, and none behind it', async () => {
+  it('does not list folders before or after the page', async () => {
     const list = await filled(['a/1', 'a/2', 'b/1', 'b/2', 'c/1'])
     const listed: string[] = []
     const spy = (folder: string): Promise<string[]> => {
@@ -44,7 +44,7 @@ describe('a scan', () => {
     expect(listed).toEqual(['', 'b/'])
   })
 
-  it('page by page gives each key once, for any keys and any size of pages', async () => {
+  it('returns each key once across pages, for any keys and any page size', async () => {
     const segment = fc.stringMatching(/^[a-c\-0é\u{10000}\uff00]{1,2}$/u)
     const paths = fc.array(fc.array(segment, { minLength: 1, maxLength: 3 }).map((parts) => parts.join('/')))
     await fc.assert(

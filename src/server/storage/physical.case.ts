@@ -1,6 +1,4 @@
-/**
- * The suite of every `PhysicalStorage`, beside that of `Storage`.
- */
+/** Shared tests for every `PhysicalStorage` implementation, in addition to the `Storage` tests. */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { FrozenStore, PhysicalStorage, StoredEntry, Write } from './index.ts'
 
@@ -27,13 +25,13 @@ export function physicalSuite(name: string, open: () => PhysicalStorage): void {
       await Promise.all(opened.splice(0).map((storage) => storage.close()))
     })
 
-    it('stands still for a copy while writes go on', async () => {
+    it('keeps a frozen copy unchanged while writes continue', async () => {
       const storage = empty()
       await storage.commit([put('a', 'old'), put('b/c'), put('gone')])
       const frozen = storage.freeze()
       await storage.commit([put('a', 'new'), put('d'), { kind: 'delete', key: 'gone' }])
       expect(contentOf(frozen)).toEqual({ a: 'old', 'b/c': 'b/c', gone: 'gone' })
-      // A second look at it, later, is the same.
+      // The frozen copy still has the same content when it is read again later.
       await storage.commit([put('a', 'newer')])
       expect(contentOf(frozen)).toEqual({ a: 'old', 'b/c': 'b/c', gone: 'gone' })
       frozen.close()
@@ -41,7 +39,7 @@ export function physicalSuite(name: string, open: () => PhysicalStorage): void {
       expect(contentOfStore(storage)).toEqual({ a: 'newer', 'b/c': 'b/c', d: 'd' })
     })
 
-    it('gives its entries in pieces, in the order of their bytes, also between writes', async () => {
+    it('returns its entries in batches, in byte order, even with writes in between', async () => {
       const storage = empty()
       const keys = Array.from({ length: 60 }, (_, i) => `k/${String(i).padStart(3, '0')}`)
       await storage.commit(keys.map((key) => put(key, key.repeat(10_000))))
@@ -62,7 +60,7 @@ export function physicalSuite(name: string, open: () => PhysicalStorage): void {
       expect(pieces).toBeGreaterThan(2)
     })
 
-    it('takes another content whole', async () => {
+    it('replaces its whole content', async () => {
       const storage = empty()
       await storage.commit([put('old/a'), put('both', 'old')])
       const next = storage.prepareReplacement()
@@ -70,7 +68,7 @@ export function physicalSuite(name: string, open: () => PhysicalStorage): void {
       await next.add([entry('new/b')])
       expect(Buffer.from(next.get('both') ?? []).toString()).toBe('new')
       expect(next.get('old/a')).toBeUndefined()
-      // Nothing of it is seen before, and what is written meanwhile goes with the old content.
+      // The new content is invisible until it is installed. Writes made before then are discarded with the old content.
       expect(storage.get('new/a')).toBeUndefined()
       await storage.commit([put('meanwhile')])
       await next.install()
@@ -80,7 +78,7 @@ export function physicalSuite(name: string, open: () => PhysicalStorage): void {
       expect(contentOfStore(storage)).toHaveProperty('after', 'after')
     })
 
-    it('is as it was when the other content is dropped, and takes the next one', async () => {
+    it('is unchanged when a replacement is discarded, and accepts the next replacement', async () => {
       const storage = empty()
       await storage.commit([put('old')])
       const dropped = storage.prepareReplacement()
@@ -93,7 +91,7 @@ export function physicalSuite(name: string, open: () => PhysicalStorage): void {
       expect(contentOfStore(storage)).toEqual({ new: 'new' })
     })
 
-    it('ends the copies of what was replaced or closed', async () => {
+    it('invalidates frozen copies when it is replaced or closed', async () => {
       const storage = empty()
       await storage.commit([put('a', 'x'.repeat(1_100_000)), put('b')])
       const frozen = storage.freeze()
@@ -110,7 +108,7 @@ export function physicalSuite(name: string, open: () => PhysicalStorage): void {
       other.close()
     })
 
-    it('finishes what was being written before it is replaced, and refuses what comes meanwhile', async () => {
+    it('finishes pending writes before it is replaced, and rejects writes during the replacement', async () => {
       const storage = empty()
       await storage.commit([put('old')])
       const next = storage.prepareReplacement()

@@ -11,7 +11,7 @@ storageSuite({
   runs: 100,
 })
 
-/** The first writes of the suite go below, the rest is held back. */
+/** Returns a storage that sends its first commit to the underlying storage and stages all later commits. */
 function halfStaged(): Storage {
   const lower = createMemoryStorage()
   const staged = stageStorage(lower)
@@ -34,7 +34,7 @@ storageSuite({ name: 'staged over a storage with keys', open: halfStaged, closes
 
 const put = (key: string): Write => ({ kind: 'put', key, value: Buffer.from(key) })
 
-it('shows nothing below until release, then everything at once', async () => {
+it('writes nothing to the underlying storage until release, then everything at once', async () => {
   const lower = createMemoryStorage()
   const staged = stageStorage(lower)
   await staged.commit([put('a'), put('b/c')])

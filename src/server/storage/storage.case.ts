@@ -1,5 +1,5 @@
 /**
- * The suite of every `Storage`. An implementation's test calls it with a way to open an empty one.
+ * Shared tests for every `Storage` implementation. Each implementation passes a function that opens an empty storage.
  */
 import * as fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -8,9 +8,12 @@ import { compareKeys, type Storage, StorageKeyError, type Write } from './index.
 export interface StorageCase {
   readonly name: string
   readonly open: () => Storage | Promise<Storage>
-  /** A barrier view lives as long as the barrier, not until `close`. */
+  /**
+   * Whether `close` makes the storage unusable. False for a barrier view, which stays usable as long as its barrier
+   * does.
+   */
   readonly closes: boolean
-  /** Runs of the property tests; fewer where every commit waits for the disk. */
+  /** The number of runs of each property test. Use fewer if every commit waits for the disk. */
   readonly runs: number
 }
 
@@ -24,7 +27,7 @@ const textAt = (storage: Storage, key: string): string | undefined => {
 const BAD_KEYS = ['', '/', '/a', 'a/', 'a//b', '.', '..', 'a/../b', 'a/.', './a', 'a\0b', 'a\ud800', 'x'.repeat(3000)]
 
 export function storageSuite({ name, open, closes, runs }: StorageCase): void {
-  describe(`${name} is a storage`, () => {
+  describe(`${name} implements Storage`, () => {
     const opened: Storage[] = []
     const empty = async (): Promise<Storage> => {
       const storage = await open()
@@ -35,7 +38,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       await Promise.all(opened.splice(0).map((storage) => storage.close()))
     })
 
-    it('gives back the bytes of a key, and undefined where there is none', async () => {
+    it('returns the bytes of a key, and undefined for a missing key', async () => {
       const storage = await empty()
       await storage.commit([put('a/b'), { kind: 'put', key: 'empty', value: new Uint8Array(0) }])
       expect(textAt(storage, 'a/b')).toBe('a/b')
@@ -44,7 +47,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       expect(storage.get('a/b/c')).toBeUndefined()
     })
 
-    it('overwrites and deletes; deleting an absent key is no error', async () => {
+    it('overwrites and deletes keys, and ignores the deletion of a missing key', async () => {
       const storage = await empty()
       await storage.commit([put('a', 'one'), put('b')])
       await storage.commit([put('a', 'two'), remove('b'), remove('nothing/here')])
@@ -53,25 +56,25 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       expect(storage.list('')).toEqual(['a'])
     })
 
-    it('takes the last of two writes of one key in a batch', async () => {
+    it('applies the last write when a batch writes a key twice', async () => {
       const storage = await empty()
       await storage.commit([put('a', 'one'), put('a', 'two'), put('b'), remove('b')])
       expect(textAt(storage, 'a')).toBe('two')
       expect(storage.get('b')).toBeUndefined()
     })
 
-    it('takes an empty batch', async () => {
+    it('accepts an empty batch', async () => {
       await expect((await empty()).commit([])).resolves.toBeUndefined()
     })
 
-    it('keeps values of a megabyte', async () => {
+    it('stores a value of 1 MB', async () => {
       const storage = await empty()
       const value = Buffer.alloc(1_000_000, 'abcdefg')
       await storage.commit([{ kind: 'put', key: 'large', value }])
       expect(value.equals(storage.get('large') ?? Buffer.alloc(0))).toBe(true)
     })
 
-    it('copies bytes in and out', async () => {
+    it('copies bytes on write and on read', async () => {
       const storage = await empty()
       const value = Buffer.from('value')
       const done = storage.commit([{ kind: 'put', key: 'a', value }])
@@ -81,7 +84,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       expect(textAt(storage, 'a')).toBe('value')
     })
 
-    it('lists the names directly below a prefix, a leaf that is also a folder twice', async () => {
+    it('lists the names directly under a prefix, twice if a name is both a key and a folder', async () => {
       const storage = await empty()
       await storage.commit(['a', 'a/x', 'a/y/z', 'a-b', 'ab/c', 'b/c/d/e', 'é', '日/本', 'Z'].map((key) => put(key)))
       expect(storage.list('')).toEqual(['Z', 'a', 'a-b', 'a/', 'ab/', 'b/', 'é', '日/'])
@@ -92,7 +95,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       expect(storage.list('nothing/')).toEqual([])
     })
 
-    it('gives the same names in pieces', async () => {
+    it('returns the same names when listing in chunks', async () => {
       const storage = await empty()
       const names = Array.from({ length: 23 }, (_, n) => `f/${n % 5 === 0 ? `${n}/x` : n}`)
       await storage.commit([...names, 'f/10', 'g', 'f0', 'e/x'].map((key) => put(key)))
@@ -106,7 +109,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       expect(() => [...storage.pieces('../', 2)]).toThrow(StorageKeyError)
     })
 
-    it('gives every name that stays once, whatever comes and goes between two pieces', async () => {
+    it('returns each existing name once, even if keys are added and removed between chunks', async () => {
       const storage = await empty()
       const names = Array.from({ length: 40 }, (_, n) => `n${n}`)
       await storage.commit(names.map((name) => put(`f/${name}`)))
@@ -117,7 +120,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
         const leaves = piece.filter((name) => !name.endsWith('/'))
         await storage.commit([...leaves.map((name) => remove(`f/${name}`)), put(`f/new${round}/x`)])
         round += 1
-        // New names may be given too, and bring new ones.
+        // New names may be listed too, and each round adds another, so limit the number of rounds.
         if (round === 100) break
       }
       const old = seen.filter((name) => !name.startsWith('new'))
@@ -131,7 +134,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       expect(storage.list('f/')).toEqual(names)
     })
 
-    it('forgets a folder with its last key', async () => {
+    it('stops listing a folder when its last key is deleted', async () => {
       const storage = await empty()
       await storage.commit([put('a/b/c'), put('a/d')])
       await storage.commit([remove('a/b/c')])
@@ -140,7 +143,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       expect(storage.list('')).toEqual([])
     })
 
-    it('S7: refuses keys with empty or relative segments, and whatever no storage can hold', async () => {
+    it('S7: rejects keys with empty or relative segments, and keys that no storage can store', async () => {
       const storage = await empty()
       for (const key of BAD_KEYS) {
         expect(() => storage.get(key)).toThrow(StorageKeyError)
@@ -152,13 +155,13 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       }
     })
 
-    it('writes nothing of a batch that it refuses', async () => {
+    it('writes nothing from a rejected batch', async () => {
       const storage = await empty()
       await expect(storage.commit([put('a'), put('b'), put('../c', 'x'), put('d')])).rejects.toThrow(StorageKeyError)
       expect(storage.list('')).toEqual([])
     })
 
-    it('shows a batch whole or not at all while it is being written', async () => {
+    it('never exposes a partly written batch', async () => {
       const storage = await empty()
       await storage.commit([put('x', '0'), put('y', '0')])
       const progress = { done: false }
@@ -180,7 +183,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       await writer
     })
 
-    it('does as a sorted map does', async () => {
+    it('behaves like a sorted map', async () => {
       const segment = fc.constantFrom('a', 'b', 'a-', 'ab', 'é', '😀')
       const key = fc.array(segment, { minLength: 1, maxLength: 3 }).map((segments) => segments.join('/'))
       const write = fc.oneof(
@@ -215,7 +218,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       )
     })
 
-    it('throws whatever is asked of it after close', async ({ skip }) => {
+    it('throws on every operation after close', async ({ skip }) => {
       skip(!closes, 'a view of another storage has nothing to close')
       const storage = await empty()
       const writing = storage.commit([put('a')])
@@ -240,7 +243,7 @@ function namesIn(model: ReadonlyMap<string, unknown>, prefix: string): string[] 
   return [...names].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
 }
 
-/** Every key, by walking the folders. */
+/** Returns every key by walking the folders. */
 function everything(storage: Storage): string[] {
   const below = (prefix: string): string[] =>
     storage.list(prefix).flatMap((name) => (name.endsWith('/') ? below(prefix + name) : [prefix + name]))

@@ -12,7 +12,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 const filesOf = (): string[] => readdirSync(folder).map((name) => readFileSync(join(folder, name), 'base64'))
 
-/** Small values, and some with pages of their own. */
+/** Creates a store with small values and a few that are large enough to need their own LMDB pages. */
 async function makeStore(): Promise<Map<string, Buffer>> {
   const entries = Array.from({ length: 500 }, (_, n): [string, Buffer] => [
     `data/${n}/é`,
@@ -25,7 +25,7 @@ async function makeStore(): Promise<Map<string, Buffer>> {
   return new Map(entries.filter(([key]) => key !== 'data/7/é'))
 }
 
-it('gives every entry, and leaves every byte as it was', async () => {
+it('returns every entry without modifying the files', async () => {
   const entries = await makeStore()
   const before = filesOf()
   const stored = await readStored(folder)
@@ -35,13 +35,13 @@ it('gives every entry, and leaves every byte as it was', async () => {
   expect([memory.count(''), memory.get('data/50/é')?.length]).toEqual([499, 20_000])
 })
 
-it('is empty where there is no store, and makes none', async () => {
+it('returns nothing if no store exists, and does not create one', async () => {
   expect(await readStored(join(folder, 'none'))).toEqual([])
   expect(await readStored(folder)).toEqual([])
   expect(readdirSync(folder)).toEqual([])
 })
 
-it('refuses a damaged store as whoever opens it does', async () => {
+it('rejects a damaged store with the same error as opening it', async () => {
   await makeStore()
   truncateSync(join(folder, 'data.mdb'), 40_000)
   await expect(readStored(folder)).rejects.toMatchObject({ code: 'store-corrupt' })

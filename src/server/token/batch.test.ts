@@ -4,7 +4,7 @@ import { alive, indexes, make } from './family.helper.ts'
 import { createCipher, createRandom, createTokenWorld } from './shelf.helper.ts'
 
 describe('batch tokens', () => {
-  it('S38: live without a store, across a restart and a key rotation', async () => {
+  it('S38: are not stored, and survive a restart and a key rotation', async () => {
     const world = await createTokenWorld()
     const { token, entry } = await make(world.tokens, { type: 'batch', meta: { team: 'a' } })
     expect(token).toMatch(/^hvb\.[\w-]+$/)
@@ -16,7 +16,7 @@ describe('batch tokens', () => {
     expect(again.lookup(token)).toBeUndefined()
   })
 
-  it('S38: die with their parent, unless they are orphans', async () => {
+  it('S38: are revoked with their parent, unless they are orphans', async () => {
     const { tokens } = await createTokenWorld()
     const parent = await make(tokens)
     const child = await make(tokens, { type: 'batch', parent: parent.entry })
@@ -26,7 +26,7 @@ describe('batch tokens', () => {
     expect(alive(tokens, child, orphan)).toEqual([false, true])
   })
 
-  it('S38: any altered character makes them unknown', async () => {
+  it('S38: are invalid if any character is changed', async () => {
     const { tokens } = await createTokenWorld()
     const { token } = await make(tokens, { type: 'batch' })
     const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_=+/ .'
@@ -42,7 +42,7 @@ describe('batch tokens', () => {
     expect(tokens.lookup(token.slice(0, -1))).toBeUndefined()
   })
 
-  it('S38: of another server are unknown', async () => {
+  it('S38: are invalid if another server issued them', async () => {
     const { tokens } = await createTokenWorld()
     const { token } = await make(tokens, { type: 'batch' })
     const world = await createTokenWorld()

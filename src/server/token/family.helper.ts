@@ -1,4 +1,4 @@
-/** Tokens to begin with, for the tests of the token store. */
+/** Token fixtures for the token store tests. */
 import type { NewToken } from './new-token.ts'
 import type { TokenWorld } from './shelf.helper.ts'
 import type { IssuedToken, TokenStore } from './token-store.ts'
@@ -26,7 +26,7 @@ export const alive = (tokens: TokenStore, ...issued: readonly IssuedToken[]): bo
   issued.map(({ token }) => tokens.lookup(token) !== undefined)
 export const indexes = (world: TokenWorld): string[] => world.shelf.keys().filter((key) => key !== 'salt')
 
-/** Until work that was begun has asked for its commit, which takes longer. */
+/** Waits until a started operation has requested its commit, but not until the commit completes. */
 export async function commitAsked(): Promise<void> {
   for (let i = 0; i < 5; i += 1) await Promise.resolve()
 }

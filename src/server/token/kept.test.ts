@@ -1,4 +1,4 @@
-/** What a token keeps in its cubbyhole goes with it, however it goes. */
+/** Tests that a token's cubbyhole is deleted with the token, however the token is removed. */
 import { describe, expect, it } from 'vitest'
 import type { TokenEntry } from '../logical/index.ts'
 import { commitAsked, family, make } from './family.helper.ts'
@@ -14,8 +14,8 @@ const keep = (world: TokenWorld, owner: TokenEntry, tokens: TokenStore = world.t
   )
 const kept = (world: TokenWorld): string[] => world.shelf.keys().filter((key) => key.startsWith('cubbyhole/'))
 
-describe('what a token keeps', () => {
-  it('S40: goes with a revoked token and all below it, and stays with the others', async () => {
+describe('a token’s cubbyhole', () => {
+  it('S40: is deleted for a revoked token and its descendants, but not for other tokens', async () => {
     const world = await createTokenWorld()
     const { grandparent, parent, child, orphan } = await family(world.tokens)
     for (const { entry } of [grandparent, parent, child, orphan]) await keep(world, entry)
@@ -25,25 +25,28 @@ describe('what a token keeps', () => {
     expect(kept(world)).toEqual([])
   })
 
-  it.each([1, 2, 3])('S40: is gone after a crash behind commit %i of a revocation, and a restart', async (commits) => {
-    const world = await createTokenWorld()
-    const { grandparent, parent, child } = await family(world.tokens)
-    for (const { entry } of [grandparent, parent, child]) await keep(world, entry)
-    world.shelf.cutPowerAfter(commits)
-    await Promise.allSettled([world.tokens.revoke(grandparent.entry)])
-    world.shelf.restorePower()
-    expect(kept(world).filter((key) => key.includes(grandparent.entry.id))).toEqual([])
-    await world.reopen()
-    expect(kept(world)).toEqual([])
-  })
+  it.each([1, 2, 3])(
+    'S40: is deleted after a crash following commit %i of a revocation and a restart',
+    async (commits) => {
+      const world = await createTokenWorld()
+      const { grandparent, parent, child } = await family(world.tokens)
+      for (const { entry } of [grandparent, parent, child]) await keep(world, entry)
+      world.shelf.cutPowerAfter(commits)
+      await Promise.allSettled([world.tokens.revoke(grandparent.entry)])
+      world.shelf.restorePower()
+      expect(kept(world).filter((key) => key.includes(grandparent.entry.id))).toEqual([])
+      await world.reopen()
+      expect(kept(world)).toEqual([])
+    },
+  )
 
-  it('goes when the token has expired or spent its uses', async () => {
+  it('is deleted when the token expires or runs out of uses', async () => {
     const world = await createTokenWorld()
     const short = await make(world.tokens, { ttl: 10 })
     const limited = await make(world.tokens, { numUses: 1 })
     await keep(world, short.entry)
     const last = await world.tokens.useOnce(limited.entry)
-    // The request that spends the last use may keep something for as long as it lasts.
+    // The request that consumes the last use can still write to the cubbyhole while it runs.
     await keep(world, last ?? limited.entry)
     expect(kept(world)).toHaveLength(2 * PATHS.length)
     await world.tokens.revoke(last ?? limited.entry)
@@ -53,7 +56,7 @@ describe('what a token keeps', () => {
     expect(kept(world)).toEqual([])
   })
 
-  it('S40: is refused to a token that is gone, or goes while it is asked for', async () => {
+  it('S40: rejects a write if the token is revoked before or during the write', async () => {
     const world = await createTokenWorld()
     const { grandparent, parent, child } = await family(world.tokens)
     const all = [grandparent, parent, child]
@@ -70,7 +73,7 @@ describe('what a token keeps', () => {
     expect(kept(world)).toEqual([])
   })
 
-  it('S40: is removed again when it came into the store after its token went with the parent', async () => {
+  it('S40: is deleted again if a write completes after the token was revoked with its parent', async () => {
     const world = await createTokenWorld()
     const { parent, child } = await family(world.tokens)
     const late = world.tokens.changeIfActive(child.entry, async () => {
@@ -81,7 +84,7 @@ describe('what a token keeps', () => {
     expect(kept(world)).toEqual([])
   })
 
-  it('is tidied away when its token was lost some other way', async () => {
+  it('is deleted by tidy if its token record was lost', async () => {
     const world = await createTokenWorld()
     const { entry } = await make(world.tokens)
     const living = await make(world.tokens)

@@ -3,8 +3,8 @@ import { make } from './family.helper.ts'
 import { TokenLeases } from './leases.ts'
 import { createTokenWorld, START } from './shelf.helper.ts'
 
-describe('leases of tokens', () => {
-  it('are found by the path that made the token and its id, and by nothing less', async () => {
+describe('token leases', () => {
+  it('are found only by the token’s creation path and ID together', async () => {
     const { tokens } = await createTokenWorld()
     const leases = new TokenLeases(tokens)
     const { entry } = await make(tokens, { path: 'auth/approle/login', ttl: 60 })
@@ -15,7 +15,7 @@ describe('leases of tokens', () => {
     expect(leases.find('')).toBeUndefined()
   })
 
-  it('exist only for tokens that live and have an end', async () => {
+  it('exist only for valid tokens that have an expiry', async () => {
     const world = await createTokenWorld()
     const leases = new TokenLeases(world.tokens)
     const root = await world.tokens.createRoot()
@@ -27,7 +27,7 @@ describe('leases of tokens', () => {
     expect(await leases.namesBelow('')).toEqual([])
   })
 
-  it('are listed folder by folder, and the slash that a listing’s path ends in makes none', async () => {
+  it('are listed by folder, and a trailing slash in the creation path adds no folder', async () => {
     const { tokens } = await createTokenWorld()
     const leases = new TokenLeases(tokens)
     const one = await make(tokens, { path: 'auth/approle/login', ttl: 60 })
@@ -39,7 +39,7 @@ describe('leases of tokens', () => {
     expect(await leases.namesBelow('auth/none/')).toEqual([])
   })
 
-  it('end one by one, or with their folder, never with a neighbour of a longer name', async () => {
+  it('are revoked singly or by folder, without affecting a folder whose name has the same prefix', async () => {
     const { tokens } = await createTokenWorld()
     const leases = new TokenLeases(tokens)
     const login = () => make(tokens, { path: 'auth/approle/login', ttl: 60 })

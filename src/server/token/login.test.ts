@@ -26,7 +26,7 @@ const plan = (grant: Partial<AuthGrant>, options: Partial<LoginOptions> = {}) =>
   planLogin({ ...GRANT, ...grant }, { ...OPTIONS, ...options }, START)
 
 describe('a login', () => {
-  it('S3: spells policies one way and adds default', () => {
+  it('S3: normalizes policy names and adds default', () => {
     expect(plan({ policies: [' Reader', 'writer', 'READER', ''] }).token.policies).toEqual([
       'default',
       'reader',
@@ -35,11 +35,11 @@ describe('a login', () => {
     expect(plan({ noDefaultPolicy: true }).token.policies).toEqual(['reader'])
   })
 
-  it.each(['root', 'Root', ' root ', 'ROOT '])('S3: never gives %j', (policy) => {
+  it.each(['root', 'Root', ' root ', 'ROOT '])('S3: never grants the policy %j', (policy) => {
     expect(() => plan({ policies: ['reader', policy] })).toThrow(/^auth methods cannot create root tokens$/)
   })
 
-  it('cannot give what only the server gives out', () => {
+  it('cannot grant a policy that only the server assigns', () => {
     expect(() => plan({ policies: ['response-wrapping'] })).toThrow('cannot assign policy "response-wrapping"')
   })
 
@@ -51,22 +51,22 @@ describe('a login', () => {
     ['batch', 'default-service', 'batch'],
     ['batch', 'service', 'service'],
     ['service', 'batch', 'batch'],
-  ])('role %s on a mount of %j is %s', (role, mount, type) => {
+  ])('with role type %s and mount type %j issues a %s token', (role, mount, type) => {
     expect(plan({ tokenType: role }, { tokenType: mount }).token.type).toBe(type)
   })
 
-  it('refuses limited batch tokens', () => {
+  it('rejects batch tokens with a use limit or a period', () => {
     expect(() => plan({ tokenType: 'batch', numUses: 3 })).toThrow('batch tokens cannot have "num_uses" set')
     expect(() => plan({ tokenType: 'batch', period: 3 })).toThrow('batch tokens cannot have "period" set')
   })
 
-  it('caps what the role asks for and says so', () => {
+  it('caps the TTL of the role and returns a warning', () => {
     const { token, warnings } = plan({ ttl: 9000 })
     expect(token.ttl).toBe(7200)
     expect(warnings).toEqual(['TTL of "2h30m" exceeded the effective max_ttl of "2h"; TTL value is capped accordingly'])
   })
 
-  it('answers with the token it made', async () => {
+  it('returns the token that it created', async () => {
     const { tokens } = await createTokenWorld()
     const { auth, warnings } = await tokens.login(GRANT, OPTIONS)
     expect(warnings).toEqual([])
@@ -91,12 +91,12 @@ describe('a login', () => {
     })
   })
 
-  it('is named after its mount and who it is', () => {
+  it('builds the display name from the mount and the user', () => {
     expect(plan({}).token.displayName).toBe('approle')
     expect(plan({ displayName: 'bob' }, { mountPoint: 'auth/people/here/' }).token.displayName).toBe('people-here-bob')
   })
 
-  it('S19: asks whose it is, and not before it is clear that there will be a token', async () => {
+  it('S19: resolves the entity only once it is certain that a token will be issued', async () => {
     const { tokens } = await createTokenWorld()
     let asked = 0
     const entity = (): string => {

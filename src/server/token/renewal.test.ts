@@ -6,7 +6,7 @@ import { createTokenWorld, START } from './shelf.helper.ts'
 describe('renewal', () => {
   const terms = { ttl: 100, maxTtl: 0, period: 0, mount: { default: 3600, max: 7200 } }
 
-  it('counts from now, is capped from the issue, and survives a restart', async () => {
+  it('counts the TTL from now and the max TTL from the issue time, and survives a restart', async () => {
     const world = await createTokenWorld()
     world.tokens.onRenewal('auth/token/', () => terms)
     const { token, entry } = await make(world.tokens, { ttl: 100 })
@@ -32,7 +32,7 @@ describe('renewal', () => {
     await expect(tokens.renew(entry, 0)).rejects.toThrow(text)
   })
 
-  it('is refused for a token that is gone', async () => {
+  it('is refused for an expired token', async () => {
     const world = await createTokenWorld()
     world.tokens.onRenewal('auth/token/', () => terms)
     const { entry } = await make(world.tokens, { ttl: 10 })

@@ -3,7 +3,7 @@ import { alive, commitAsked, family, indexes, make } from './family.helper.ts'
 import { createTokenWorld } from './shelf.helper.ts'
 
 describe('revocation', () => {
-  it('S40: ends the token and all below it, and no orphan', async () => {
+  it('S40: revokes the token and its descendants, but no orphans', async () => {
     const world = await createTokenWorld()
     const { grandparent, parent, child, orphan } = await family(world.tokens)
     const done = world.tokens.revoke(grandparent.entry)
@@ -20,7 +20,7 @@ describe('revocation', () => {
     expect(indexes(world)).toEqual([])
   })
 
-  it('S40: a crash before the first commit leaves the call unanswered and all as it was', async () => {
+  it('S40: fails and changes nothing after a crash before the first commit', async () => {
     const world = await createTokenWorld()
     const { grandparent, parent, child } = await family(world.tokens)
     world.shelf.cutPowerAfter(0)
@@ -31,7 +31,7 @@ describe('revocation', () => {
   })
 
   it.each([1, 2, 3])(
-    'S40: a crash after commit %i leaves the whole family dead, and a restart cleans up',
+    'S40: leaves the whole tree revoked after a crash following commit %i, and a restart cleans up',
     async (commits) => {
       const world = await createTokenWorld()
       const { grandparent, parent, child } = await family(world.tokens)
@@ -40,19 +40,19 @@ describe('revocation', () => {
       world.shelf.restorePower()
       const again = await world.reopen()
       expect(alive(again, grandparent, parent, child)).toEqual([false, false, false])
-      // The orphan's record and its two index entries.
+      // Only the orphan's record and its two index entries remain.
       expect(indexes(world)).toHaveLength(3)
     },
   )
 
-  it('is no error for what is gone, also twice at once', async () => {
+  it('succeeds for a token that is already revoked, and for two concurrent calls', async () => {
     const { tokens } = await createTokenWorld()
     const { entry } = await make(tokens)
     await Promise.all([tokens.revoke(entry), tokens.revoke(entry)])
     await expect(tokens.revoke(entry)).resolves.toBeUndefined()
   })
 
-  it('lets no child be born meanwhile', async () => {
+  it('prevents the creation of child tokens while it runs', async () => {
     const { tokens } = await createTokenWorld()
     const parent = await make(tokens)
     const dying = tokens.revoke(parent.entry)
@@ -61,7 +61,7 @@ describe('revocation', () => {
     await expect(make(tokens, { parent: parent.entry })).rejects.toThrow('permission denied')
   })
 
-  it('of a child that was being born: dead too, and nothing is left', async () => {
+  it('also revokes a child that is being created, and leaves nothing in the store', async () => {
     const world = await createTokenWorld()
     const parent = await make(world.tokens)
     const birth = make(world.tokens, { parent: parent.entry })
@@ -71,7 +71,7 @@ describe('revocation', () => {
     expect(indexes(world)).toEqual([])
   })
 
-  it('is not undone by a use or a renewal on its way', async () => {
+  it('is not undone by a concurrent use or renewal', async () => {
     const world = await createTokenWorld()
     world.tokens.onRenewal('auth/token/', () => ({
       ttl: 3600,
@@ -91,7 +91,7 @@ describe('revocation', () => {
     expect(indexes(world)).toEqual([])
   })
 
-  it('goes through a tree deeper and wider than one commit', async () => {
+  it('handles a tree that is too deep and wide for one commit', async () => {
     const world = await createTokenWorld()
     const top = await make(world.tokens)
     const children = await Promise.all(Array.from({ length: 600 }, () => make(world.tokens, { parent: top.entry })))
@@ -106,7 +106,7 @@ describe('revocation', () => {
     expect(indexes(world)).toEqual([])
   })
 
-  it('and its orphans: children live on without a parent, grandchildren with theirs', async () => {
+  it('with revokeOrphan makes the children orphans, and grandchildren keep their parent', async () => {
     const world = await createTokenWorld()
     const { grandparent, parent, child, orphan } = await family(world.tokens)
     const done = world.tokens.revokeOrphan(grandparent.entry)
@@ -121,7 +121,7 @@ describe('revocation', () => {
     expect(world.shelf.keys().filter((key) => key.startsWith('id/'))).toEqual([`id/${orphan.entry.id}`])
   })
 
-  it('and its orphans: a child that is being born, used or renewed meanwhile keeps what it has', async () => {
+  it('with revokeOrphan preserves a child that is being created, used or renewed', async () => {
     const world = await createTokenWorld()
     const parent = await make(world.tokens)
     const limited = await make(world.tokens, { parent: parent.entry, numUses: 9 })
@@ -136,7 +136,7 @@ describe('revocation', () => {
     expect(world.tokens.lookup((await birth).token)).toMatchObject({ orphan: true })
   })
 
-  it('by path ends what an auth mount has issued', async () => {
+  it('by path revokes the tokens that an auth mount issued', async () => {
     const { tokens } = await createTokenWorld()
     const login = await make(tokens, { path: 'auth/approle/login' })
     const child = await make(tokens, { path: 'auth/token/create', parent: login.entry })

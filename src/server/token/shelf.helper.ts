@@ -1,6 +1,6 @@
 /**
- * What the tests of tokens and of auth methods stand on: a storage that can lose its power, a clock, a reproducible
- * source of randomness, a cipher.
+ * Fixtures for the token and auth method tests: a storage that simulates power loss, a clock, a reproducible random
+ * source and a cipher.
  */
 import { createCipheriv, createDecipheriv, createHash } from 'node:crypto'
 import { createMemoryStorage, type Storage } from '../storage/index.ts'
@@ -8,15 +8,15 @@ import type { TokenCipher } from './record.ts'
 import { TokenStore } from './token-store.ts'
 
 export interface Shelf extends Storage {
-  /** Every key, sorted. */
+  /** Returns every key, sorted. */
   keys(): string[]
-  /** Keys and values as one text, for looking for what must not be there. */
+  /** Returns all keys and values as one string, so that tests can check that something is not stored. */
   dump(): string
-  /** Commits asked for so far. */
+  /** The number of commits requested so far. */
   readonly commits: number
-  /** Reads so far. */
+  /** The number of reads so far. */
   readonly reads: number
-  /** After so many more commits the power is gone: they reject and nothing is written. */
+  /** Simulates a power loss after `commits` more commits. Later commits reject and write nothing. */
   cutPowerAfter(commits: number): void
   restorePower(): void
 }
@@ -50,7 +50,7 @@ export function createShelf(): Shelf {
     pieces: (prefix, most) => memory.pieces(prefix, most),
     async commit(writes) {
       commits += 1
-      // As a disk does: a while later, and in order.
+      // Commits complete asynchronously and in order, as on a disk.
       await new Promise((resolve) => setImmediate(resolve))
       if (left <= 0) throw new Error('power cut')
       left -= 1
@@ -69,7 +69,7 @@ export function createShelf(): Shelf {
   }
 }
 
-/** Reproducible, and different at each call. */
+/** Creates a reproducible random source that returns different bytes on each call. */
 export function createRandom(seed = 'seed'): (bytes: number) => Buffer {
   let count = 0
   return (bytes) => {
@@ -82,7 +82,7 @@ export function createRandom(seed = 'seed'): (bytes: number) => Buffer {
   }
 }
 
-/** Terms like the barrier's: `rotate` makes a new key, old ones still open. */
+/** Creates a cipher with key rotation like the barrier's: `rotate` adds a new key, and old keys can still decrypt. */
 export function createCipher(random: (bytes: number) => Buffer): TokenCipher & { rotate(): void } {
   const keys = [random(32)]
   return {
@@ -115,7 +115,7 @@ export interface TokenWorld {
   readonly random: (bytes: number) => Buffer
   readonly tokens: TokenStore
   now: number
-  /** The same store after a restart. */
+  /** Reopens the token store, as after a restart. */
   reopen(): Promise<TokenStore>
 }
 

@@ -3,7 +3,7 @@ import { alive, family, indexes, make } from './family.helper.ts'
 import { createTokenWorld } from './shelf.helper.ts'
 
 describe('sweeping', () => {
-  it('removes what has expired, with what is below it, and nothing else', async () => {
+  it('removes only expired tokens and their descendants', async () => {
     const world = await createTokenWorld()
     const { tokens } = world
     const short = await make(tokens, { ttl: 10 })
@@ -22,7 +22,7 @@ describe('sweeping', () => {
     expect(world.shelf.keys().filter((key) => /^(?:expiry|parent)/.test(key))).toEqual([])
   })
 
-  it('does a bounded amount a call, and gets through', async () => {
+  it('removes a limited number of tokens per call, and eventually all of them', async () => {
     const world = await createTokenWorld()
     await Promise.all(Array.from({ length: 1500 }, (_, i) => make(world.tokens, { ttl: 1 + (i % 3) })))
     world.now += 60_000
@@ -31,7 +31,7 @@ describe('sweeping', () => {
     expect(removed).toEqual([1000, 500, 0])
   })
 
-  it('with nothing due touches no storage', async () => {
+  it('does not access storage when nothing has expired', async () => {
     const world = await createTokenWorld()
     await make(world.tokens, { ttl: 7200 })
     const before = [world.shelf.reads, world.shelf.commits]
@@ -39,7 +39,7 @@ describe('sweeping', () => {
     expect([world.shelf.reads, world.shelf.commits]).toEqual(before)
   })
 
-  it('tidying removes index entries without a token', async () => {
+  it('removes index entries without a token when tidying', async () => {
     const world = await createTokenWorld()
     const { parent, child, grandparent } = await family(world.tokens)
     const lost = grandparent.entry.id

@@ -5,7 +5,7 @@ import { TokenRecordError } from './record.ts'
 import { createTokenWorld, START } from './shelf.helper.ts'
 
 describe('tokens at rest', () => {
-  it('S27: neither token nor accessor is stored as a key, and the token nowhere', async () => {
+  it('S27: the token is never stored, and the accessor is not used as a key', async () => {
     const { tokens, shelf } = await createTokenWorld()
     const { token, entry } = await make(tokens)
     expect(shelf.dump()).not.toContain(token)
@@ -29,7 +29,7 @@ describe('tokens at rest', () => {
     expect(again.byAccessor(made.entry.accessor)).toEqual(made.entry)
   })
 
-  it('of another format version are not guessed at', async () => {
+  it('are rejected if they have an unknown format version', async () => {
     const world = await createTokenWorld()
     const { token, entry } = await make(world.tokens)
     await world.shelf.commit([{ kind: 'put', key: `id/${entry.id}`, value: Buffer.from('{"version":2}') }])
@@ -37,7 +37,7 @@ describe('tokens at rest', () => {
     expect(() => again.lookup(token)).toThrow(TokenRecordError)
   })
 
-  it('a root token does not expire, and is nobody’s child', async () => {
+  it('a root token does not expire and has no parent', async () => {
     const { tokens } = await createTokenWorld()
     const { entry } = await tokens.createRoot()
     expect(entry).toMatchObject({
@@ -61,8 +61,8 @@ describe('tokens at rest', () => {
   })
 })
 
-describe('looking tokens up', () => {
-  it('unknown texts of any kind are unknown', async () => {
+describe('token lookup', () => {
+  it('finds nothing for any unknown string', async () => {
     const { tokens } = await createTokenWorld()
     await make(tokens)
     for (const text of ['', 'x', 'hvs.', 'hvb.', 'hvb.AAAA', 'hvs.aaaaaaaaaaaaaaaaaaaaaaaa', '__proto__']) {
@@ -71,7 +71,7 @@ describe('looking tokens up', () => {
     }
   })
 
-  it('costs no read for a known token', async () => {
+  it('does not read from storage for a known token', async () => {
     const { tokens, shelf } = await createTokenWorld()
     const { token } = await make(tokens)
     const before = shelf.reads
@@ -79,7 +79,7 @@ describe('looking tokens up', () => {
     expect(shelf.reads).toBe(before)
   })
 
-  it('past its expiry a token is dead, and all below it', async () => {
+  it('does not find an expired token or its descendants', async () => {
     const world = await createTokenWorld()
     const parent = await make(world.tokens, { ttl: 10 })
     const child = await make(world.tokens, { parent: parent.entry, ttl: 100 })
@@ -90,7 +90,7 @@ describe('looking tokens up', () => {
     expect(world.tokens.byAccessor(child.entry.accessor)).toBeUndefined()
   })
 
-  it('a chosen token works, and can be chosen once', async () => {
+  it('finds a token with a custom value, which can be assigned only once', async () => {
     const { tokens } = await createTokenWorld()
     const { token } = await make(tokens, { text: 'chosen' })
     expect(token).toBe('chosen')
@@ -104,7 +104,7 @@ describe('looking tokens up', () => {
     await expect(make(tokens, { text: 'chosen' })).rejects.toThrow(/^cannot create a token with a duplicate ID$/)
   })
 
-  it('accessors are those of live service tokens', async () => {
+  it('lists only the accessors of valid service tokens', async () => {
     const world = await createTokenWorld()
     const { tokens } = world
     const lasting = await make(tokens)
@@ -114,7 +114,7 @@ describe('looking tokens up', () => {
     expect(await tokens.accessors()).toEqual([lasting.entry.accessor])
   })
 
-  it('after a seal nothing is known', async () => {
+  it('finds nothing after a seal', async () => {
     const { tokens } = await createTokenWorld()
     const { token, entry } = await make(tokens)
     tokens.reset()
@@ -123,8 +123,8 @@ describe('looking tokens up', () => {
   })
 })
 
-describe('limited tokens', () => {
-  it('S37: of 50 requests at once with a num_uses=5 token exactly 5 go through', async () => {
+describe('tokens with a use limit', () => {
+  it('S37: exactly 5 of 50 concurrent requests succeed with a num_uses=5 token', async () => {
     const world = await createTokenWorld()
     const { token, entry } = await make(world.tokens, { numUses: 5 })
     const used = await Promise.all(Array.from({ length: 50 }, () => world.tokens.useOnce(entry)))
@@ -146,7 +146,7 @@ describe('limited tokens', () => {
     expect(again.lookup(token)?.numUses).toBe(1)
   })
 
-  it('S40: a spent token is gone after a crash before its revocation', async () => {
+  it('S40: a used-up token is removed after a crash before its revocation', async () => {
     const world = await createTokenWorld()
     const { token, entry } = await make(world.tokens, { numUses: 1, ttl: 0 })
     await world.tokens.useOnce(entry)
@@ -155,7 +155,7 @@ describe('limited tokens', () => {
     expect(indexes(world)).toEqual([])
   })
 
-  it('unlimited ones stay unlimited', async () => {
+  it('uses are not counted for a token without a limit', async () => {
     const { tokens, shelf } = await createTokenWorld()
     const { entry } = await make(tokens)
     const before = shelf.commits
@@ -164,8 +164,8 @@ describe('limited tokens', () => {
   })
 })
 
-describe('entries', () => {
-  it('say what the contract says', async () => {
+describe('token entries', () => {
+  it('have the fields that the contract defines', async () => {
     const { tokens } = await createTokenWorld()
     const { entry } = await make(tokens)
     const expected: TokenEntry = {

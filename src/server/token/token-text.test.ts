@@ -3,14 +3,14 @@ import { describe, expect, it } from 'vitest'
 import { base62, newAccessor, newServiceToken } from './token-text.ts'
 import { createRandom } from './shelf.helper.ts'
 
-describe('token texts', () => {
-  it('have the field’s shape', () => {
+describe('token strings', () => {
+  it('have Vault’s format', () => {
     const random = createRandom()
     expect(newServiceToken(random)).toMatch(/^hvs\.[0-9A-Za-z]{24}$/)
     expect(newAccessor(random)).toMatch(/^[0-9A-Za-z]{24}$/)
   })
 
-  it('draw every character equally often: bytes that would favour some are thrown away', () => {
+  it('use every character equally often, by discarding bytes that would cause bias', () => {
     const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte))
     const all = base62(248, () => bytes)
     const spread = new Map<string, number>()
@@ -19,7 +19,7 @@ describe('token texts', () => {
     expect(spread.size).toBe(62)
   })
 
-  it('have any length, from any bytes', () => {
+  it('have the requested length for any random bytes', () => {
     fc.assert(
       fc.property(fc.nat(100), fc.infiniteStream(fc.nat(255)), (length, bytes) => {
         const text = base62(length, (n) => Buffer.from([...bytes.take(n)]))

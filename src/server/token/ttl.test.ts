@@ -10,8 +10,8 @@ function ttlOrUndefined(request: TtlRequest): number | undefined {
   }
 }
 
-describe('TTL arithmetic (its vectors are data: vectors.test.ts)', () => {
-  it('never gives less than a second, nor more than the mount allows', () => {
+describe('TTL arithmetic (see vectors.test.ts for the test vectors)', () => {
+  it('never returns less than a second or more than the mount allows', () => {
     const seconds = fc.nat(10_000)
     const request = fc.record({
       increment: fc.integer({ min: -10, max: 10_000 }),

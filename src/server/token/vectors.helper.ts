@@ -1,8 +1,7 @@
 /**
- * The vectors of how long tokens live, as data in test/vectors/token. The same files can be played against a real
- * server.
- *
- * The loader refuses what it does not know: a vector with a misspelt key must fail, not pass by checking nothing.
+ * Loads the test vectors for token lifetimes from test/vectors/token. The same files can be run against a real server.
+ * The loader rejects unknown keys, so that a vector with a misspelt key fails instead of passing without checking
+ * anything.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,13 +11,13 @@ import type { LeaseTtl } from './ttl.ts'
 interface Named {
   readonly name: string
 }
-/** Seconds and warnings, or the refusal. */
+/** The expected result: either seconds and warnings, or an error. */
 interface Outcome {
   readonly seconds?: number
   readonly warnings?: readonly string[]
   readonly error?: string
 }
-/** All in seconds. */
+/** A TTL test vector. All durations are in seconds. */
 export interface TtlVector extends Named, Outcome {
   readonly kind: 'ttl'
   readonly given: {
@@ -51,7 +50,7 @@ export interface RenewalVector extends Named, Outcome {
 export interface DurationVector extends Named {
   readonly kind: 'duration'
   readonly value: JsonValue
-  /** `null`: not given. */
+  /** The expected duration, or `null` if the value counts as not set. */
   readonly seconds?: number | null
   readonly refused?: true
 }
@@ -92,7 +91,7 @@ const MEMBERS: Readonly<Record<string, readonly string[]>> = {
 
 const FOLDER = join(import.meta.dirname, '../../../test/vectors/token')
 
-/** `name`: of a file in the folder, without `.json`. */
+/** Loads a vector file. `name` is the file name without `.json`. */
 export function loadTokenVectors(name: string): TokenVectorFile {
   return readTokenVectors(name, readFileSync(join(FOLDER, `${name}.json`), 'utf8'))
 }

@@ -14,7 +14,7 @@ import {
 } from './vectors.helper.ts'
 
 const SYSTEM = { default: 2_764_800, max: 2_764_800 }
-/** Any time will do: what counts is what has passed since. */
+/** An arbitrary issue time. Only the time elapsed since then matters. */
 const ISSUED = Date.parse('2026-01-02T03:04:05.670Z')
 
 const TOKEN: TokenEntry = {
@@ -41,7 +41,7 @@ const TOKEN: TokenEntry = {
   role: '',
 }
 
-/** What the code makes of a vector, in the shape of `wanted`. */
+/** Returns the actual result for a vector, in the same shape as `wanted` returns. */
 function found(vector: TokenVector): unknown {
   switch (vector.kind) {
     case 'ttl':
@@ -106,7 +106,7 @@ describe('the token vectors', () => {
     })
   }
 
-  it('cannot hold a key that nobody reads, nor no outcome', () => {
+  it('are rejected if they have an unknown key or not exactly one outcome', () => {
     const vector = { name: 'v', kind: 'ttl', given: {}, seconds: 1, warnings: [] }
     const read = (...vectors: unknown[]): unknown => readTokenVectors('x', JSON.stringify({ about: '', vectors }))
     expect(read(vector)).toMatchObject({ vectors: [vector] })

@@ -18,7 +18,7 @@ async function world(): Promise<TokenWorld & { readonly wrapping: WrappingTokens
 }
 
 describe('a wrapping token', () => {
-  it('is an orphan of one use, with its own policy, that cannot be renewed', async () => {
+  it('is a single-use, non-renewable orphan with its own policy', async () => {
     const { wrapping, tokens } = await world()
     const info = await wrapping.wrap(ANSWER, 'inner')
     expect(info).toMatchObject({
@@ -40,7 +40,7 @@ describe('a wrapping token', () => {
     })
   })
 
-  it('S29: a look at it spends nothing, and what has expired is as unknown as what never was', async () => {
+  it('S29: is not used up by a lookup, and looks like an unknown token once expired', async () => {
     const made = await world()
     const { token } = await made.wrapping.wrap(ANSWER, '')
     for (const _ of [1, 2, 3]) expect(made.wrapping.find(token)).toEqual({ ...ANSWER, creationTime: START })
@@ -50,7 +50,7 @@ describe('a wrapping token', () => {
     expect(made.wrapping.find('hvs.never')).toBeUndefined()
   })
 
-  it('S28: gives its answer once, and nothing of it is left in the store', async () => {
+  it('S28: returns its response once, and leaves nothing in the store', async () => {
     const { wrapping, tokens, shelf } = await world()
     const before = shelf.keys()
     const { token } = await wrapping.wrap(ANSWER, '')
@@ -61,14 +61,14 @@ describe('a wrapping token', () => {
     expect(shelf.keys()).toEqual(before)
   })
 
-  it('S37: of many who take at once exactly one gets it', async () => {
+  it('S37: returns its response to exactly one of many concurrent callers', async () => {
     const { wrapping } = await world()
     const { token } = await wrapping.wrap(ANSWER, '')
     const taken = await Promise.all(Array.from({ length: 50 }, () => wrapping.take(token)))
     expect(taken.filter((answer) => answer !== undefined)).toHaveLength(1)
   })
 
-  it('S28: a token of another kind is neither opened nor spent', async () => {
+  it('S28: a token of another kind is neither unwrapped nor used up', async () => {
     const { wrapping, tokens } = await world()
     const { token } = await make(tokens, { numUses: 1 })
     expect(wrapping.find(token)).toBeUndefined()
@@ -76,7 +76,7 @@ describe('a wrapping token', () => {
     expect(tokens.lookup(token)?.numUses).toBe(1)
   })
 
-  it('gives its answer to the caller who spent it, and to nobody who did not', async () => {
+  it('returns its response only to the caller that used it up', async () => {
     const { wrapping, tokens } = await world()
     const { token } = await wrapping.wrap(ANSWER, '')
     const entry = tokens.lookup(token)
@@ -89,7 +89,7 @@ describe('a wrapping token', () => {
     expect(wrapping.takeSpent(spent)).toBeUndefined()
   })
 
-  it('leaves nothing behind when it expires or is revoked, or when the power goes in the middle', async () => {
+  it('leaves nothing behind after expiry, revocation or a power loss partway through', async () => {
     const made = await world()
     const before = made.shelf.keys()
     await made.wrapping.wrap(ANSWER, '')
@@ -111,7 +111,7 @@ describe('a wrapping token', () => {
     expect(made.shelf.keys()).toEqual(before)
   })
 
-  it('S28: rewrapped, its answer is with exactly one token, also when the power goes at any moment', async () => {
+  it('S28: leaves its response with exactly one token if power is lost at any point of a rewrap', async () => {
     for (let commits = 0; ; commits += 1) {
       const made = await world()
       const { token } = await made.wrapping.wrap(ANSWER, '')
@@ -132,7 +132,7 @@ describe('a wrapping token', () => {
     }
   })
 
-  it('S37: of many who rewrap and take at once exactly one gets it', async () => {
+  it('S37: lets exactly one of many concurrent rewraps and unwraps succeed', async () => {
     const { wrapping, shelf } = await world()
     const { token } = await wrapping.wrap(ANSWER, '')
     const got = await Promise.all(
@@ -149,7 +149,7 @@ describe('a wrapping token', () => {
     expect(await again.take(token)).toMatchObject(ANSWER)
   })
 
-  it('of another format version is not guessed at', async () => {
+  it('is rejected if it has an unknown format version', async () => {
     const { wrapping, shelf } = await world()
     const { token } = await wrapping.wrap(ANSWER, '')
     const key = shelf.keys().find((name) => name.startsWith('wrapped/')) ?? ''

@@ -36,7 +36,7 @@ it.each([
   expect(found(values)).toBe(keys)
 })
 
-it('counts the worker sets of teams that are apart', () => {
+it('includes the worker sets of isolated teams', () => {
   const central = config({ connections_path: 'c/shared', variables_path: 'v/shared' })
   const own = env({ connections_path: ['c/quay', 'c/shared'], variables_path: ['v/quay', 'v/shared'] })
   expect(found(central, 'apart')).toBe('variable:b')

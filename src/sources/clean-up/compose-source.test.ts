@@ -1,4 +1,4 @@
-/** Cleans up compose files and their env files as the real compose importer reads them. */
+/** Tests the clean-up of compose files and their env files, using the real compose importer. */
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { readCompose, readEnvFiles } from '../read/index.ts'
@@ -22,7 +22,7 @@ interface Cleaned {
   readonly texts: Readonly<Record<string, string>>
 }
 
-/** `isKept`: ids that were not proven. */
+/** Cleans up the files. `isKept` returns true for the IDs that count as unverified. */
 function clean(
   contents: Readonly<Record<string, string>>,
   given: readonly string[],
@@ -88,7 +88,7 @@ const GIVEN = ['/docker-compose.yml', '/docker-compose.override.yml']
 const KEPT = new Set(['STAYS', 'FLAG', 'OTHER'])
 
 describe('a clean-up of compose files', () => {
-  it('takes out what is proven, wherever it stands, and nothing else', () => {
+  it('removes only verified entries, wherever they are defined', () => {
     const { before, after, plan, texts } = clean(CONTENTS, GIVEN, 'comment', (id) => KEPT.has(id))
     expect(new Set(before.found.map(({ id }) => id))).toEqual(
       new Set(['db', 'API_KEY', 'STAYS', 'token', 'OTHER', 'FLAG', 'WORKER_KEY']),
@@ -143,7 +143,7 @@ OTHER=1
     expect(texts['/air.env']).toBe('# kept\n')
   })
 
-  it('keeps a variable of .env that a remaining entry uses', () => {
+  it('keeps a .env variable that a remaining entry uses', () => {
     const contents = {
       '/c.yml':
         'services:\n  a:\n    env_file: .env\n    environment:\n      URL: http://${TOKEN}@x\n      KEY: ${SECRET}\n',
@@ -157,7 +157,7 @@ OTHER=1
     expect(plan.left.map(({ id, reason }) => `${id} ${reason}`)).toEqual(['URL not-proven', 'TOKEN kept'])
   })
 
-  it('leaves Dockerfiles and the files of secrets to people', () => {
+  it('leaves Dockerfiles and secret files for manual clean-up', () => {
     const contents = {
       '/c.yml': 'services: {}\nsecrets:\n  api: {file: api.txt}\n',
       '/api.txt': 'planted-1',
@@ -169,12 +169,12 @@ OTHER=1
   })
 })
 
-describe('a name that a compose file takes without ${…}', () => {
+describe('a name that a compose file references without ${…}', () => {
   it.each([
     ['a secret', 'services: { app: { image: x, secrets: [db] } }\nsecrets: { db: { environment: DB_PW } }\n'],
     ['a name in a list', 'services: { app: { image: x, environment: [DB_PW] } }\n'],
     ['a name in a mapping', 'services:\n  app:\n    image: x\n    environment:\n      DB_PW:\n'],
-  ])('stays in .env when it is taken as %s, and other names are removed', (_, compose) => {
+  ])('stays in .env when it is referenced as %s, and other names are removed', (_, compose) => {
     const envFile = 'DB_PW=planted-1\nOTHER_TOKEN=planted-2\n'
     const contents = { '/docker-compose.yml': compose, '/.env': envFile }
     const files = new MemoryFiles(contents).asTextFiles()

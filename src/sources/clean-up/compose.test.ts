@@ -5,7 +5,7 @@ import { editCompose } from './compose-edit.ts'
 import { edited } from './dotenv-edit.ts'
 import { hunksOf, type TextMode, withHunks } from './text-edit.ts'
 
-/** The lines in which the names are set, as targets for the editor. */
+/** Returns an edit target for each line that sets one of the names. */
 function targetsIn(text: string, ...names: string[]) {
   return text
     .split('\n')
@@ -26,7 +26,7 @@ function edit(text: string, mode: TextMode, ...names: string[]) {
 
 const moved = (name: string) => `# ${name} is in Vault: s/${name} (moved by Plenum)`
 
-describe('taking names out of a compose file', () => {
+describe('removing names from a compose file', () => {
   it.each([
     [
       'a mapping',
@@ -97,7 +97,7 @@ describe('taking names out of a compose file', () => {
     expect(notes).toEqual(['the value of A remains on line 1, under the YAML anchor &s'])
   })
 
-  it('keeps an entry whose value others use through an alias', () => {
+  it('keeps an entry whose value other entries use through an alias', () => {
     const text = 'e:\n  A: &a planted\n  B: *a\n  C: 1\n'
     const { after, kept } = edit(text, 'remove', 'A')
     expect(after).toBe(text)
@@ -112,20 +112,20 @@ describe('taking names out of a compose file', () => {
     ['e:\n  B: {a: 1}\n', 'the variable is not written as a mapping entry'],
     ['- B: 1\n  A: 1\n', 'shares a line'],
     ['B: 1\n', 'would change'],
-  ])('keeps what it cannot remove: %j', (text, why) => {
+  ])('keeps an entry that it cannot remove: %j', (text, why) => {
     const { edits, kept } = editCompose(text, [{ name: 'B', line: 1, lastLine: 9, path: 'p' }], 'remove')
     expect(edits).toEqual([])
     expect(kept).toHaveLength(1)
     expect(kept[0]?.text).toContain(why)
   })
 
-  it('puts no comment into JSON', () => {
+  it('does not add comments to JSON', () => {
     const text = '{"services": {"a": {"environment": {"A": "1", "B": "2"}}}}'
     const { edits } = editCompose(text, [{ name: 'B', line: 1, lastLine: 1, path: 'p' }], 'comment', false)
     expect(JSON.parse(edited(text, edits))).toEqual({ services: { a: { environment: { A: '1' } } } })
   })
 
-  it('shows no value', () => {
+  it('does not show values in the diff', () => {
     const text = 'e:\n  B: |\n    planted\n    planted\n  C: {}\nf: [B=planted, "A=planted"]\n'
     const { edits } = edit(text, 'comment', 'B')
     const shown = edits.flatMap(({ minus, plus }) => [...minus, ...plus])
@@ -167,7 +167,7 @@ describe('any compose file', () => {
   })
   const newline = fc.constantFrom('\n', '\r\n')
 
-  it('reads the same after the edit except for the removed names, and holds none of their values', () => {
+  it('parses the same after the edit except for the removed names, and contains none of their values', () => {
     fc.assert(
       fc.property(
         fc.array(service, { minLength: 1, maxLength: 3 }),

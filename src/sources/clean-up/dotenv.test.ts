@@ -9,7 +9,7 @@ const ENV = { get: () => undefined }
 const namesIn = (text: string) =>
   new Map([...parseDotenv(text, ENV).values].map(([name, { value }]) => [name, value.reveal()]))
 
-/** Pieces of text that make up every form of assignment, and pieces that break them. */
+/** Fragments that combine into every form of assignment, including malformed ones. */
 const piece = fc.constantFrom(
   'A',
   'B',
@@ -47,7 +47,7 @@ const piece = fc.constantFrom(
 const text = fc.array(piece, { maxLength: 24 }).map((pieces) => pieces.join(''))
 
 describe('statements', () => {
-  it('are the assignments that hub/dotenv.ts reads, for any text', () => {
+  it('match the assignments that hub/dotenv.ts reads, for any input', () => {
     fc.assert(
       fc.property(text, (one) => {
         const last = new Map<string, boolean>()
@@ -75,7 +75,7 @@ function edit(content: string, names: readonly string[], mode: TextMode) {
   return { ...result, hunks, after: withHunks(Buffer.from(content), hunks).toString() }
 }
 
-describe('taking names out of a .env file', () => {
+describe('removing names from a .env file', () => {
   it.each([
     ['A=1\nB=2\nC=3\n', 'A=1\n# B is in Vault: secret/p/B (moved by Plenum)\nC=3\n', 'A=1\nC=3\n'],
     ['A=1\r\nB=2\r\n', 'A=1\r\n# B is in Vault: secret/p/B (moved by Plenum)\r\n', 'A=1\r\n'],
@@ -89,7 +89,7 @@ describe('taking names out of a .env file', () => {
     expect(edit(before, ['B'], 'remove').after).toBe(removed)
   })
 
-  it('removes every assignment of a name, also overridden ones', () => {
+  it('removes every assignment of a name, including overridden ones', () => {
     const { after, notes } = edit('B=old\nA=1\nB=new\n', ['B'], 'remove')
     expect(after).toBe('A=1\n')
     expect(notes).toEqual(['B is set 2 times: removing every assignment so that no earlier value takes effect'])
@@ -104,7 +104,7 @@ describe('taking names out of a .env file', () => {
     ])
   })
 
-  it('edits nothing when the comment would close a quote that is open above', () => {
+  it('edits nothing if the comment would close a quote opened on an earlier line', () => {
     const text = 'A="x\nB=y\nC=1\n'
     const { kept, edits } = editDotenv(text, [{ name: 'B', path: 'p" #' }, target('C')], 'comment')
     expect({ edits, kept: kept.map(({ name }) => name) }).toEqual({ edits: [], kept: ['B', 'C'] })
@@ -128,7 +128,7 @@ describe('taking names out of a .env file', () => {
     )
   })
 
-  it('gives the same text by edits and by hunks, and changes no other line', () => {
+  it('produces the same text from edits and from hunks, and changes no other line', () => {
     fc.assert(
       fc.property(text, fc.constantFrom('comment', 'remove'), (before, mode) => {
         const { edits, hunks, after } = edit(before, ['A', 'B', 'DD'], mode)
@@ -147,7 +147,7 @@ describe('taking names out of a .env file', () => {
     )
   })
 
-  it('keeps lines that are not UTF-8 byte for byte', () => {
+  it('preserves non-UTF-8 lines byte for byte', () => {
     const before = Buffer.from('A=1\nX=\xff\xfe\nB=ü\nC=3', 'latin1')
     const utf8 = Buffer.concat([Buffer.from('A=ü\nX='), Buffer.from([0xff, 0xfe]), Buffer.from('\nB=ü\nC=ä')])
     for (const bytes of [before, utf8]) {

@@ -34,7 +34,7 @@ interface World {
   readonly options: { createdAt: number; source: string; contextKey: Buffer; id: string }
 }
 
-/** A new hub in the Vault that all these tests share. */
+/** Creates a new hub in the Vault server that these tests share. */
 function world(contents: Record<string, string> = FILES, rows = ROWS, client: VaultClient = server.client): World {
   const files = new MemoryFiles(contents)
   const database = new MemoryRows(rows)
@@ -72,8 +72,8 @@ const CLEAN = {
 }
 const BEFORE = { files: FILES, rows: ROWS }
 
-describe('carrying out and undoing', () => {
-  it('cleans everything up and puts everything back', async () => {
+describe('executing and undoing a clean-up', () => {
+  it('cleans up everything and restores everything', async () => {
     const one = world()
     expect(await finish(one)).toEqual({ id: one.id, state: 'done', rows: 2, files: ['a.env', 'c.yml'], left: [] })
     expect(stateOf(one)).toEqual(CLEAN)
@@ -87,7 +87,7 @@ describe('carrying out and undoing', () => {
     expect(stateOf(one)).toEqual(BEFORE)
   })
 
-  it('does everything once, however often it is called', async () => {
+  it('is idempotent', async () => {
     const one = world()
     await finish(one)
     expect(await finish(one)).toMatchObject({ state: 'done', rows: 0, files: [] })
@@ -104,7 +104,7 @@ describe('carrying out and undoing', () => {
     expect(await listUndo(one.store)).toEqual([])
   })
 
-  it('cuts a large record into pieces and reads it back whole', async () => {
+  it('splits a large record into parts and reads it back complete', async () => {
     const long = `AAA=${'ü'.repeat(400_000)}\n`
     const one = world({ '/a.env': long }, [])
     await finish(one)
@@ -118,8 +118,8 @@ describe('carrying out and undoing', () => {
   })
 })
 
-describe('rows of several databases', () => {
-  it('go back into the one that they were taken from, and into no other', async () => {
+describe('rows from several databases', () => {
+  it('are restored only to the database that they came from', async () => {
     const one = world()
     await finish(one)
     const other = new MemoryRows(one.database.rows)
@@ -130,7 +130,7 @@ describe('rows of several databases', () => {
     expect(await undoFinish(one.id, one.ports)).toMatchObject({ state: 'undone', left: [] })
   })
 
-  it('go back from an older record, which does not name their database', async () => {
+  it('are restored from an older record that does not identify their database', async () => {
     const one = world(CLEAN.files, CLEAN.rows)
     for (const part of ['0001', 'index']) {
       const data = JSON.parse(readFileSync(join(OLDER, `${part}.json`), 'utf8')) as JsonRecord
@@ -142,8 +142,8 @@ describe('rows of several databases', () => {
   })
 })
 
-describe('what changed meanwhile', () => {
-  it('is left alone and reported, and the rest is cleaned up', async () => {
+describe('a row or file that changed in the meantime', () => {
+  it('is skipped and reported, and the rest is cleaned up', async () => {
     const one = world()
     one.database.rows = [variableRow(1, 'r1', 'edited'), variableRow(2, 'r2', 'planted-r2')]
     one.files.contents.set('/a.env', Buffer.from('AAA=edited\n'))
@@ -157,7 +157,7 @@ describe('what changed meanwhile', () => {
     expect(one.database.rows).toEqual([variableRow(1, 'r1', 'edited'), variableRow(2, 'r2', '')])
   })
 
-  it('is left alone and reported by the undoing, which can be repeated', async () => {
+  it('is skipped and reported by the undo, which can be repeated', async () => {
     const one = world()
     await finish(one)
     one.database.rows = [variableRow(1, 'r1', 'edited'), variableRow(2, 'r2', '')]
@@ -171,7 +171,7 @@ describe('what changed meanwhile', () => {
     expect(stateOf(one)).toEqual(BEFORE)
   })
 
-  it('does not let a deleted row come back when a new row has its name', async () => {
+  it('prevents restoring a deleted row if a new row has the same name', async () => {
     const one = world({})
     const rows = inputFor(one.files, one.database).rows
     const plan = planFinish({
@@ -186,7 +186,7 @@ describe('what changed meanwhile', () => {
     expect(one.database.rows).toEqual([variableRow(2, 'r2', 'planted-r2'), variableRow(7, 'r1', 'new')])
   })
 
-  it('can be continued after the system refused a file', async () => {
+  it('is cleaned up by a later run after a file system error', async () => {
     const one = world()
     one.files.fault = (path) => {
       if (path === '/a.env') throw systemError('EACCES')
@@ -205,8 +205,8 @@ describe('what changed meanwhile', () => {
   })
 })
 
-describe('a record', () => {
-  it('is refused when another one has its id, and nothing is changed', async () => {
+describe('an undo record', () => {
+  it('is refused if its id is already in use, and nothing is changed', async () => {
     const one = world()
     await writeSecret(
       server.client,
@@ -220,7 +220,7 @@ describe('a record', () => {
     expect(await listUndo(one.store)).toEqual([{ kind: 'incomplete', id: one.id }])
   })
 
-  it('is listed before an older one of the same second', async () => {
+  it('is listed before an older record from the same second', async () => {
     const one = world()
     await finish(one)
     const { record } = await readUndo(one.store, one.id)
@@ -244,7 +244,7 @@ describe('a record', () => {
     expect(await codeOf(undoFinish(one.id, one.ports))).toBe('finish-undo-broken')
   })
 
-  it('with rows needs the database, before anything is put back', async () => {
+  it('with rows requires the database before anything is restored', async () => {
     const one = world()
     await finish(one)
     const cleaned = stateOf(one)
@@ -252,7 +252,7 @@ describe('a record', () => {
     expect(stateOf(one)).toEqual(cleaned)
   })
 
-  it('is refused to the second of two runs that work on it at once', async () => {
+  it('is refused to the second of two concurrent runs', async () => {
     const one = world()
     let isFirst = true
     one.database.fault = (when) => {
@@ -279,8 +279,8 @@ describe('a record', () => {
 })
 
 /**
- * Makes a run fail after `count` steps. A step is a request to Vault, a write to a file, or a database transaction.
- * With `isAfter` the failing step takes effect before it fails.
+ * Makes a run fail after `count` steps. A step is a request to Vault, a write to a file, or a database transaction. If
+ * `isAfter` is set, the failing step takes effect before it fails.
  */
 class Crashes {
   count = Number.POSITIVE_INFINITY
@@ -327,8 +327,8 @@ function crashing(crashes: Crashes): World {
   return one
 }
 
-describe('a record that nobody needs', () => {
-  it('is removed with all its versions, and nothing else is', async () => {
+describe('an undo record that is no longer needed', () => {
+  it('is removed with all its versions, without affecting other records', async () => {
     const [one, other] = [world(), world()]
     await finish(one)
     await finish(other)
@@ -343,7 +343,7 @@ describe('a record that nobody needs', () => {
     await expect(forgetUndo(one.store, '../other')).rejects.toMatchObject({ code: 'finish-undo-unknown' })
   })
 
-  it('is removed also when only pieces of it were written, or are left', async () => {
+  it('is removed even if it is incomplete', async () => {
     const crashes = new Crashes()
     const one = crashing(crashes)
     crashes.count = 1
@@ -355,7 +355,7 @@ describe('a record that nobody needs', () => {
   })
 })
 
-describe('a run that ends at any step', () => {
+describe('a run that crashes at any step', () => {
   it.each([[false], [true]])(
     'is completed by the next run, and undone by a third (the last step took effect: %s)',
     async (isAfter) => {

@@ -16,7 +16,7 @@ import type { RowReading, RowStore } from './rows.ts'
 
 export const KEY: FingerprintKey = fingerprintKey(Buffer.alloc(32, 3))
 
-/** An error like those of Node's file functions. */
+/** Creates an error like the ones that Node's file system functions throw. */
 export function systemError(code: string): Error {
   return Object.assign(new Error(code), { code, syscall: 'open' })
 }
@@ -168,10 +168,10 @@ export function entryFor(one: FoundEntry): ImportedEntry {
   }
 }
 
-/** Says that every program asks Vault for its variables now. */
+/** Declares that every program now reads its variables from Vault. */
 export const ALL_MOVED: ValueConsumers = { services: [], code: new Map(), moved: ['*'] }
 
-/** The input for a plan in which everything in the files and rows was imported and is proven to be in Vault. */
+/** Builds the input for a plan in which everything in the files and rows was imported and verified in Vault. */
 export function inputFor(files: MemoryFiles, rows?: MemoryRows, options: Partial<FinishInput> = {}): FinishInput {
   const now = files.asTextFiles()
   const rowsFound = (rows?.rows ?? []).map(readRow).flatMap((one) => (one.kind === 'found' ? [one.found] : []))

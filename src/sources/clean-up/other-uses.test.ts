@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { keyUser, variablesUsedIn } from './other-uses.ts'
 
-it('tells the uses of variables in a compose file from their definitions', () => {
+it('distinguishes uses of variables in a compose file from their definitions', () => {
   const text = `services:
   a:
     command: bash -c "echo $$AIRFLOW_VAR_A $\${AIRFLOW_VAR_B:-x}"

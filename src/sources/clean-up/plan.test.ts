@@ -20,7 +20,7 @@ const textsOf = ({ files }: FinishPlan) =>
 const leftOf = ({ left }: FinishPlan) => left.map(({ id, reason }) => `${id} ${reason}`)
 
 describe('a plan for text files', () => {
-  it('takes out what is proven and shows no value', () => {
+  it('removes verified entries and shows no values', () => {
     const made = plan({ '/.env': ENV }, () => ({ isProven: ({ id }) => id !== 'CCC' }))
     expect(textsOf(made)['/.env']).toBe(
       '# AAA is in Vault: secret/p/AAA (moved by Plenum)\n# BBB is in Vault: secret/p/BBB (moved by Plenum)\nCCC=planted-c\n',
@@ -42,7 +42,7 @@ describe('a plan for text files', () => {
     expect(JSON.stringify(made)).not.toContain('planted')
   })
 
-  it('leaves what was changed since it was imported, and what is gone', () => {
+  it('skips entries that were changed or removed since the import', () => {
     const before = inputFor(new MemoryFiles({ '/.env': ENV }))
     const files = new MemoryFiles({ '/.env': '\nAAA=planted-other\nCCC=planted-c\n' }).asTextFiles()
     const made = planFinish({ ...before, texts: { mode: 'remove', files, reread: readTexts } })
@@ -61,7 +61,7 @@ describe('a plan for text files', () => {
     expect(leftOf(made)).toEqual(['BBB not-proven', 'CCC kept', 'AAA kept'])
   })
 
-  it('removes a name from .env when the edited compose file does not use it any more', () => {
+  it('removes a name from .env once the edited compose file no longer uses it', () => {
     const files = { '/.env': 'AAA=planted-1\n', '/c.yml': 'e:\n  AAA: ${AAA}\n  x: 1\n' }
     expect(textsOf(plan(files))).toEqual({
       '/.env': '# AAA is in Vault: secret/p/AAA (moved by Plenum)\n',
@@ -82,7 +82,7 @@ describe('a plan for text files', () => {
     ])
   })
 
-  it('names the variable that a removed value used, when it is still set', () => {
+  it('reports a variable that a removed value used, if it is still set', () => {
     const files = {
       '/.env': 'UUU=planted-1\nYYY=planted-2\n',
       '/c.yml': 'e:\n  AAA: ${UUU:-d}-$YYY-$$UUU-$ZZZ\n  B: 1\n',
@@ -96,7 +96,7 @@ describe('a plan for text files', () => {
   })
 
   it('also removes an overridden value that an edit uncovers in another file', () => {
-    // This reader gives each name the value of the last file, as compose does with overrides.
+    // This reader takes each name's value from the last file, as compose does with overrides.
     const reread: typeof readTexts = (files) => {
       const all = readTexts(files).flatMap((reading) => reading.found)
       const last = new Map(all.map((one) => [one.id, one]))
@@ -116,7 +116,7 @@ describe('a plan for text files', () => {
     expect(textsOf(planFinish(input))).toEqual({ '/base.yml': 'e: {}\n', '/over.yml': 'e:\n  C: 3\n' })
   })
 
-  it('edits nothing when another value would change', () => {
+  it('edits nothing if another value would change', () => {
     const files = new MemoryFiles({ '/.env': ENV })
     const now = files.asTextFiles()
     let reads = 0
@@ -140,14 +140,14 @@ describe('a plan for text files', () => {
     expect(leftOf(made)).toEqual(['BBB not-proven', 'CCC not-proven', 'AAA kept'])
   })
 
-  it('names the files that it may edit', () => {
+  it('lists the files that it may edit', () => {
     const { entries } = inputFor(new MemoryFiles({ '/b.env': 'A1=1\n', '/a.yml': 'e:\n  A1: 1\n  A2: 2\n' }))
     expect(filesToEdit(entries)).toEqual(['/a.yml', '/b.env'])
   })
 })
 
-describe('a plan for rows', () => {
-  it('empties what is proven and unchanged', () => {
+describe('a plan for database rows', () => {
+  it('empties rows that are verified and unchanged', () => {
     const rows = new MemoryRows([
       variableRow(1, 'a', 'planted-1'),
       variableRow(2, 'b', 'planted-2'),
@@ -171,7 +171,7 @@ describe('a plan for rows', () => {
     expect(JSON.stringify(made)).not.toContain('planted')
   })
 
-  it('leaves a row that could not be put back as it was', () => {
+  it('skips a row that an undo could not restore exactly', () => {
     const rows = new MemoryRows([{ ...variableRow(1, 'a', 'planted'), unreadable: ['description'] }])
     expect(planFinish(inputFor(new MemoryFiles({}), rows))).toMatchObject({ rows: [], left: [{ reason: 'kept' }] })
   })
@@ -191,7 +191,7 @@ function fail(): never {
   throw new Error('never asked')
 }
 
-describe('what Plenum does not edit', () => {
+describe('a source that Plenum does not edit', () => {
   const lines = (source: SourceKind, file: string): Origin => ({
     source,
     where: `${file}:1`,
@@ -215,7 +215,7 @@ describe('what Plenum does not edit', () => {
     expect(editorOf(lines(source, file))).toBe(editor)
   })
 
-  it('is reported by file, with what to do', () => {
+  it('is reported per file, with instructions', () => {
     const export1 = { source: 'airflow-export', where: 'c.json: a', place: { kind: 'file', file: '/c.json' } } as const
     const origins: Origin[] = [
       export1,

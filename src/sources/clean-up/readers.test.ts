@@ -9,7 +9,7 @@ import { planFinish } from './plan.ts'
 
 const NOWHERE = { get: () => undefined }
 
-/** Plans a clean-up of the `.env` and compose files. `texts` are the files as it would leave them. */
+/** Plans a clean-up of the `.env` and compose files. `texts` contains the file contents after the clean-up. */
 function clean(
   contents: Record<string, string>,
   given: Partial<ValueConsumers> = {},
@@ -43,8 +43,8 @@ function clean(
 const readOf = ({ left }: FinishPlan) =>
   left.filter(({ reason }) => reason === 'still-read').map(({ name, text }) => `${name}: ${text}`)
 
-describe('what a clean-up leaves because a program reads it there', () => {
-  it('is every variable that is not for Airflow, with the services that get it', () => {
+describe('a clean-up of values that programs still read', () => {
+  it('keeps every variable that is not for Airflow, and lists the services that receive it', () => {
     const compose = `services:
   scheduler:
     image: \${IMAGE:-apache/airflow:2.11.0}
@@ -69,7 +69,7 @@ describe('what a clean-up leaves because a program reads it there', () => {
     expect(made.byHand).toEqual([])
   })
 
-  it('is a connection that only a service beside Airflow gets', () => {
+  it('keeps a connection that only a non-Airflow service receives', () => {
     const compose = `services:
   gateway:
     image: example/gateway:2
@@ -86,21 +86,21 @@ describe('what a clean-up leaves because a program reads it there', () => {
     expect(readOf(made)).toEqual(['AIRFLOW_CONN_BROKER: still used by gateway'])
   })
 
-  it('is what code reads from its environment', () => {
+  it('keeps a variable that code reads from its environment', () => {
     const env = 'AIRFLOW_VAR_A=planted-1\nAIRFLOW_VAR_B=planted-2\n'
     const made = clean({ '/.env': env }, { code: new Map([['AIRFLOW_VAR_A', 'dags/a.py']]) })
     expect(made.texts).toEqual(['AIRFLOW_VAR_A=planted-1\n'])
     expect(readOf(made)).toEqual(['AIRFLOW_VAR_A: dags/a.py reads the variable directly from the environment'])
   })
 
-  it('is a file that containers mount as a secret, without advice to delete it', () => {
+  it('keeps a file that containers mount as a secret, and does not advise deleting it', () => {
     const compose = 'services: {}\nsecrets:\n  api: { file: api.txt }\n'
     const made = clean({ '/c.yml': compose, '/api.txt': 'planted-1' })
     expect(readOf(made)).toEqual(['api: still used by the containers that mount the file'])
     expect(made.byHand).toEqual([])
   })
 
-  it('is not a name whose program asks Vault now', () => {
+  it('removes a name whose program now reads it from Vault', () => {
     const made = clean({ '/.env': 'API_KEY=planted-1\nAPI_URL_TOKEN=planted-2\n' }, { moved: ['API_K*'] })
     expect(made.texts).toEqual(['API_URL_TOKEN=planted-2\n'])
     expect(readOf(made)).toEqual(['API_URL_TOKEN: still used by the programs that load this file'])

@@ -17,8 +17,8 @@ interface Cleaned {
 }
 
 /**
- * Cleans `names` up in one file. Returns its text before and after as `latin1`, and the undo record after it was
- * encoded as JSON and decoded again.
+ * Cleans up `names` in one file. Returns the text before and after as `latin1`, and the undo record after a JSON round
+ * trip.
  */
 function clean(path: string, text: string, mode: TextMode, names?: readonly string[]): Cleaned {
   const input = inputFor(new MemoryFiles({ [path]: text }))
@@ -55,8 +55,8 @@ const COMPOSE = [
   'e:\n  AAA: |+\n    a\n\n\n  BBB: x\n\n\n  CCC: z\n',
 ]
 
-describe('a clean-up and its undoing', () => {
-  it('give back an arbitrary .env byte for byte', () => {
+describe('undoing a clean-up', () => {
+  it('restores any .env file byte for byte', () => {
     fc.assert(
       fc.property(dotenv, mode, fc.subarray(['AAA', 'BBB', 'CCC', 'DDD']), (text, how, names) => {
         const done = clean('/.env', text, how, names)
@@ -69,7 +69,7 @@ describe('a clean-up and its undoing', () => {
     )
   })
 
-  it('give back a compose file byte for byte', () => {
+  it('restores a compose file byte for byte', () => {
     fc.assert(
       fc.property(fc.constantFrom(...COMPOSE), mode, fc.subarray(['AAA', 'BBB', 'CCC', 'DDD']), (text, how, names) => {
         const done = clean('/c.yml', text, how, names)
@@ -79,7 +79,7 @@ describe('a clean-up and its undoing', () => {
     )
   })
 
-  it('give back what was removed when a line was added since', () => {
+  it('restores a removed line after another line was added', () => {
     const text = fc
       .array(fc.nat(30), { minLength: 4, maxLength: 12 })
       .map((all) => all.map((n, at) => `K${at}=v${n}\n`).join(''))
@@ -92,8 +92,8 @@ describe('a clean-up and its undoing', () => {
         const edited = [...lines.slice(0, at), 'NEW=1\n', ...lines.slice(at)].join('')
         const result = back(edited, done)
         const isBack = result.left.length === 0
-        // Where a line was removed without a comment, the new line may be right at its place: then nothing is put back,
-        // and the report says so.
+        // If a line was removed without leaving a comment, the new line may be in exactly its position. Then nothing is
+        // restored, and the report says so.
         if (how === 'comment') expect(isBack).toBe(true)
         expect(result.text.replace('NEW=1\n', '')).toBe(isBack ? before : done.after)
         expect(result.names).toEqual(isBack ? [gone] : [])
@@ -104,10 +104,10 @@ describe('a clean-up and its undoing', () => {
   })
 })
 
-describe('undoing in a file that was edited', () => {
+describe('undoing a clean-up in a file that was edited since', () => {
   const TEXT = 'A1=1\nB1=planted\nC1=3\n'
 
-  it('puts a line back when an editor only added a line end to it', () => {
+  it('restores a line if an editor only added a line ending', () => {
     const done = clean('/.env', 'A1=1\nB1=planted', 'comment', ['B1'])
     expect(back(`${done.after}\n`, done).text).toBe('A1=1\nB1=planted\n')
   })
@@ -115,12 +115,12 @@ describe('undoing in a file that was edited', () => {
   it.each([
     ['\n', '\r\n'],
     ['\r\n', '\n'],
-  ])('puts a line back when git changed %j to %j', (was, is) => {
+  ])('restores a line after git changed %j to %j', (was, is) => {
     const done = clean('/.env', TEXT.replaceAll('\n', was), 'remove', ['B1'])
     expect(back(done.after.replaceAll(was, is), done)).toMatchObject({ text: TEXT.replaceAll('\n', is), left: [] })
   })
 
-  it('leaves a line that somebody rewrote or removed', () => {
+  it('skips a line that a user rewrote or removed', () => {
     const done = clean('/.env', TEXT, 'comment', ['B1'])
     for (const current of ['A1=1\nC1=3\n', 'A1=1\n# B1 is gone\nC1=3\n']) {
       expect(back(current, done)).toEqual({
@@ -131,7 +131,7 @@ describe('undoing in a file that was edited', () => {
     }
   })
 
-  it('leaves a name that is set again', () => {
+  it('skips a name that has been set again', () => {
     const done = clean('/.env', TEXT, 'comment', ['B1'])
     const current = `${done.after}B1=new\n`
     expect(back(current, done)).toEqual({
@@ -141,22 +141,22 @@ describe('undoing in a file that was edited', () => {
     })
   })
 
-  it('accepts a line that somebody already put back', () => {
+  it('accepts a line that a user already restored', () => {
     const done = clean('/.env', TEXT, 'remove', ['B1'])
     const current = `${TEXT}D1=4\n`
     expect(back(current, done)).toEqual({ text: current, names: [], left: [] })
   })
 })
 
-describe('the record', () => {
-  it('holds no line but those that changed', () => {
+describe('the undo record', () => {
+  it('contains only the lines that changed', () => {
     const { record } = clean('/.env', 'A1=planted-other\nB1=planted-mine\nC1=planted-other\n', 'remove', ['B1'])
     const text = JSON.stringify(encodeRecord(record))
     expect(text).toContain('planted-mine')
     expect(text).not.toContain('planted-other')
   })
 
-  it('keeps bytes that are no text', () => {
+  it('preserves bytes that are not valid text', () => {
     const { record } = clean('/.env', 'A1=1\n', 'remove', ['A1'])
     const [file] = record.files
     const hunks = file?.hunks.map((hunk) => ({ ...hunk, before: 'A1=\xff\n' })) ?? []
@@ -171,7 +171,7 @@ describe('the record', () => {
     [{ format: 2 }],
     [{ format: 1, id: 'x' }],
     [{ format: 1, id: 'x', createdAt: 1, source: 's', contextKey: '', rows: [{ table: 'planted' }], files: [] }],
-  ] as const)('is refused when it has another format: %j', (value) => {
+  ] as const)('is rejected if it has an unknown format: %j', (value) => {
     expect(() => decodeRecord(value as Json)).toThrowError(expect.objectContaining({ code: 'finish-undo-broken' }))
   })
 })

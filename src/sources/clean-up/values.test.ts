@@ -5,7 +5,7 @@ import { entryFor, KEY, MemoryFiles } from './hub-before.helper.ts'
 import { filesToEdit, planFinish } from './plan.ts'
 import type { TextMode } from './text-edit.ts'
 
-/** Cleans up after an import of all files but `other.yaml`. */
+/** Runs a clean-up after importing all files except `other.yaml`. */
 function cleanUp(texts: Record<string, string>, mode: TextMode = 'remove') {
   const all = new MemoryFiles(Object.fromEntries(Object.entries(texts).map(([name, text]) => [`/${name}`, text])))
   const disk = all.asTextFiles()
@@ -207,7 +207,7 @@ describe('the clean-up of chart values', () => {
       { 'values.yaml': 'env:\n  - { name: AIRFLOW_VAR_A, value: &v planted }\nredis: { password: *v }' },
       'through a YAML alias',
     ],
-  ])('leaves a variable if %s', (_, texts, reason) => {
+  ])('keeps a variable if %s', (_, texts, reason) => {
     expect(cleanUp(texts)).toEqual({ after: {}, stays: [expect.stringContaining(reason)] })
   })
 })

@@ -6,7 +6,7 @@ const read = (files: Record<string, string>) =>
 const usesIn = async (text: string, path = 'dags/a.py') =>
   (await read({ [path]: text })).uses.map(({ kind, id }) => `${kind} ${id}`).join(', ')
 
-describe('what code needs', () => {
+describe('finding the entries that code uses', () => {
   it.each([
     ['Variable.get(key="a")', 'variable a'],
     ['P = "sea"\nVariable.get(f"{P}_{x}_key")', 'variable sea_*_key'],
@@ -38,7 +38,7 @@ describe('what code needs', () => {
     expect(await usesIn(text)).toBe(uses)
   })
 
-  it('reads templates, and DAGs in YAML', async () => {
+  it('reads templates and YAML DAGs', async () => {
     expect(await usesIn("select '{{ var.value.a }}'", 'include/a.sql')).toBe('variable a')
     const text =
       'sea:\n  tasks:\n    one:\n      operator: a.B # {{ conn.no }}\n      conn_id: a\n      sql: "{{ var.value.b }} $ROW"'
@@ -49,7 +49,7 @@ describe('what code needs', () => {
     ])
   })
 
-  it('gives a module the DAGs that import it, and counts places as editors do', async () => {
+  it('attributes a module to the DAGs that import it, and counts lines and columns as editors do', async () => {
     const { uses } = await read({
       'a.py': 'import lib\n@dag\ndef sea():\n    pass',
       'lib.py': '# é\r\n"🌊"; Variable.get("a")',
@@ -66,7 +66,7 @@ describe('what code needs', () => {
     expect(uses).toMatchObject([{ id: 'a', atParseTime: true, dags: ['a'] }])
   })
 
-  it('reads through an imported wrapper', async () => {
+  it('finds a read made through an imported wrapper', async () => {
     const { uses } = await read({
       'dags/a.py': 'from lib import setting\nROW = setting("row")\nDAG("a")',
       'dags/lib.py': 'def setting(key):\n    return Variable.get(key)',
@@ -86,7 +86,7 @@ describe('what code needs', () => {
 })
 
 describe('bad input', () => {
-  it('tells a syntax error, and reads the rest', async () => {
+  it('reports a syntax error and reads the rest', async () => {
     expect(await read({ 'dags/a.py': 'Variable.get("a")\ndef f(:\n' })).toMatchObject({
       unparsed: [{ line: 2 }],
       uses: [{ id: 'a' }],
@@ -100,7 +100,7 @@ describe('bad input', () => {
     ['deep brackets', `x = ${'['.repeat(5000)}${']'.repeat(5000)}`],
     ['a long chain', `print(a${'.b()'.repeat(5000)})`],
     ['a text that doubles', `x = "${'a'.repeat(300)}"\n${'x = x + x\n'.repeat(100)}Op(conn_id=x)`],
-  ])('ends on %s', async (_, text) => {
+  ])('terminates on %s', async (_, text) => {
     const { uses } = await read({
       'dags/a.py': `${text}\nVariable.get("z")`,
       'dags/b.py': 'from a import *\nfrom a import x, A\nclass B(A):\n    pass',
@@ -108,7 +108,7 @@ describe('bad input', () => {
     expect(uses.map(({ id }) => id)).toEqual(['z'])
   })
 
-  it('keeps no value', async () => {
+  it('includes no values in the result', async () => {
     const facts = await read({
       'dags/a.py':
         'print(Variable.get("a_token", "CANARY"))\nos.environ["A"] = "CANARY"\nPostgresHook("x://u:CANARY@h")\nf(password="CANARY", b="{{ var.value.get(\'b\', \'CANARY\') }}")',

@@ -31,11 +31,11 @@ describe('assignProject', () => {
     expect(assigned(id)).toBe(`${project} by name`)
   })
 
-  it.each(['tradings', 'nontrading', 'market_feed', 'analysis_market', 'eu', ''])('finds none in %s', (id) => {
+  it.each(['tradings', 'nontrading', 'market_feed', 'analysis_market', 'eu', ''])('finds no project in %s', (id) => {
     expect(assigned(id)).toBe('unassigned by holding')
   })
 
-  it('uses the holding project where an id names two projects, and says which', () => {
+  it('uses the holding project if an id matches two projects, and lists both', () => {
     expect(assignProject('trading_risk_db', 'connection', { ...NONE, projects: PROJECTS })).toEqual({
       project: 'unassigned',
       because: 'holding',
@@ -43,7 +43,7 @@ describe('assignProject', () => {
     })
   })
 
-  it('applies the rules first, in their order', () => {
+  it('applies the rules first, in order', () => {
     const rules = [
       { pattern: 'variable:*', project: 'a' },
       { pattern: 'x_*', project: 'b' },
@@ -54,7 +54,7 @@ describe('assignProject', () => {
     expect(assigned('trading', { rules })).toBe('c by rule')
   })
 
-  it('then applies the map: an exact id before patterns, and one with a kind before one without', () => {
+  it('then applies the map: exact ids before patterns, and ids with a kind before ids without', () => {
     const map = [
       { pattern: 'x*', project: 'a' },
       { pattern: 'xy', project: 'b' },
@@ -66,7 +66,7 @@ describe('assignProject', () => {
     expect(assigned('trading', { map })).toBe('trading by name')
   })
 
-  it('then uses the DAGs, even if an id names several projects', () => {
+  it('then uses the DAGs, even if an id matches several projects', () => {
     const mentions = new Map([
       ['db', 'Trading_DAGs'],
       ['new', 'Research'],
@@ -87,7 +87,7 @@ describe('assignProject', () => {
     [{ rules: [{ pattern: '*', project: 'Trading' }] }, 'use lower case: trading'],
     [{ map: [{ pattern: '*', project: 'a b' }] }, 'lower-case letters'],
     [{ holding: '' }, 'lower-case letters'],
-  ])('refuses a project that no hub can declare: %j', (wrong, hint) => {
+  ])('rejects an invalid project name: %j', (wrong, hint) => {
     expect(() => projectAssigner({ ...NONE, ...wrong })).toThrow(
       expect.objectContaining({
         code: 'import-project-name',
@@ -96,7 +96,7 @@ describe('assignProject', () => {
     )
   })
 
-  it('is quick even with a long map', () => {
+  it('is fast even with a large map', () => {
     const map = Array.from({ length: 20_000 }, (_, index) => ({ pattern: `id${index}`, project: 'a' }))
     const assign = projectAssigner({ ...NONE, map })
     const projects = map.map(({ pattern }) => assign(pattern, 'variable').because)

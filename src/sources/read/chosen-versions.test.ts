@@ -13,7 +13,7 @@ function chosen(
   return [versions.airflow, versions.provider, ...warnings.map(({ text }) => text)]
 }
 
-describe('the versions of a new plenum.yaml', () => {
+describe('the versions in a new plenum.yaml', () => {
   it.each([
     ['a line that reads secrets alike', [airflow('c.yml:3', '2.9.3')], ['2.9', '3.7']],
     ['a release that does not', [airflow('c.yml:3', '3.3.0')], ['3.3.0', '4.7.1']],
@@ -25,7 +25,7 @@ describe('the versions of a new plenum.yaml', () => {
     expect(chosen(said)).toEqual(expected)
   })
 
-  it('are a guess, with a warning, where no source names them', () => {
+  it('are guessed, with a warning, if no source specifies them', () => {
     expect(chosen([])).toEqual([
       '3.3',
       '4.8',
@@ -33,7 +33,7 @@ describe('the versions of a new plenum.yaml', () => {
     ])
   })
 
-  it('come with a warning where the sources contradict each other', () => {
+  it('come with a warning if the sources contradict each other', () => {
     const said = [
       airflow('c.yml:3', '2.9.3'),
       airflow('r.txt:1', '2.10.1'),
@@ -48,7 +48,7 @@ describe('the versions of a new plenum.yaml', () => {
     ])
   })
 
-  it('are those that the user names, without a warning', () => {
+  it('are the ones that the user specifies, without a warning', () => {
     const said = [airflow('c.yml:3', '2.9.3'), airflow('r.txt:1', '2.10.1')]
     expect(chosen(said, { airflow: '2.11.0', provider: '4.4.1' })).toEqual(['2.11.0', '4.4.1'])
     expect(chosen([], { airflow: '2.9.3' })).toEqual(['2.9.3', '3.7'])

@@ -27,7 +27,7 @@ describe('mentionsOf', () => {
     ['a word with a dash', 'my_db-2'],
     ['a word of other letters', 'ümy_db'],
     ['other case', 'MY_DB'],
-  ])('finds none in %s', (_, text) => {
+  ])('finds no id in %s', (_, text) => {
     expect(mentions(['my_db'], file('trading/x.py', text))).toEqual({})
   })
 
@@ -40,7 +40,7 @@ describe('mentionsOf', () => {
     expect(mentions(['my-db', 'my'], file('one/x.py', 'conn.my-db.host my-db-'))).toEqual({ 'my-db': 'one' })
   })
 
-  it('gives no folder for an id that several folders mention, or a file in the root', () => {
+  it('returns no folder for an id that is mentioned in several folders or in a top-level file', () => {
     const ids = ['both', 'top', 'one']
     expect(
       mentions(
@@ -54,11 +54,11 @@ describe('mentionsOf', () => {
     expect(mentions(ids, file('shared.py', 'top'), file('a/x.py', 'top'))).toEqual({})
   })
 
-  it('reads no other files, and none outside of the root', () => {
+  it('ignores other file types and files outside the root', () => {
     expect(mentions(['x'], file('a/x.md', 'x'), file('a/x.pyc', 'x'), file('../other/x.py', 'x'))).toEqual({})
   })
 
-  it('names both of two ids that share an environment variable', () => {
+  it('finds both ids if two ids share an environment variable', () => {
     expect(mentions(['x', 'X'], file('a/x.py', 'AIRFLOW_VAR_X'))).toEqual({ x: 'a', X: 'a' })
   })
 
@@ -69,7 +69,7 @@ describe('mentionsOf', () => {
     expect(Object.keys(mentions(ids, file('a/x.py', text)))).toHaveLength(20_000)
   })
 
-  it('is quick even with long words', () => {
+  it('is fast even with long words', () => {
     expect(mentions(['a'], file('x/x.py', `${'a/'.repeat(200_000)} ${'-'.repeat(200_000)}.`))).toEqual({ a: 'x' })
   })
 })

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { findDagSpellings } from './dag-spellings.ts'
 
-/** How `texts` (path and text) spell `tide_table`. */
+/** Returns the spellings of `tide_table` in `texts`, which are pairs of path and content. */
 function spellings(...texts: readonly (readonly [string, string])[]): string[] {
   const files = texts.map(([path, text]) => ({ path, text }))
   return [...(findDagSpellings(files, ['tide_table']).get('TIDE_TABLE')?.keys() ?? [])]
 }
 
-describe('askedSpellings', () => {
+describe('findDagSpellings', () => {
   it.each([
     ['a variable', 'x.py', 'Variable.get("TIDE_TABLE")'],
     ['one with a default', 'x.py', "Variable.get('TIDE_TABLE', default=None)"],
@@ -49,7 +49,7 @@ describe('askedSpellings', () => {
     expect(spellings([path, text])).toEqual([])
   })
 
-  it('finds every spelling, with the first file that has it', () => {
+  it('finds every spelling, and the first file that uses it', () => {
     const files = [
       { path: 'a.py', text: 'tide_table = Variable.get("TIDE_TABLE")' },
       { path: 'b.py', text: 'Variable.get("tide_table"), Variable.get("TIDE_TABLE")' },
@@ -67,12 +67,12 @@ describe('askedSpellings', () => {
     )
   })
 
-  it('ignores a key where something else asks for the id', () => {
+  it('ignores a mapping key if the id is looked up elsewhere', () => {
     expect(spellings(['x.py', 'env={"TIDE_TABLE": "{{ var.value.tide_table }}"}'])).toEqual(['tide_table'])
     expect(spellings(['x.yaml', 'env:\n  TIDE_TABLE: "{{ var.value.tide_table }}"'])).toEqual(['tide_table'])
   })
 
-  it('is quick even with quotes and braces that never close', () => {
+  it('is fast even with unclosed quotes and braces', () => {
     const started = performance.now()
     for (const piece of ['{', '{{ ', '"', "'''", '"""a', '\\', '# ', ' ', '- ', 'var.value', 'environ["']) {
       for (const path of ['x.py', 'x.yaml']) spellings([path, piece.repeat(200_000)])

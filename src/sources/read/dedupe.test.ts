@@ -11,8 +11,8 @@ const finding = (
   return { severity, code, where, id, text: `${severity} of ${where}`, hint: undefined }
 }
 
-describe('toldOnce', () => {
-  it('keeps one finding for a line, the most severe', () => {
+describe('dedupe', () => {
+  it('keeps only the most severe finding for a line', () => {
     const all = [
       finding('.env:2', 'warning'),
       finding('.env:3', 'error', 'A'),
@@ -22,7 +22,7 @@ describe('toldOnce', () => {
     expect(dedupe(all).map(({ text }) => text)).toEqual(['error of .env:2:1', 'error of .env:3'])
   })
 
-  it('keeps findings that differ in place, name or code', () => {
+  it('keeps findings that differ in location, name or code', () => {
     const all = [
       finding('c.yml:2:7', 'error'),
       finding('c.yml:2:11', 'error'),
@@ -34,7 +34,7 @@ describe('toldOnce', () => {
   })
 })
 
-it('placesOnce keeps each place once, with or without its column', () => {
+it('dedupeLocations keeps each location once, with or without its column', () => {
   expect(dedupeLocations(['.env:5', '.env:5:1', 'a.env:1:1', 'c.yml:5:7', 'c.yml:5:7'])).toEqual([
     '.env:5',
     'a.env:1:1',

@@ -3,7 +3,7 @@ import { DEFAULT_CONNECTIONS, isUntouchedDefault } from './default-connections.t
 import { connection, variable } from './found.helper.ts'
 
 describe('isUntouchedDefault', () => {
-  it.each(Object.entries(DEFAULT_CONNECTIONS))('knows %s', (id, data) => {
+  it.each(Object.entries(DEFAULT_CONNECTIONS))('recognizes %s', (id, data) => {
     const stored = id === 'sqlite_default' ? { ...data, host: '/var/tmp/sqlite_default.db' } : data
     expect(isUntouchedDefault(connection(id, stored))).toBe(true)
     expect(isUntouchedDefault(connection(id, { ...stored, password: 'mine' }))).toBe(false)
@@ -18,25 +18,25 @@ describe('isUntouchedDefault', () => {
     ['a field less', { conn_type: 'postgres', host: 'postgres' }],
     ['another type', { ...postgres, conn_type: 'redshift' }],
     ['a password in other letters', { ...postgres, password: 'Airflow' }],
-  ])("treats one with %s as the user's", (_, data) => {
+  ])('treats a connection with %s as user-defined', (_, data) => {
     expect(isUntouchedDefault(connection('postgres_default', data))).toBe(false)
   })
 
-  it('accepts a host in lower case, because URIs have it so', () => {
+  it('accepts a lower-case host, because URIs use lower case', () => {
     expect(isUntouchedDefault(connection('http_default', { ...http, host: 'HTTPS://www.httpbin.org/' }))).toBe(true)
   })
 
-  it("treats one with a description or a team as the user's", () => {
+  it('treats a connection with a description or a team as user-defined', () => {
     expect(isUntouchedDefault(connection('postgres_default', postgres, { description: 'ours' }))).toBe(false)
     expect(isUntouchedDefault(connection('postgres_default', postgres, { team: 'a' }))).toBe(false)
   })
 
-  it("treats one from a file that people write as the user's", () => {
+  it('treats a connection from a hand-written file as user-defined', () => {
     expect(isUntouchedDefault(connection('aws_default', { conn_type: 'aws' }, { source: 'env-file' }))).toBe(false)
     expect(isUntouchedDefault(connection('aws_default', { conn_type: 'aws' }, { source: 'airflow-export' }))).toBe(true)
   })
 
-  it('is only about connections', () => {
+  it('applies only to connections', () => {
     expect(isUntouchedDefault(variable('aws_default'))).toBe(false)
     expect(isUntouchedDefault(connection('constructor', {}))).toBe(false)
   })

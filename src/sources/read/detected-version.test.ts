@@ -27,7 +27,7 @@ describe('the tag of an image', () => {
     'my-apache/airflow-dags:2.4.1',
     'postgres:13',
     '',
-  ])('%j does not tell the version of Airflow', (image) => {
+  ])('%j does not identify an Airflow version', (image) => {
     expect(imageVersion(image)).toBeUndefined()
   })
 })

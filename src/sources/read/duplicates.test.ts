@@ -29,7 +29,7 @@ describe('duplicatesOf', () => {
     ['other fields', [connection('a', { host: 'db.example.com' }), connection('b', { host: 'db.example.com' })]],
     ['numbers', [connection('a', { extra: { token: 1_000_000 } }), connection('b', { extra: { token: 1_000_000 } })]],
     ['one name', [variable('a_token', 'planted-1'), variable('a_token', 'planted-1')]],
-  ])('says nothing about %s', (_, all) => {
+  ])('does not report %s', (_, all) => {
     expect(groups(...all)).toEqual([])
   })
 })

@@ -26,16 +26,16 @@ it.each([
   ['variables.json', 'Markdown', exported, '```json\n{}\n```\n'],
   ['variables.json', 'comments are not allowed', exported, '{\n// ours\n"a": 1}'],
   ['variables.json', 'trailing comma', exported, '{"a": 1,\n}'],
-] as const)('the refusal of %s names its cause: %s', (name, cause, read, written) => {
+] as const)('the finding for %s states the cause: %s', (name, cause, read, written) => {
   const { found, findings } = read([fileOf(name, written)])
   expect([found, findings.map(({ text }) => text)]).toEqual([[], [expect.stringContaining(cause)]])
 })
 
-it('a project map whose lines end in CR is not taken for one comment', () => {
+it('a project map with CR line endings is not mistaken for one comment', () => {
   expect(() => parseProjectMap(fileOf('map.yaml', '# ours\rmail: platform\r'))).toThrow('CR-only line endings')
 })
 
-it('a line in UTF-16 at the end of an env file in UTF-8 is named as that, and the rest is read', () => {
+it('a UTF-16 line at the end of a UTF-8 env file is reported as UTF-16, and the rest is read', () => {
   const file = fileOf('.env', Buffer.concat([Buffer.from('A=1\n'), Buffer.from('B=2\r\n', 'utf16le')]))
   const { found, findings } = readEnvFiles([file], { env: { get: () => undefined } })
   expect(found.map(({ id }) => id)).toEqual(['A'])

@@ -5,29 +5,29 @@ import { entryMetadata } from './entry-metadata.ts'
 import { connection, variable } from './found.helper.ts'
 
 describe('entryMetadata', () => {
-  it('keeps description and team of a variable', () => {
+  it('keeps the description and team of a variable', () => {
     const one = variable('x', 'v', { description: 'ours', team: 'a-team' })
     expect(entryMetadata([one])).toEqual({ metadata: { description: 'ours', team: 'a-team' }, notes: [] })
   })
 
-  it("leaves out a connection's description, which is in its data, and empty texts", () => {
+  it("omits empty strings and a connection's description, which is stored in its data", () => {
     expect(entryMetadata([connection('x', {}, { description: 'ours' })]).metadata).toEqual({})
     expect(entryMetadata([variable('x', 'v', { description: '' })])).toEqual({ metadata: {}, notes: [] })
   })
 
-  it('takes the first description and team that are not empty', () => {
+  it('uses the first non-empty description and team', () => {
     const all = [variable('x'), variable('x', 'v', { description: 'one' }), variable('x', 'v', { description: 'two' })]
     expect(entryMetadata(all).metadata).toEqual({ description: 'one' })
   })
 
-  it('notes which texts it has cut', () => {
+  it('adds a note for each truncated value', () => {
     const { metadata, notes } = entryMetadata([variable('x', 'v', { description: 'ü'.repeat(300) })])
     expect(metadata['description']).toBe('ü'.repeat(256))
     expect(notes).toEqual([{ kind: 'kept-aside', text: "the description is truncated to Vault's limit of 512 bytes" }])
     expect(entryMetadata([variable('x', 'v', { description: 'a\nb' })]).notes).toHaveLength(1)
   })
 
-  it('keeps custom metadata of others beside description and team, the first value of each key', () => {
+  it('keeps third-party custom metadata too, using the first value of each key', () => {
     const one = { ...variable('x', 'v', { team: 'ours' }), customMetadata: { team: 'theirs', ticket: 'OPS-1' } }
     const two = { ...variable('x', 'v'), customMetadata: { ticket: 'OPS-2', 'rotated-by': 'somebody' } }
     expect(entryMetadata([one, two])).toEqual({
@@ -38,7 +38,7 @@ describe('entryMetadata', () => {
     expect(entryMetadata([connected]).metadata).toEqual({ description: 'theirs' })
   })
 
-  it('leaves out what Vault would refuse, and names it', () => {
+  it('omits and reports metadata that Vault would reject', () => {
     const long = 'k'.repeat(129)
     const customMetadata = {
       ['ü'.repeat(64)]: 'v'.repeat(512),
@@ -58,7 +58,7 @@ describe('entryMetadata', () => {
     expect(JSON.stringify(notes)).not.toContain('planted')
   })
 
-  it("leaves room for Plenum's own keys among Vault's 64", () => {
+  it("leaves room for Plenum's own keys within Vault's limit of 64", () => {
     const customMetadata = Object.fromEntries(Array.from({ length: 64 }, (_, at) => [`key-${at}`, 'v']))
     const { metadata, notes } = entryMetadata([{ ...variable('x', 'v', { description: 'ours' }), customMetadata }])
     expect(Object.keys(metadata)).toHaveLength(64 - OWN_KEYS.length - 1)
@@ -68,7 +68,7 @@ describe('entryMetadata', () => {
     ])
   })
 
-  it('gives values that Vault accepts, for any text', () => {
+  it('returns values that Vault accepts, for any input', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 700 }), (description) => {
         const { metadata } = entryMetadata([variable('x', 'v', { description })])

@@ -13,7 +13,7 @@ describe('readExtra', () => {
     ['{"quoted": "\\"1.0"}', { quoted: '"1.0' }],
     ['{"a": 9007199254740991}', { a: 9007199254740991 }],
     ['{"a": 1.50}', { a: 1.5 }],
-  ])('gives %s as an object', (text, value) => {
+  ])('returns %s as an object', (text, value) => {
     expect(readExtra(text)).toEqual({ kind: 'object', value })
   })
 
@@ -26,7 +26,7 @@ describe('readExtra', () => {
     '{"a": -0.0}',
     '{"a": 1e400}',
     '{"x": "\\\\", "a": 1.0}',
-  ])('keeps %s as its own text', (text) => {
+  ])('keeps %s as the original string', (text) => {
     expect(readExtra(text)).toEqual({ kind: 'text', value: text })
   })
 
@@ -39,11 +39,11 @@ describe('readExtra', () => {
     ['"text"', 'json'],
     ['null', 'json'],
     ['7', 'json'],
-  ])('refuses %s', (text, why) => {
+  ])('rejects %s', (text, why) => {
     expect(readExtra(text)).toEqual({ kind: 'refused', why })
   })
 
-  it('refuses an extra that is nested 10,000 levels deep', () => {
+  it('rejects an extra that is nested 10,000 levels deep', () => {
     const text = `{"a": ${'['.repeat(10_000)}${']'.repeat(10_000)}}`
     expect(readExtra(text)).toEqual({ kind: 'refused', why: 'deep' })
   })
@@ -59,11 +59,12 @@ describe('readExtra', () => {
     )
   })
 
-  it('keeps every integer, in an object or as text', () => {
+  it('preserves every integer, in an object or a string', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }), (number) => {
         const extra = readExtra(`{"n": ${number}}`)
-        // Some that JavaScript holds exactly it writes with other digits: -58824588143531488 as -58824588143531490.
+        // JavaScript prints some exactly representable integers with different digits, such as -58824588143531488 as
+        // -58824588143531490.
         const written = JSON.stringify(Number(number))
         const isExact = !written.includes('e') && BigInt(written) === number
         expect(extra.kind === 'object').toBe(isExact)

@@ -1,4 +1,4 @@
-/** Found objects and readings for tests. */
+/** Builds `FoundEntry` and `Reading` values for tests. */
 import type { JsonObject } from '../../airflow/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { Finding, FoundEntry, Note, Reading, SourceKind } from './found.ts'

@@ -21,8 +21,8 @@ function spanOf(node: YamlNode | undefined, key: string): unknown {
   return node?.kind === 'map' ? node.entries.get(key)?.span : undefined
 }
 
-describe('a YAML text as a tree', () => {
-  it('keeps scalars as they are written', () => {
+describe('parsing YAML into a tree', () => {
+  it('keeps scalars as written', () => {
     expect(json('a: 012\nb: "012"\nc: 9007199254740993\nd: no\ne:\nf: 1.50')).toEqual([
       '{"a":12,"b":"012","c":9007199254740993,"d":"no","e":null,"f":1.50}',
     ])
@@ -35,7 +35,7 @@ describe('a YAML text as a tree', () => {
     })
   })
 
-  it('gives every entry its lines', () => {
+  it('records the lines of every entry', () => {
     const { nodes } = read(
       'top:\n  one: 1\n  two: |\n    x\n    y\n  three: {a: 1}\nlist:\n  - a\n  - b: 1\n    c: 2\n',
     )
@@ -50,7 +50,7 @@ describe('a YAML text as a tree', () => {
     ])
   })
 
-  it('merges mappings: own keys win, then those merged first, and each keeps its original place', () => {
+  it('merges mappings: own keys win, then earlier merges, and each key keeps its original location', () => {
     const text = 'x: &x {a: 1, b: 1}\ny: &y {b: 2, c: 2}\nz:\n  <<: [*x, *y]\n  a: 3\n'
     expect(json(text)).toEqual(['{"x":{"a":1,"b":1},"y":{"b":2,"c":2},"z":{"a":3,"b":1,"c":2}}'])
     const { nodes } = read(text)
@@ -59,17 +59,17 @@ describe('a YAML text as a tree', () => {
   })
 
   it.each(['!!merge <<: *x', '!!merge "<<": *x', '!<tag:yaml.org,2002:merge> <<: *x', '? !!merge <<\n  : *x'])(
-    'merges with a key that has the tag for it: %s',
+    'merges a key with an explicit merge tag: %s',
     (merge) => {
       expect(json(`x: &x {a: 1}\ny:\n  ${merge}\n  b: 2\n`)).toEqual(['{"x":{"a":1},"y":{"b":2,"a":1}}'])
     },
   )
 
-  it.each(['"<<": 1', '!!str <<: 1'])('keeps %s as a name', (text) => {
+  it.each(['"<<": 1', '!!str <<: 1'])('treats %s as an ordinary key', (text) => {
     expect(json(text)).toEqual(['{"<<":1}'])
   })
 
-  it('reads tags, several documents, and nothing', () => {
+  it('reads tags, several documents, and empty input', () => {
     const { nodes } = read('a: !reset null\nb: !!str 1')
     expect(nodes[0]?.kind === 'map' && [...nodes[0].entries.values()].map(({ node }) => node.tag)).toEqual([
       '!reset',
@@ -92,19 +92,19 @@ describe('a YAML text as a tree', () => {
     ['lists without end', '['.repeat(20_000), 'import-yaml-size'],
     ['mappings too deep', `a: ${'{ a: '.repeat(100)}1${'}'.repeat(100)}`, 'import-yaml-size'],
     ['a key twice', 'a: 1\nb: 2\na: 3', 'import-duplicate-key'],
-  ])('gives a finding with its place for %s', (_, text, code) => {
+  ])('produces a finding with a location for %s', (_, text, code) => {
     const { nodes, findings } = read(text)
     expect(findings.map((finding) => finding.code)).toContain(code)
     expect(findings[0]?.where).toMatch(/^a\.yml:\d+:\d+$/)
     expect(nodes).toHaveLength(code === 'import-duplicate-key' ? 1 : 0)
   })
 
-  it('names a no-break space after a colon as the cause', () => {
+  it('reports a no-break space after a colon as the cause', () => {
     const [finding] = read('a: 1\nb:\u00A0x\n').findings
     expect([finding?.where, finding?.text]).toEqual(['a.yml:2:3', expect.stringContaining('found a no-break space')])
   })
 
-  it('quickly refuses a small text whose aliases stand for too many values', () => {
+  it('quickly rejects a small input whose aliases expand to too many values', () => {
     const levels = Array.from({ length: 30 }, (_, n) => `l${n + 1}: &l${n + 1} [${Array(9).fill(`*l${n}`).join(', ')}]`)
     const { nodes, findings } = read(['l0: &l0 [x]', ...levels].join('\n'))
     expect(nodes).toEqual([])
@@ -116,7 +116,7 @@ describe('a YAML text as a tree', () => {
     expect([nodes.length, findings]).toEqual([1, []])
   })
 
-  it('reads long mappings and lists in batches with the same nodes, lines and findings as at once', () => {
+  it('returns the same result for long mappings and lists in batches as in one pass', () => {
     const usual = ['x', '', '"y" # note', '|\n    text\n', '\n    a: 1\n    # note\n\n  # more', '{ a: [1] }']
     const odd = ['&a { z: 1 }', '*a', '"open', 'x\n  k3: again', 'x\n  <<: { k200: m }', '{ a }', 'x\n bad: 1']
     const values = fc.array(fc.constantFrom(...usual), { minLength: 100, maxLength: 330, size: 'max' })
@@ -126,23 +126,23 @@ describe('a YAML text as a tree', () => {
         const instead = new Map(changed)
         const lines = all.map((value, at) => `  ${isList ? '-' : `k${at}:`} ${instead.get(at) ?? value}\n`)
         const text = `---\nlong: &long\n${lines.join('')}again: *long\n`
-        // A text with a directive is read at once.
+        // Input with a directive is parsed in one pass, not in batches.
         expect(read(`# comment\n${text}`)).toEqual(read(`%YAML 1.2\n${text}`))
       }),
       { numRuns: 40 },
     )
   })
 
-  it('refuses more than a million lines before it parses them', () => {
+  it('rejects more than a million lines before parsing them', () => {
     expect(read('- a\n'.repeat(1_000_001))).toMatchObject({ nodes: [], findings: [{ code: 'import-yaml-size' }] })
   })
 
-  it('takes the last of two equal keys', () => {
+  it('uses the last of two duplicate keys', () => {
     const { nodes } = read('a: 1\na: 3')
     expect(nodes.map((node) => compactJson(node, yamlPlain))).toEqual(['{"a":3}'])
   })
 
-  it('never quotes the text in findings', () => {
+  it('never quotes the input in findings', () => {
     for (const text of ['key: "hunter2', 'hunter2: a: b', 'hunter2: *hunter2', '- hunter2\nhunter2: 1']) {
       const { findings } = read(text)
       expect(findings.length).toBeGreaterThan(0)
@@ -151,7 +151,7 @@ describe('a YAML text as a tree', () => {
   })
 
   it('reads everything that the yaml library writes', () => {
-    // It writes a key << without quotes, which is a merge.
+    // The yaml library writes the key << without quotes, which turns it into a merge key.
     const KEY = fc.string({ minLength: 1 }).filter((key) => key !== '<<')
     const value = fc.letrec((tie) => ({
       any: fc.oneof({ depthSize: 'small' }, fc.string(), fc.integer(), fc.boolean(), fc.constant(null), tie('map')),

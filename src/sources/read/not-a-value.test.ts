@@ -89,7 +89,7 @@ describe('ciphertext and references', () => {
     expect(select(read)).toMatchObject({ entries: [{ id: 'a' }], findings: [] })
   })
 
-  it('are no plaintext secret in a setting of Airflow', () => {
+  it('are not reported as a plaintext secret in an Airflow setting', () => {
     expect(envFile(`AIRFLOW__CORE__FERNET_KEY=${SOPS}\n`).findings).toEqual([])
   })
 })

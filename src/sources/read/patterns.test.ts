@@ -23,12 +23,12 @@ describe('matches', () => {
     expect(matches(pattern, id, 'connection')).toBe(expected)
   })
 
-  it('matches only the kind that is named in front', () => {
+  it('matches only the kind in the pattern’s prefix', () => {
     expect(matches('variable:x*', 'xy', 'variable')).toBe(true)
     expect(matches('variable:x*', 'xy', 'connection')).toBe(false)
     expect(matches('connection:*', 'xy', 'connection')).toBe(true)
     expect(matches('name:*', 'API_KEY', 'name')).toBe(true)
-    // `pool` is no kind, so this counts as a part of the id, and no id has a colon.
+    // `pool` is not a kind, so `pool:` is treated as part of the id, and no id contains a colon.
     expect(matches('pool:*', 'xy', 'connection')).toBe(false)
   })
 
@@ -43,11 +43,11 @@ describe('matches', () => {
     )
   })
 
-  it('takes no exponential time', () => {
+  it('does not take exponential time', () => {
     expect(matches(`${'*a'.repeat(100)}b`, 'a'.repeat(200), 'name')).toBe(false)
   })
 })
 
-it('isExact recognises patterns that mean one id', () => {
+it('isExact recognises patterns that match exactly one id', () => {
   expect(['a', 'variable:a', 'a*', 'a?'].map(isExact)).toEqual([true, true, false, false])
 })

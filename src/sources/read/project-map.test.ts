@@ -31,7 +31,7 @@ describe('parseProjectMap', () => {
     expect(parsed('map.csv', text)).toEqual(['mail platform', 'lake data'])
   })
 
-  it('does not take a rule for a title', () => {
+  it('does not mistake a rule for a title', () => {
     expect(parsed('map.csv', 'mail,platform\nkey,project\n')).toEqual(['mail platform', 'key project'])
   })
 
@@ -67,7 +67,7 @@ describe('parseProjectMap', () => {
     ['trading_*: trading\n', ['trading_* trading']],
     ['{"a": "b",\n"c": "d"}', ['a b', 'c d']],
     ['', []],
-  ])('finds the format by the content if the name does not show it: %j', (text, expected) => {
+  ])('detects the format from the content if the file name does not indicate it: %j', (text, expected) => {
     expect(parsed('map', text)).toEqual(expected)
   })
 
@@ -96,11 +96,11 @@ describe('parseProjectMap', () => {
     ['map.csv', ',b\n', 'map.csv:1: missing id or pattern'],
     ['map.csv', 'a,\n', 'map.csv:1: invalid project name'],
     ['map.csv', Buffer.from([0x61, 0x2c, 0x62, 0x0a, 0xff]), 'map.csv:2: this line is not valid UTF-8'],
-  ])('refuses %s %j', (name, text, message) => {
+  ])('rejects %s %j', (name, text, message) => {
     expect(refusal(name, text)).toBe(message)
   })
 
-  it('refuses aliases without expanding them', () => {
+  it('rejects aliases without expanding them', () => {
     const bomb = `a: &a [x]\n${Array.from({ length: 9 }, (_, index) => `b${index}: &b${index} [*a, *a, *a]`).join('\n')}\n`
     expect(refusal('map.yaml', bomb)).toContain('expected one project name')
   })

@@ -50,7 +50,7 @@ const SAMPLE: readonly FoundEntry[] = [
 ]
 
 describe('renderReport', () => {
-  it('has a line for each object, group by group, and a line with the totals', () => {
+  it('prints a line for each entry, by group, and a line with the totals', () => {
     expect(renderReport(reported(SAMPLE), { paint: PAINT, all: false })).toMatchInlineSnapshot(`
       "PostgreSQL at db:5432/airflow: Airflow 3.3, 7 found
 
@@ -77,7 +77,7 @@ describe('renderReport', () => {
     `)
   })
 
-  it('shortens each group by itself', () => {
+  it('truncates each group separately', () => {
     const all = Array.from({ length: 60 }, (_, index) => variable(`v${index}`))
     const text = renderReport(reported([...all, connection('a b')]), { paint: PAINT, all: false })
     expect(text).toContain('    … and 20 more (use --all to show them)')
@@ -85,7 +85,7 @@ describe('renderReport', () => {
     expect(renderReport(reported(all), { paint: PAINT, all: true }).match(/^ {2}\+ /gm)).toHaveLength(60)
   })
 
-  it('shows control characters of an id, so that it cannot steer the terminal', () => {
+  it('escapes control characters in an id, so that it cannot control the terminal', () => {
     const text = renderReport(reported([variable('a\u001b[2J\u202eb')]), { paint: PAINT, all: false })
     expect(['\u001b', '\u202e'].filter((mark) => text.includes(mark))).toEqual([])
     expect(text).toContain(String.raw`a\u{1b}[2J\u{202e}b`)
@@ -176,7 +176,7 @@ const anyOptions: fc.Arbitrary<Partial<SelectOptions>> = fc.record({
     .map((record) => new Map(Object.entries(record))),
 })
 
-it('counts every object once, and shows no value', () => {
+it('counts every entry once, and shows no values', () => {
   fc.assert(
     fc.property(fc.array(anyFound, { maxLength: 12 }), anyOptions, (all, options) => {
       const report = reported(all, options)

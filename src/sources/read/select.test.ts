@@ -41,8 +41,8 @@ const codes = ({ findings }: Selection): string[] =>
 const clear = (data: Sensitive<JsonObject> | undefined): JsonObject | undefined => data?.reveal()
 const only = ({ leftOut: [first] }: Selection): LeftOut | undefined => first
 
-describe('selectObjects', () => {
-  it('leaves out the empty line of .env for a variable that compose takes from the shell', () => {
+describe('selectEntriesToImport', () => {
+  it('skips an empty .env value for a variable that compose reads from the shell', () => {
     const blank = { ...variable('a', '', { source: 'env-file' }), environmentName: 'AIRFLOW_VAR_A' }
     const unset: Finding = {
       severity: 'warning',
@@ -56,7 +56,7 @@ describe('selectObjects', () => {
     expect(left(select([blank]))).toEqual([])
   })
 
-  it('applies rules that spell an id in capitals, if it comes from an environment variable', () => {
+  it('applies rules with an upper-case id to an entry from an environment variable', () => {
     const broker = { ...connection('broker_db'), environmentName: 'AIRFLOW_CONN_BROKER_DB' }
     const map = [{ pattern: 'BROKER_DB', project: 'trading' }]
     expect(taken(select([broker], { rules: { ...OPTIONS.rules, map } }))).toEqual(['connection broker_db -> trading'])
@@ -65,7 +65,7 @@ describe('selectObjects', () => {
     ])
   })
 
-  it('warns once for each team whose objects every team will be able to read, unless that is accepted', () => {
+  it('warns once per team whose entries all teams will be able to read, unless this is accepted', () => {
     const ofSales = { team: 'sales' }
     const all = [
       connection('a', undefined, ofSales),
@@ -82,7 +82,7 @@ describe('selectObjects', () => {
     expect(texts({ openTeams: true })).toEqual([])
   })
 
-  it('imports everything that is asked for, connections first', () => {
+  it('imports everything that is requested, connections first', () => {
     const all = [variable('trading_x'), connection('trading_db'), connection('other_db')]
     const selection = select(all, { except: ['other*'] })
     expect(taken(selection)).toEqual(['connection trading_db -> trading', 'variable trading_x -> trading'])
@@ -93,7 +93,7 @@ describe('selectObjects', () => {
     ])
   })
 
-  it("leaves out Airflow's default connections, unless they are asked for or declared", () => {
+  it("skips Airflow's default connections, unless they are requested or declared", () => {
     const all = [connection('aws_default', { conn_type: 'aws' })]
     expect(left(select(all))).toEqual(['connection aws_default: default'])
     expect(only(select(all))?.hint).toBe('pass --with-defaults to import it')
@@ -103,7 +103,7 @@ describe('selectObjects', () => {
       expect(taken(select(all, options))).toHaveLength(1)
   })
 
-  it('leaves out what plenum.yaml declares with another source, and keeps the project of external ones', () => {
+  it('skips entries declared with another source, and keeps the project of external entries', () => {
     const declared = new Map([
       ['connection:trading_db', { external: false, project: 'trading' }],
       ['variable:trading_x', { external: true, project: 'research' }],
@@ -130,7 +130,7 @@ describe('selectObjects', () => {
     [found('secret', 'p/..', { x: 'y' }), 'import-id'],
     [found('secret', 'P/a', { x: 'y' }), 'import-project-name'],
     [variable('x', 'v'.repeat(1_000_000)), 'import-too-large'],
-  ])('refuses what Vault or Airflow cannot hold: %#', (one, code) => {
+  ])('rejects an entry that Vault or Airflow cannot store: %#', (one, code) => {
     const selection = select([one, variable('fine')])
     expect(taken(selection)).toEqual(['variable fine -> unassigned'])
     expect(left(selection)).toEqual([`${one.kind} ${one.id}: refused`])
@@ -138,13 +138,13 @@ describe('selectObjects', () => {
     expect(JSON.stringify(selection)).not.toContain('vvvv')
   })
 
-  it('warns of a key that works only in Vault', () => {
+  it('warns about a key that works only in Vault', () => {
     const selection = select([variable('a/b')])
     expect(taken(selection)).toHaveLength(1)
     expect(codes(selection)).toEqual(['warning import-id a/b'])
   })
 
-  it('separates findings about objects that were not asked for', () => {
+  it('separates findings about entries that were not requested', () => {
     const finding = (id: string | undefined): Finding => {
       return { severity: 'error', code: 'import-row-key-lost', where: 'row 1', id, text: 'x', hint: undefined }
     }
@@ -154,7 +154,7 @@ describe('selectObjects', () => {
     expect(selection.otherFindings.map(({ id }) => id)).toEqual(['x'])
   })
 
-  it('finds one value under several names, even if one of them is left out', () => {
+  it('finds the same value under several names, even if one of them is skipped', () => {
     const all = [connection('c', { conn_type: 'http', password: 'planted-1' }), envName('SOME', 'planted-1')]
     const selection = select(all)
     expect(selection.duplicates).toEqual([{ names: ['connection c: password', 'name SOME'] }])
@@ -162,7 +162,7 @@ describe('selectObjects', () => {
   })
 })
 
-describe('the same id in several places', () => {
+describe('the same id in several locations', () => {
   const db = connection('x', { conn_type: 'http', port: 80 }, { where: 'row 1' })
   const env = connection('x', { port: 80, conn_type: 'http' }, { where: '.env:1', source: 'env-file' })
   const other = connection('x', { conn_type: 'http', port: 81 }, { where: '.env:2', source: 'env-file' })
@@ -173,7 +173,7 @@ describe('the same id in several places', () => {
     expect(selection.collisions).toEqual([])
   })
 
-  it('is a collision when the values differ, which names both places and the fields', () => {
+  it('is reported as a collision, with both locations and the fields, when the values differ', () => {
     const selection = select([db, other])
     expect(taken(selection)).toEqual([])
     expect(left(selection)).toEqual(['connection x: collision', 'connection x: collision'])
@@ -187,7 +187,7 @@ describe('the same id in several places', () => {
     ])
   })
 
-  it('has the preferred value, and the places that agree with it', () => {
+  it('gets the preferred value and the locations that have that value', () => {
     const selection = select([db, env, other], { prefer: 'airflow-db' })
     expect(selection.entries[0]?.origins.map(({ where }) => where)).toEqual(['row 1', '.env:1'])
     expect(left(selection)).toEqual(['connection x: not-preferred'])
@@ -195,7 +195,7 @@ describe('the same id in several places', () => {
     expect(selection.collisions).toMatchObject([{ decided: 'airflow-db' }])
   })
 
-  it.each(['env-file', 'helm'] as const)('stays undecided when %s has several values, or none', (prefer) => {
+  it.each(['env-file', 'helm'] as const)('remains a collision when %s has several values, or none', (prefer) => {
     const selection = select([db, env, other], { prefer })
     expect(taken(selection)).toEqual([])
     expect(codes(selection)).toEqual(['error import-collision x'])
@@ -206,8 +206,8 @@ describe('the same id in several places', () => {
   })
 })
 
-describe('ids that no plenum.yaml can hold side by side', () => {
-  it('are all left out if they differ only in case', () => {
+describe('ids that cannot coexist in plenum.yaml', () => {
+  it('are all skipped if they differ only in case', () => {
     const selection = select([connection('Db'), connection('db'), connection('DB'), variable('db'), variable('x')])
     expect(taken(selection)).toEqual(['variable db -> unassigned', 'variable x -> unassigned'])
     expect(codes(selection)).toEqual([
@@ -218,14 +218,14 @@ describe('ids that no plenum.yaml can hold side by side', () => {
     expect(selection.collisions).toMatchObject([{ kind: 'case', ids: ['Db', 'db', 'DB'] }])
   })
 
-  it('are left out if one that differs only in case is declared', () => {
+  it('are skipped if they differ only in case from a declared id', () => {
     const declared = new Map([['connection:db', { external: true, project: 'trading' }]])
     const selection = select([connection('Db'), connection('db')], { declared })
     expect(taken(selection)).toEqual(['connection db -> trading'])
     expect(codes(selection)).toEqual(['error import-case-twins Db'])
   })
 
-  it('are left out if they are below another one, which is imported', () => {
+  it('are skipped if they are nested under another id, which is imported', () => {
     const selection = select([variable('a/b'), variable('a'), variable('a/b/c')])
     expect(taken(selection)).toEqual(['variable a -> unassigned'])
     expect(left(selection)).toEqual(['variable a/b: collision', 'variable a/b/c: collision'])
@@ -243,7 +243,7 @@ describe('environment variables', () => {
     envName('THING'),
   ]
 
-  it('of the wanted classes become one secret for each project', () => {
+  it('of the selected classes become one secret per project', () => {
     const selection = select(all)
     expect(taken(selection)).toEqual(['secret trading/env -> trading', 'secret unassigned/env -> unassigned'])
     expect(selection.entries.map(({ data }) => clear(data))).toEqual([
@@ -262,7 +262,7 @@ describe('environment variables', () => {
     ])
   })
 
-  it('can become variables, with keys in lower case', () => {
+  it('can become variables with lower-case keys', () => {
     expect(taken(select(all, { names: 'variables', classes: ['secret', 'configuration'] }))).toEqual([
       'variable trading_key -> trading',
       'variable other_key -> unassigned',
@@ -278,7 +278,7 @@ describe('environment variables', () => {
     expect(codes(select(different, { names: 'variables' }))).toEqual(['error import-collision a_key'])
   })
 
-  it('are all left out if that is asked for', () => {
+  it('are all skipped with --names none', () => {
     const selection = select(all, { names: 'none' })
     expect(taken(selection)).toEqual([])
     expect(new Set(selection.leftOut.map(({ hint }) => hint))).toEqual(
@@ -286,19 +286,19 @@ describe('environment variables', () => {
     )
   })
 
-  it('with several values are left out, but the others of their secret are not', () => {
+  it('with several values are skipped, but the rest of their secret is imported', () => {
     const selection = select([...all, envName('X_KEY', 'planted-4')])
     expect(clear(selection.entries[1]?.data)).toEqual({ OTHER_KEY: 'planted-2' })
     expect(codes(selection)).toEqual(['error import-collision X_KEY'])
   })
 
-  it('with different values in several services are left out without an error', () => {
+  it('with different values in several services are skipped without an error', () => {
     const own = ['planted-4', 'planted-5'].map((value) => envName('X_KEY', value, { source: 'compose' }))
     const selection = select([envName('A_KEY', 'planted-6', { source: 'compose' }), ...own])
     expect(selection.entries.map(({ data }) => clear(data))).toEqual([{ A_KEY: 'planted-6' }])
     expect(left(selection)).toEqual(['name X_KEY: by-service', 'name X_KEY: by-service'])
     expect([selection.findings, selection.collisions]).toEqual([[], []])
-    // The value in the project's own .env belongs to no single service, so it is imported.
+    // The value in the project's own .env is not specific to one service, so it is imported.
     expect(clear(select([envName('X_KEY', 'planted-4'), ...own]).entries[0]?.data)).toEqual({ X_KEY: 'planted-4' })
     const objects = own.map(({ data, origin }) => ({ ...variable('x'), data, origin }))
     expect(codes(select(objects))).toEqual(['error import-collision x'])
@@ -314,14 +314,14 @@ describe('environment variables', () => {
     expect(select([same, ...all]).entries[0]?.origins).toHaveLength(2)
   })
 
-  it('are all refused if their secret would be too large', () => {
+  it('are all rejected if their secret would be too large', () => {
     const large = ['A_KEY', 'B_KEY'].map((name) => envName(name, 'v'.repeat(600_000)))
     const selection = select(large)
     expect(left(selection)).toEqual(['name A_KEY: refused', 'name B_KEY: refused'])
     expect(codes(selection)).toEqual(['error import-too-large A_KEY', 'error import-too-large B_KEY'])
   })
 
-  it('have their name in front of each of their notes', () => {
+  it('have their name as a prefix in each of their notes', () => {
     const notes = [{ kind: 'dialect', text: 'docker reads the quotes too' }] as const
     expect(select([envName('A_KEY', 'v', { notes })]).entries[0]?.notes).toEqual([
       { kind: 'dialect', text: 'A_KEY: docker reads the quotes too' },
@@ -330,7 +330,7 @@ describe('environment variables', () => {
 })
 
 describe('secrets', () => {
-  it('keep the project that the source names, unless a rule or the map names another', () => {
+  it('keep the project from the source, unless a rule or the map specifies another', () => {
     const all = [found('secret', 'research/api', { x: 'y' }), found('secret', 'trading_api', { x: 'y' })]
     const selection = select(all)
     expect(taken(selection)).toEqual(['secret research/api -> research', 'secret trading/trading_api -> trading'])

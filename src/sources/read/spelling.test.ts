@@ -29,7 +29,7 @@ const OPTIONS: SelectOptions = {
   declared: new Map(),
 }
 
-/** `dags`: the text of a Python file. */
+/** Selects the entries to import. `dags` is the content of a Python DAG file. */
 function select(readings: readonly Reading[], dags: string, options: Partial<SelectOptions> = {}): Selection {
   const ids = readings.flatMap(({ found }) => found.map(({ id }) => id))
   const asked = findDagSpellings([{ path: 'dags/a.py', text: dags }], ids)
@@ -40,7 +40,7 @@ const ids = ({ entries }: Selection): string[] => entries.map(({ kind, id }) => 
 const notes = ({ entries }: Selection): string[] => entries.flatMap((entry) => entry.notes.map(({ text }) => text))
 const external = (project: string): { external: true; project: string } => ({ external: true, project })
 
-describe('an id that stood in the name of an environment variable', () => {
+describe('an id from the name of an environment variable', () => {
   it.each<[string, Reading]>([
     ['an .env file', envFile(ENV_TEXT)],
     [
@@ -64,7 +64,7 @@ describe('an id that stood in the name of an environment variable', () => {
         ),
       ]),
     ],
-  ])('of %s is spelled as the DAGs ask for it', (_, source) => {
+  ])('in %s uses the same spelling as the DAGs', (_, source) => {
     const selection = select([source], 'Variable.get("TIDE_TABLE"), Connection.get("Pilot_DB")')
     expect(ids(selection)).toEqual(['connection Pilot_DB', 'variable TIDE_TABLE'])
     expect(selection.entries[1]?.data.reveal()).toEqual({ value: 'north' })
@@ -88,7 +88,7 @@ describe('an id that stood in the name of an environment variable', () => {
     expect(importReport([source], selection).counts).toMatchObject({ found: 1, taken: 1, entries: 2 })
   })
 
-  it('is in lower case if no spelling is known, unless the call says otherwise, with a note', () => {
+  it('defaults to lower case, with a note, if no spelling is known and none is specified', () => {
     const lower = select([envFile(ENV_TEXT)], '')
     expect(ids(lower)).toEqual(['connection pilot_db', 'variable tide_table'])
     expect(notes(lower)).toContain(
@@ -98,7 +98,7 @@ describe('an id that stood in the name of an environment variable', () => {
     expect(ids(upper)).toEqual(['connection PILOT_DB', 'variable TIDE_TABLE'])
   })
 
-  it('is spelled as plenum.yaml declares it, and gets a further entry if the DAGs need another spelling', () => {
+  it('uses the spelling in plenum.yaml, and gets a second entry if the DAGs use another spelling', () => {
     const declared = new Map([['variable:Tide_Table', external('harbour')]])
     const source = envFile('AIRFLOW_VAR_TIDE_TABLE=north\n')
     const spelling = { asked: new Map(), otherwise: 'upper' } as const
@@ -111,21 +111,21 @@ describe('an id that stood in the name of an environment variable', () => {
     expect(both.findings).toEqual([])
   })
 
-  it('is left out in every spelling when plenum.yaml gives one of them a value', () => {
+  it('is skipped in every spelling if plenum.yaml defines a value for one of them', () => {
     const declared = new Map([['variable:tide_table', { external: false, project: 'harbour' }]])
     const selection = select([envFile('AIRFLOW_VAR_TIDE_TABLE=north\n')], 'Variable.get("TIDE_TABLE")', { declared })
     expect(ids(selection)).toEqual([])
     expect(selection.leftOut.map(({ id, reason }) => [id, reason])).toEqual([['tide_table', 'declared']])
   })
 
-  it('is spelled as in another source that keeps the case', () => {
+  it('uses the spelling of another source that preserves case', () => {
     const rows = reading([variable('Tide_Table', 'north', { where: 'variable row 1' })])
     const selection = select([rows, envFile('AIRFLOW_VAR_TIDE_TABLE=north\n')], '')
     expect(ids(selection)).toEqual(['variable Tide_Table'])
     expect(selection.entries[0]?.origins).toHaveLength(2)
   })
 
-  it('is imported in all spellings or in none, if another source has another value for one of them', () => {
+  it('is imported in all spellings or none if another source has a different value for one', () => {
     const rows = reading([variable('tide_table', 'south')])
     const all = [rows, envFile('AIRFLOW_VAR_TIDE_TABLE=north\n')]
     const dags = 'Variable.get("TIDE_TABLE"), Variable.get("tide_table")'
@@ -139,7 +139,7 @@ describe('an id that stood in the name of an environment variable', () => {
     ])
   })
 
-  it('gives one entry for each declared spelling, together with rows of the database', () => {
+  it('becomes one entry per declared spelling, merged with the database rows', () => {
     const rows = reading([variable('TIDE_TABLE', 'north'), variable('tide_table', 'north')])
     const declared = new Map([
       ['variable:TIDE_TABLE', external('harbour')],
@@ -150,7 +150,7 @@ describe('an id that stood in the name of an environment variable', () => {
     expect(selection.entries.map(({ origins }) => origins.length)).toEqual([2, 2])
   })
 
-  it('is matched by patterns in lower case and by patterns with its final spelling', () => {
+  it('matches lower-case patterns and patterns with its final spelling', () => {
     const dags = 'Variable.get("TIDE_TABLE")'
     const source = envFile(ENV_TEXT)
     for (const pattern of ['tide_*', 'TIDE_*', 'variable:TIDE_TABLE']) {
@@ -175,7 +175,7 @@ describe('an id that stood in the name of an environment variable', () => {
     expect(ids(select(all, 'os.environ["CHART_KEY"]', { names: 'variables' }))).toEqual(['variable chart_key'])
   })
 
-  it('stays unchanged if its source keeps the case', () => {
+  it('is unchanged if its source preserves case', () => {
     const all = [reading([connection('Pilot_DB')])]
     expect(ids(select(all, 'Connection.get("pilot_db")'))).toEqual(['connection Pilot_DB'])
   })

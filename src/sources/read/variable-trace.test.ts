@@ -22,7 +22,7 @@ function dockerfile(lines: string): Reading {
 
 const SECRET = 'secrets:\n  ferry:\n    environment: K\n'
 
-describe('a value with an empty variable', () => {
+describe('a value that refers to an empty variable', () => {
   it.each<[string, Reading, string]>([
     ['${K:-}', compose('AIRFLOW_VAR_A: ${K:-}'), 'warning'],
     ['${K-} in a list', compose('- AIRFLOW_VAR_A=${K-}'), 'warning'],
@@ -63,7 +63,7 @@ describe('a value with an empty variable', () => {
   )
 
   it.each(['_PIP_ADDITIONAL_REQUIREMENTS: ${K:-}', 'JAVA_OPTS: -Xmx1g ${K:-}', 'AIRFLOW_VAR_A: ""'])(
-    'does not concern configuration or a literal empty string: %s',
+    'is imported if it is configuration or a literal empty string: %s',
     (entry) => {
       expect(compose(entry)).toMatchObject({ found: [{}], findings: [] })
     },

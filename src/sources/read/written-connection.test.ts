@@ -10,7 +10,7 @@ const exported = (name: string, text: string): Reading => readAirflowExport([tex
 const envFile = (value: string): Reading =>
   readEnvFiles([textFile('.env', `AIRFLOW_CONN_A='${value}'\n`)], { env: new Map() })
 
-describe('a number in a text field of a connection', () => {
+describe('a number in a string field of a connection', () => {
   const JSON_FORM = '{"conn_type": "redis", "host": 10.50, "login": 12345678901234567891, "schema": 0}'
 
   it.each<[string, Reading]>([
@@ -30,7 +30,7 @@ describe('a number in a text field of a connection', () => {
     expect(one?.data.reveal()['login']).toBe('83')
   })
 
-  it('is refused as the password, without a mention of JSON in a YAML file', () => {
+  it('is rejected as the password, with an error that does not mention JSON for a YAML file', () => {
     expect(exported('connections.yaml', 'a: { conn_type: redis, password: 4711 }').findings).toMatchObject([
       { text: 'the connection has a password that is not a string', hint: 'write the password as a string, in quotes' },
     ])
@@ -43,7 +43,7 @@ describe('an unencoded URL in the query of a URI', () => {
     ['http://host/?first=https://planted&second=https://planted', 'parameter first'],
     ['ftp://host:21?proxy=http://user:planted@squid', 'parameter proxy'],
     ['ftp://user:pass?planted=a://b@host', 'the part after "?"'],
-  ])('is named as the cause, without its value: %s', (uri, cause) => {
+  ])('is reported as the cause, without its value: %s', (uri, cause) => {
     const { findings } = envFile(uri)
     expect(findings).toMatchObject([{ code: 'import-bad-connection' }])
     expect(findings[0]?.text).toContain(cause)
@@ -52,7 +52,7 @@ describe('an unencoded URL in the query of a URI', () => {
   })
 })
 
-it('names the query parameter for a URI in plenum.yaml or on the command line too', () => {
+it('also reports the query parameter for a URI in plenum.yaml or on the command line', () => {
   expect(readUri('a', sensitive('aws://key:secret@/?endpoint_url=http://minio:9000'))).toEqual({
     kind: 'unreadable',
     hint: 'percent-encode the value of endpoint_url: "://" becomes %3A%2F%2F',

@@ -7,7 +7,7 @@ import type { Columns, RawRow } from '../../../airflow/db/index.ts'
 import { createRowReader } from './row-reader.ts'
 
 const KEY = 'cw_0x689RpI-jtRR7oE8h_eQsKImvJapLeSbXpwF4e4='
-/** `hello` under KEY. */
+/** The string `hello`, encrypted with KEY. */
 const HELLO = 'gAAAAAAdwJ6wAAECAwQFBgcICQoLDA0ODy021cpGVWKZ_eEwCGM4BLLF_5CV9dOPmrhuVUPgJobwOz7JcbmrR64jVmpU4IwqDA=='
 const OTHER = Buffer.alloc(32, 7).toString('base64url').padEnd(44, '=')
 const under = (key: string, text: string): string =>
@@ -43,7 +43,7 @@ function read(row: RawRow, keys: string | undefined = KEY): unknown {
 }
 
 describe('a connection', () => {
-  it('becomes the stored form, empty fields left out', () => {
+  it('is converted to the stored form, without empty fields', () => {
     const row = connection({
       conn_type: 'postgresql',
       description: 'd',
@@ -75,7 +75,7 @@ describe('a connection', () => {
     })
   })
 
-  it('is opened with any of several keys', () => {
+  it('is decrypted with any of several keys', () => {
     const row = connection({
       password: under(OTHER, 'other'),
       is_encrypted: true,
@@ -85,7 +85,7 @@ describe('a connection', () => {
     expect(read(row, `${KEY}, ${OTHER}`)).toMatchObject({ data: { password: 'other', extra: { a: 1 } } })
   })
 
-  it('is decrypted when its flag says so, and not when its value looks encrypted', () => {
+  it('is decrypted based on its flag, not on whether its value looks encrypted', () => {
     expect(read(connection({ password: HELLO }))).toMatchObject({ data: { password: HELLO } })
     expect(read(connection({ password: HELLO, is_encrypted: null }))).toMatchObject({ data: { password: HELLO } })
     expect(read(connection({ password: '', is_encrypted: true }))).toMatchObject({ data: { conn_type: 'http' } })
@@ -135,7 +135,7 @@ describe('a connection', () => {
     ],
     ['no id', connection({ conn_id: null }, { key: '' }), KEY, 'import-row-id', 'no id'],
     ['no value', variable({ val: null }), KEY, 'import-row-empty', 'no value'],
-  ])('or a variable is a finding: %s', (_, row, keys, code, text) => {
+  ])('or variable that cannot be read produces a finding: %s', (_, row, keys, code, text) => {
     const reading = createRowReader(keys === undefined ? undefined : sensitive(keys)).read(row)
     expect(reading).toMatchObject({ kind: 'finding', finding: { code, text: expect.stringContaining(text) as string } })
     expect(inspect(reading, { depth: 9 })).not.toContain('planted')
@@ -153,7 +153,7 @@ describe('a connection', () => {
     [{ port: 70_000 }, 'dialect', '70000', { conn_type: 'http', port: 70_000 }],
     [{ port: -1 }, 'dialect', '-1', { conn_type: 'http', port: -1 }],
     [{ port: '5432' }, 'normalised', 'as a number', { conn_type: 'http', port: 5432 }],
-  ])('has a note on what is odd about %j', (columns, kind, text, data) => {
+  ])('gets a note about what is unusual in %j', (columns, kind, text, data) => {
     expect(read(connection(columns))).toMatchObject({
       data,
       notes: [{ kind, text: expect.stringContaining(text) as string }],
@@ -162,7 +162,7 @@ describe('a connection', () => {
 })
 
 describe('a variable', () => {
-  it('keeps its text as it is', () => {
+  it('keeps its value unchanged', () => {
     expect(read(variable({ val: ' 1e3\n', description: 'd' }))).toMatchObject({
       data: { value: ' 1e3\n' },
       description: 'd',
@@ -189,7 +189,7 @@ describe('createRowReader', () => {
     [`${KEY},planted`, 'Fernet key 2 of 2 is invalid'],
     [`${KEY},`, 'Fernet key 2 of 2 is invalid'],
     [KEY.slice(0, 22), 'the Fernet key is invalid'],
-  ])('refuses the keys %j, and says which one is wrong without showing it', (keys, text) => {
+  ])('rejects the keys %j, and reports which one is invalid without showing it', (keys, text) => {
     expect(() => createRowReader(sensitive(keys))).toThrow(
       expect.objectContaining({
         name: 'ImportError',
@@ -205,18 +205,18 @@ describe('createRowReader', () => {
     ['', 'Airflow has no Fernet key'],
     [KEY, '1 Fernet key'],
     [`${KEY},${OTHER}`, '2 Fernet keys'],
-  ])('says how many keys it has', (keys, fact) => {
+  ])('reports how many keys it has', (keys, fact) => {
     expect(createRowReader(keys === undefined ? undefined : sensitive(keys)).fact).toBe(fact)
   })
 })
 
-describe('a blanked row', () => {
+describe('an emptied row', () => {
   const rows = [
     connection({ password: HELLO, is_encrypted: true, description: 'd', port: 1, extra: '{}', team_name: 'trading' }),
     variable({ val: HELLO, is_encrypted: true, team_id: '0192' }),
   ]
 
-  it.each(rows)('is recognised, until somebody edits one field', (row) => {
+  it.each(rows)('is recognised, unless a field has been edited', (row) => {
     const blanked = { ...row, columns: emptiedColumns(row) }
     expect(isEmptied(row)).toBe(false)
     expect(isEmptied(blanked)).toBe(true)

@@ -1,4 +1,4 @@
-/** Tests every form of Airflow's exports. They are in one long file, so that the forms can be compared. */
+/** Tests every Airflow export format. The tests share one long file so that the formats can be compared. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { FoundEntry, Reading } from '../found.ts'
@@ -37,7 +37,7 @@ const connections = (some: Readonly<Record<string, object>>): string =>
   JSON.stringify(Object.fromEntries(Object.entries(some).map(([id, one]) => [id, { ...FIELDS, ...one }])), null, 2)
 
 describe('connections as JSON', () => {
-  it('give exactly what Airflow had', () => {
+  it('are read exactly as Airflow had them', () => {
     const full = { login: 'u', password: 'p@w', host: 'DB.example.com', port: 5432, schema: 'app' }
     const reading = read(
       'connections.json',
@@ -61,7 +61,7 @@ describe('connections as JSON', () => {
     expect(reading.facts).toEqual(['connections.json: 1 connection as JSON'])
   })
 
-  it('give a float as the double that Python reads', () => {
+  it('round a float to the double that Python reads', () => {
     const found = only(read('c.json', connections({ a: { extra: '{"ratio": 0.12345678901234567890123}' } })))
     expect(found.data.reveal()['extra']).toEqual({ ratio: 0.12345678901234568 })
   })
@@ -69,7 +69,7 @@ describe('connections as JSON', () => {
   it.each([
     ['beyond 2^53', '{"id": 12345678901234567890}'],
     ['that are floats', '{"whole": 1.0, "exponent": 1e2}'],
-  ])('keep numbers %s', (_, extra) => {
+  ])('preserve numbers %s', (_, extra) => {
     const asText = only(read('c.json', connections({ a: { extra } })))
     const asObject = only(
       read('c.json', connections({ a: { extra: null } }).replace('"extra": null', `"extra": ${extra}`)),
@@ -79,7 +79,7 @@ describe('connections as JSON', () => {
     expect(notesOf(asText, 'normalised')).toHaveLength(1)
   })
 
-  it('may have further keys that Airflow prints, and a team', () => {
+  it('may have the additional keys that Airflow prints, and a team', () => {
     const more = {
       id: 7,
       conn_id: 'a',
@@ -93,7 +93,7 @@ describe('connections as JSON', () => {
     expect(found.team).toBe('blue')
   })
 
-  it('may be written by people, with URIs, and with extra or extra_dejson as an object', () => {
+  it('may be hand-written, with URIs, and with extra or extra_dejson as an object', () => {
     const { found, findings } = read(
       'c.json',
       '{"a": "http://h/?k=v", "b": {"conn_type": "http", "extra_dejson": {"k": 1}}}',
@@ -105,7 +105,7 @@ describe('connections as JSON', () => {
     expect(found.map(({ data }) => data.reveal()['extra'])).toEqual([{ k: 'v' }, { k: 1 }])
   })
 
-  it('may be URIs, mappings with a uri, and lists with one item, which are read as Airflow reads them', () => {
+  it('may be URIs, mappings with a uri, or one-item lists, and are read as Airflow reads them', () => {
     const { found, findings } = read(
       'x.yaml',
       [
@@ -126,7 +126,7 @@ describe('connections as JSON', () => {
     expect(found.flatMap((one) => notesOf(one, 'lossy'))).toEqual([])
   })
 
-  it('keep their type as it is written, except in a URI', () => {
+  it('keep their type as written, except in a URI', () => {
     const { found } = read('connections.json', '{"a": {"conn_type": "my-crm"}, "b": "my-crm://h"}')
     expect(found.map(({ data }) => data.reveal()['conn_type'])).toEqual(['my-crm', 'my_crm'])
     expect(found.map((one) => notesOf(one, 'normalised'))).toEqual([
@@ -137,7 +137,7 @@ describe('connections as JSON', () => {
     ])
   })
 
-  it('with column titles as keys are findings that name the right keys', () => {
+  it('with column titles as keys produce findings that suggest the right keys', () => {
     const { found, findings } = read('connections.json', '{"1": {"Conn Type": "postgres", "Password": "planted"}}')
     expect(found).toEqual([])
     expect(findings.map(({ code, text }) => [code, text])).toEqual([
@@ -145,7 +145,7 @@ describe('connections as JSON', () => {
     ])
   })
 
-  it('that Airflow could not read are findings, and the rest is read', () => {
+  it('that Airflow could not read produce findings, and the rest is read', () => {
     const reading = read(
       'c.json',
       connections({
@@ -205,7 +205,7 @@ describe('connections as YAML', () => {
     expect(found[1]?.origin.where).toBe('connections.yaml:11:3')
   })
 
-  it('are findings where PyYAML does not read a value as text', () => {
+  it('produce findings where PyYAML does not read a value as a string', () => {
     const reading = read(
       'c.yml',
       'a: {conn_type: http, password: 0123}\nb: {conn_type: http, login: on}\nc: {conn_type: http, login: 1e3}\n',
@@ -259,18 +259,18 @@ describe('connections as lines', () => {
     expect(only(read('c.env', `a=${uri}\n`)).data.reveal()['host']).toBe(host)
   })
 
-  it('have a note where Airflow would read another host', () => {
+  it('get a note if Airflow would read a different host', () => {
     expect(notesOf(only(read('c.env', 'a=http://http://h\n')), 'normalised')).toHaveLength(1)
     expect(notesOf(only(read('c.env', 'a=http://https://h\n')), 'normalised')).toEqual([])
   })
 
-  it('keep the numbers of an extra', () => {
+  it('preserve the numbers in an extra', () => {
     const extra = '{"id": 12345678901234567890, "f": 1.0}'
     const uri = `x://h/?${new URLSearchParams({ __extra__: extra })}`
     expect(only(read('c.env', `a=${uri}`)).data.reveal()['extra']).toBe(extra)
   })
 
-  it('are JSON with --serialization-format json, and lose nothing', () => {
+  it('are read without loss from --serialization-format json', () => {
     const line = JSON.stringify({ ...FIELDS, description: 'd=1', host: 'H', port: 0, extra: '{"f": 1.0}' })
     const found = only(read('c.env', `a=${line}\n`))
     expect(found.data.reveal()).toEqual({
@@ -283,7 +283,7 @@ describe('connections as lines', () => {
     expect(notesOf(found, 'lossy')).toEqual([])
   })
 
-  it('that are no connection are findings, and the rest is read', () => {
+  it('that are invalid produce findings, and the rest is read', () => {
     const bytes = Buffer.concat([
       Buffer.from('a=http://h\nno equals sign\n=http://h\nb=\nc=just text\nd=http://u:pa#ss@h/x\ne={"conn_type": \n'),
       Buffer.from([0x66, 0x3d, 0xff, 0x0a]),
@@ -310,7 +310,7 @@ describe('connections as lines', () => {
 })
 
 describe('variables', () => {
-  it('of Airflow 2 are texts or JSON, which is stored as Airflow would import it', () => {
+  it('from Airflow 2 are strings or JSON, which is stored as Airflow would import it', () => {
     const text =
       '{"text": "monday", "number": 1e400, "big": 12345678901234567890, "no": false, "list": [1, {"é": []}], "none": {}}'
     const { found, findings, facts } = read('variables.json', text)
@@ -328,7 +328,7 @@ describe('variables', () => {
     expect(found.map((one) => notesOf(one, 'lossy').length)).toEqual([2, 2, 2, 2, 2, 2])
   })
 
-  it('of Airflow 3 have descriptions', () => {
+  it('from Airflow 3 have descriptions', () => {
     const { found } = read(
       'v.json',
       '{"a": {"value": {"x": 1}, "description": "d"}, "b": "text", "c": {"value": 1, "unit": "x"}}',
@@ -342,7 +342,7 @@ describe('variables', () => {
     expect(found.map((one) => notesOf(one, 'dialect').length)).toEqual([0, 0, 1])
   })
 
-  it('of Airflow 3.3.2 keep quotes, and lose nothing but the form of JSON', () => {
+  it('from Airflow 3.3.2 keep their quotes, and lose only JSON formatting', () => {
     const { found } = read(
       'v.json',
       String.raw`{"a": "\"quoted\"", "b": "text", "c": {"value": {"value": 1}, "description": null}}`,
@@ -351,7 +351,7 @@ describe('variables', () => {
     expect(found.map((one) => notesOf(one, 'lossy').length)).toEqual([0, 0, 1])
   })
 
-  it('that Airflow could not decrypt are left out', () => {
+  it('that Airflow could not decrypt are skipped', () => {
     const reading = read('v.json', '{"a": null, "b": {"value": null, "description": "d"}, "c": "x"}')
     expect(reading.found.map(({ id }) => id)).toEqual(['c'])
     expect(problems(reading)).toEqual([
@@ -360,7 +360,7 @@ describe('variables', () => {
     ])
   })
 
-  it('may be YAML or lines that people wrote', () => {
+  it('may be hand-written YAML or lines', () => {
     const yaml = read('v.yaml', 'a: 012\na2: !!str 012\nb: yes\nc: "012"\nd: 1_000\ne: 2026-01-02\nf: {x: [on]}\n')
     expect(yaml.found.map(({ data, notes }) => [data.reveal()['value'], notes])).toEqual([
       ['10', []],
@@ -379,26 +379,26 @@ describe('variables', () => {
     ])
   })
 
-  it('are JSON whatever the file is called', () => {
+  it('are read as JSON regardless of the file name', () => {
     for (const name of ['v.yaml', 'v.env', 'v', 'v.json']) {
       expect(read(name, '{"a": 1, "b": "x"}').found.map(({ data }) => data.reveal()['value'])).toEqual(['1', 'x'])
     }
   })
 })
 
-describe('what a file is', () => {
+describe('the kind of an export file', () => {
   it.each([
     ['texts that may be URIs', 'x.json', '{"a": "http://h", "b": "ftp://h"}'],
     ['some of both', 'x.json', '{"a": {"conn_type": "http"}, "b": 1}'],
     ['lines of which none is a connection', 'x.env', 'a=1\nb=text\n'],
-  ])('has to be said by the user for %s', (_, name, text) => {
+  ])('must be specified by the user for %s', (_, name, text) => {
     const reading = read(name, text)
     expect(reading.found).toEqual([])
     expect(problems(reading)).toEqual([['import-export-unclear', name, undefined]])
     expect(read(name, text, { what: 'variables' }).found.map(({ kind }) => kind)).toEqual(['variable', 'variable'])
   })
 
-  it('does not have to be said where the content is clear', () => {
+  it('need not be specified if the content is unambiguous', () => {
     expect(only(read('x.json', connections({ a: {} }), { what: 'variables' })).kind).toBe('connection')
     expect(only(read('x.json', '{"a": [1]}', { what: 'connections' })).kind).toBe('variable')
     const values = '{"a": "http://h", "b": "text", "c": {"host": "h", "port": 1}}'
@@ -413,25 +413,25 @@ describe('what a file is', () => {
     ['variables.json', '{"a": "http://h", "b": {"conn_type": "http"}}', ['variable', 'variable']],
     ['vars.env', 'a=http://h\nb=1\n', ['variable', 'variable']],
     ['x.json', '{"a": "http://h", "b": {"conn_type": "http"}}', ['connection', 'connection']],
-  ])('is found from the name %s and the entries', (name, text, kinds) => {
+  ])('is detected from the name %s and the entries', (name, text, kinds) => {
     const { found, findings } = read(name, text)
     expect(findings).toEqual([])
     expect(found.map(({ kind }) => kind)).toEqual(kinds)
   })
 
-  it('is connections if its name says so, even if no entry can be read as one', () => {
+  it('is connections if the file name says so, even if no entry is a valid connection', () => {
     expect(problems(read('connections.json', '{"a": "text", "b": [1], "c": {"x": 1}}'))).toEqual([
       ['import-bad-connection', 'connections.json:1:2', undefined],
       ['import-bad-connection', 'connections.json:1:15', undefined],
       ['import-bad-connection', 'connections.json:1:25', 'c'],
     ])
-    // When the file's name does not say it, the user is asked.
+    // If the file name does not indicate the kind, the user must specify it.
     expect(problems(read('x.json', '{"a": {"Conn Type": "http"}}'))).toEqual([
       ['import-export-unclear', 'x.json', undefined],
     ])
   })
 
-  it('is decided by --what, except for a file that clearly has variables', () => {
+  it('is set by --what, except for a file that clearly contains variables', () => {
     const files = [file('{"a": "http://h"}', 'x.json'), file('{"a": 1}', 'variables.json')]
     expect(readAirflowExport(files, { what: 'connections' }).found.map(({ kind }) => kind)).toEqual([
       'connection',
@@ -445,13 +445,13 @@ describe('what a file is', () => {
     ['nothing', 'x.yaml', ''],
     ['several documents', 'x.yaml', 'a: 1\n---\nb: 2\n'],
     ['environment variables', '.env', 'A=1\nAIRFLOW_CONN_A=http://h\n'],
-  ])('is no export with %s', (_, name, text) => {
+  ])('is rejected for a file with %s', (_, name, text) => {
     const reading = read(name, text)
     expect(reading.found).toEqual([])
     expect(problems(reading)).toEqual([['import-export-shape', name, undefined]])
   })
 
-  it('may be an empty export', () => {
+  it('is not needed for an empty export', () => {
     for (const [name, text] of [
       ['x.json', '{}'],
       ['x.env', ''],
@@ -461,7 +461,7 @@ describe('what a file is', () => {
     }
   })
 
-  it('is decided for each file by itself', () => {
+  it('is detected separately for each file', () => {
     const files = [file(connections({ a: {} }), 'c.json'), file('{"a": 1}', 'v.json')]
     const { found, label } = readAirflowExport(files, {})
     expect(label).toBe('c.json, v.json')
@@ -487,24 +487,24 @@ describe('bad input', () => {
       'import-yaml-size',
     ],
     ['no UTF-8', 'x.json', Buffer.from('{"a": "\xff"}', 'latin1'), 'import-not-text'],
-  ])('with %s is a finding', (_, name, text, code) => {
+  ])('with %s produces a finding', (_, name, text, code) => {
     const { found, findings } = read(name, text)
     expect(found).toEqual([])
     expect(findings.map((one) => one.code)).toEqual([code])
   })
 
-  it('with the same key twice gives the last value and a finding', () => {
+  it('with a duplicate key returns the last value and a finding', () => {
     const reading = read('x.json', '{"a": 1,\n"a": 2}')
     expect(reading.found.map(({ data }) => data.reveal()['value'])).toEqual(['2'])
     expect(problems(reading)).toEqual([['import-duplicate-key', 'x.json:2:1', undefined]])
   })
 
-  it('with a byte order mark and CR LF is read', () => {
+  it('with a byte order mark and CRLF is read', () => {
     expect(only(read('x.json', `\uFEFF${connections({ a: {} }).replaceAll('\n', '\r\n')}`)).id).toBe('a')
     expect(only(read('x.env', '\uFEFFa=http://h\r\n')).data.reveal()).toEqual({ conn_type: 'http', host: 'h' })
   })
 
-  it('never gives a finding or note with a piece of a value', () => {
+  it('never produces a finding or note that contains part of a value', () => {
     const texts = {
       'a.env':
         'a=x://u:canary#@h/canary\ncanaryAAAA==\ncanary\nb={"conn_type": "canary"\nc={"password": 7, "x": "canary"}\n',

@@ -67,11 +67,11 @@ describe('a plain scalar', () => {
     '.',
     '_1',
     'text',
-  ])('%j is text', (text) => {
+  ])('%j is a string', (text) => {
     expect(pythonPlain(text)).toBeUndefined()
   })
 
-  it('is text, or JSON as Python reads it', () => {
+  it('is either a string or JSON that Python can read', () => {
     const json = /^(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?|null)$/i
     const text = fc.string({ unit: fc.constantFrom(...'0123456789_.:+-eExob~'), maxLength: 12 })
     const wrong: string[] = []

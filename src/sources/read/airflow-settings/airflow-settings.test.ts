@@ -53,7 +53,7 @@ const TEMPLATE = `airflow:
 `
 
 describe('airflow_settings.yaml', () => {
-  it('gives connections and variables, with their places', () => {
+  it('provides connections and variables, with their locations', () => {
     const reading = read(`airflow:
   connections:
     - conn_id: my_db
@@ -111,12 +111,12 @@ describe('airflow_settings.yaml', () => {
     expect(read(text)).toMatchObject({ found: [], findings: [], facts: [] })
   })
 
-  it('may have CR LF, a byte order mark, keys in any case, and one mapping instead of a list', () => {
+  it('may have CRLF, a byte order mark, keys in any case, and one mapping instead of a list', () => {
     const text = '\uFEFFAirflow:\r\n  Connections:\r\n    CONN_ID: a\r\n    conn_uri: http://h\r\n'
     expect(only(read(text)).data.reveal()).toEqual({ conn_type: 'http', host: 'h' })
   })
 
-  it('gives an extra that is a mapping in full, and says that the Astro CLI does not', () => {
+  it('keeps all of an extra that is a mapping, and notes that the Astro CLI does not', () => {
     const reading = read(
       connections('- conn_id: a', '  conn_type: http', '  conn_extra: {Key: x, "n": {big: 9007199254740993}}'),
     )
@@ -126,7 +126,7 @@ describe('airflow_settings.yaml', () => {
     expect(only(small).data.reveal()['extra']).toEqual({ Key: 'x', on: [1, true] })
   })
 
-  it('gives a connection from a URI, with the extra that stands beside it', () => {
+  it('builds a connection from a URI and the extra next to it', () => {
     const uri = 'postgresql://u:p@h:5432/s?sslmode=require'
     expect(only(read(connections('- conn_id: a', `  conn_uri: ${uri}`))).data.reveal()).toMatchObject({
       conn_type: 'postgres',
@@ -148,7 +148,7 @@ describe('airflow_settings.yaml', () => {
     expect(codes(untyped)).toEqual([['error', 'import-bad-connection', 'airflow_settings.yaml:3:5', 'a']])
   })
 
-  it('gives the last of several entries with the same id', () => {
+  it('uses the last of several entries with the same id', () => {
     const reading = read(
       connections('- {conn_id: a, conn_uri: "http://one"}', '- {conn_id: a, conn_uri: "http://two"}'),
     )
@@ -156,7 +156,7 @@ describe('airflow_settings.yaml', () => {
     expect(notes(reading)).toEqual(['also defined at airflow_settings.yaml:3:5 (the last definition is used)'])
   })
 
-  // The results are those of viper 1.21 with go-yaml 3 and mapstructure.
+  // The expected values come from viper 1.21 with go-yaml 3 and mapstructure.
   it.each([
     ['true', '1'],
     ['FALSE', '0'],
@@ -193,19 +193,19 @@ describe('airflow_settings.yaml', () => {
     ['.inf', 'loses precision'],
     ['2026-01-02', 'reject the file'],
     ["it's", 'single quote'],
-  ])('keeps %s as it is written and says what the Astro CLI does', (written, said) => {
+  ])('keeps %s as written and notes what the Astro CLI does with it', (written, said) => {
     expect(only(variable(written)).data.reveal()).toEqual({ value: written })
     expect(notes(variable(written))).toEqual([expect.stringContaining(said)])
   })
 
-  it('names keys that the Astro CLI does not know', () => {
+  it('reports keys that the Astro CLI does not recognize', () => {
     const reading = read(connections('- conn_id: a', '  conn_type: http', '  host: h', '  colour: blue', '  login:'))
     expect(codes(reading)).toEqual([['warning', 'import-settings-shape', 'airflow_settings.yaml:3:5', 'a']])
     expect(reading.findings[0]?.text).toBe('the Astro CLI ignores "host", an unknown key in this connection')
     expect(reading.findings[0]?.hint).toContain('conn_host')
   })
 
-  it('is read to its end, even with broken entries', () => {
+  it('is read to the end, even with invalid entries', () => {
     const reading = read(`airflow:
   connections:
     - conn_type: http
@@ -270,11 +270,11 @@ describe('airflow_settings.yaml', () => {
     ['a cycle', 'airflow: &a\n  connections: *a', 'import-yaml'],
     ['depth', `airflow: ${'['.repeat(20_000)}`, 'import-yaml-size'],
     ['a key twice', 'airflow: {}\nairflow: {}', 'import-duplicate-key'],
-  ])('that is %s is a finding', (_, text, code) => {
+  ])('that is %s produces a finding', (_, text, code) => {
     expect(read(text).findings.map((finding) => finding.code)).toEqual([code])
   })
 
-  it('gives no object that has a line which is not UTF-8', () => {
+  it('skips an entry with a line that is not valid UTF-8', () => {
     const bytes = Buffer.concat([
       Buffer.from('airflow:\n  variables:\n    - variable_name: a\n      variable_value: '),
       Buffer.from([0xff, 0xfe]),
@@ -292,7 +292,7 @@ describe('airflow_settings.yaml', () => {
     ])
   })
 
-  it('gives back every value that the yaml library writes', () => {
+  it('round-trips every value that the yaml library writes', () => {
     const text = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 40 })
       .filter((one) => !one.includes('\0') && one.trim() !== '')
@@ -312,7 +312,7 @@ describe('airflow_settings.yaml', () => {
     )
   })
 
-  it('can be read without an exception, whatever it holds', () => {
+  it('never causes an exception, whatever it contains', () => {
     const keys = [
       'conn_id',
       'conn_type',

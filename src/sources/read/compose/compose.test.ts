@@ -1,6 +1,6 @@
 /**
- * Tests every way in which compose can give a value to a service. They are all in one long file, so that a missing one
- * is noticed.
+ * Tests every way that compose can pass a value to a service. The tests share one long file so that a missing case is
+ * easy to notice.
  */
 import fc from 'fast-check'
 import { resolve } from 'node:path'
@@ -25,7 +25,10 @@ function textFile(name: string, text: string | Buffer): TextFile {
   return { shown: name, path: `/hub/${name}`, bytes: Buffer.from(text) }
 }
 
-/** `given`: the files that the call names. Default: the first of `texts`. */
+/**
+ * Runs the compose importer. `given` lists the files passed on the command line, and defaults to the first file in
+ * `texts`.
+ */
 function read(
   texts: Texts,
   env: Readonly<Record<string, string>> = {},
@@ -73,7 +76,7 @@ describe('environment', () => {
     ])
   })
 
-  it('gives connections and variables, and leaves settings of Airflow out', () => {
+  it('provides connections and variables, and skips Airflow settings', () => {
     const reading = one(
       service(
         'AIRFLOW_CONN_DB: postgres://u:p%40@h/d\nAIRFLOW_VAR_X: y\nAIRFLOW__CORE__FERNET_KEY: abc\nAIRFLOW__CORE__X: ${NOPE}\n',
@@ -85,7 +88,7 @@ describe('environment', () => {
     expect(codes(reading)).toEqual(['warning import-setting-secret c.yml:6:7'])
   })
 
-  it('leaves out a secret that a setting of Airflow reads by its command, and names it', () => {
+  it('skips and reports a secret that an Airflow setting reads through a command', () => {
     const compose = `services:
   scheduler:
     environment: { AIRFLOW__CORE__FERNET_KEY_CMD: cat /run/secrets/key }
@@ -104,13 +107,13 @@ secrets:
     ['a literal block', 'X: |\n  {"conn_type": "http",\n   "extra": {"n": 12345678901234567890}}\n', 3],
     ['a folded block', 'X: >-\n  {"conn_type": "http",\n  "extra": {"n": 12345678901234567890}}', 3],
     ['several lines', `X: '{"conn_type": "http",\n  "extra": {"n": 12345678901234567890}}'`, 2],
-  ])('reads JSON in %s, with every digit', (_, body, lines) => {
+  ])('reads JSON in %s without losing digits', (_, body, lines) => {
     const { data, origin } = only(one(service(`AIRFLOW_CONN_${body}`)))
     expect(data.reveal()).toEqual({ conn_type: 'http', extra: '{"n":12345678901234567890}' })
     expect(origin.place).toMatchObject({ line: 4, lastLine: 3 + lines })
   })
 
-  it('gives one object for a value behind an anchor, however many services use it', () => {
+  it('provides one entry for an anchored value, however many services use it', () => {
     const reading = one(
       'x-common: &common\n  environment: &env\n    A: shared\n    B: shared\nservices:\n  web:\n    <<: *common\n  worker:\n    <<: *common\n    environment:\n      <<: *env\n      B: own\n  beat:\n    environment: *env\n',
     )
@@ -131,7 +134,7 @@ secrets:
     ])
   })
 
-  it('has no finding where several places have the same value', () => {
+  it('produces no finding if several services have the same value', () => {
     const reading = one('services:\n  a: {environment: {A: x}}\n  b: {environment: [A=x]}\n')
     expect(reading.found.map(({ origin }) => origin.where)).toEqual(['c.yml:2:21', 'c.yml:3:21'])
     expect(reading.findings).toEqual([])
@@ -153,7 +156,7 @@ secrets:
     expect(JSON.stringify(reading.findings)).not.toContain('planted')
   })
 
-  it('shows no value of a variable in findings and names', () => {
+  it('does not show variable values in findings or names', () => {
     const secret = { S: 'planted', P: 'A' }
     const reading = one(
       `include: [$S.yml]\nsecrets: {s: {file: $S}, t: {environment: $S}}\n${service('- $S\n- ${P}_KEY=x\n- X=${S}\n')}    env_file: $S\n    extends: $S\n`,
@@ -175,7 +178,7 @@ secrets:
     ['- "A =1"', 'error import-compose-shape c.yml:4:7'],
     ['- {A: 1}', 'error import-compose-shape c.yml:4:7'],
     ['- ', 'error import-compose-shape c.yml:4:7'],
-  ])('refuses the entry %j', (body, said) => {
+  ])('rejects the entry %j', (body, said) => {
     const reading = one(service(`${body}\n- GOOD=1\n`))
     expect(codes(reading)).toEqual([said])
     expect(values(reading)).toEqual({ GOOD: '1' })
@@ -188,7 +191,7 @@ describe('variables', () => {
     '.env': 'X=file\nY=file\nEMPTY=\n',
   }
 
-  it('come from the environment, then from .env, and a note says which', () => {
+  it('come from the environment, then from .env, with a note about the source', () => {
     const reading = read(texts, { X: 'process' })
     expect(values(reading)).toEqual({ A: 'process-file', B: 'der$X', C: 'd', X: 'process', Y: 'file' })
     expect(reading.found[0]?.notes.map(({ text }) => text)).toEqual([
@@ -198,7 +201,7 @@ describe('variables', () => {
     expect(codes(reading)).toEqual(['warning import-compose-variable c.yml:9:7'])
   })
 
-  it('that are set nowhere keep the value that refers to them from being imported', () => {
+  it('that are unset prevent the import of a value that refers to them', () => {
     const reading = one(service('A: ${NOPE}\nB: x${NOPE}\nC: 1\n'))
     expect(codes(reading)).toEqual([
       'warning import-compose-variable c.yml:4:7',
@@ -207,7 +210,7 @@ describe('variables', () => {
     expect(values(reading)).toEqual({ C: '1' })
   })
 
-  it('come from .env in the folder of the call, then from .env beside the first file', () => {
+  it('come from .env in the working folder, then from .env next to the first file', () => {
     const given = { 'deploy/c.yml': service('A: $X-$Y\n'), 'deploy/.env': 'X=deploy\nY=deploy-$X\n', '.env': 'X=top\n' }
     const files = [textFile('deploy/c.yml', given['deploy/c.yml'])]
     const options = { env: { get: () => undefined }, files: filesOf(given) }
@@ -215,7 +218,7 @@ describe('variables', () => {
     expect(values(readCompose(files, options))).toEqual({ A: 'deploy-deploy-deploy' })
   })
 
-  it('in a broken .env give findings with their lines', () => {
+  it('in a malformed .env produce findings with line numbers', () => {
     const reading = read({ 'c.yml': service('A: $X\n'), '.env': 'X=1\n!planted\n' })
     expect(codes(reading)).toEqual(['warning import-bad-line .env:2'])
     expect(values(reading)).toEqual({ A: '1' })
@@ -224,7 +227,7 @@ describe('variables', () => {
 })
 
 describe('env files', () => {
-  it('lose to `environment`, and earlier ones lose to later ones', () => {
+  it('are overridden by `environment` and by later env files', () => {
     const reading = read({
       'c.yml':
         'services:\n  a:\n    env_file: [one.env, {path: sub/two.env}]\n    environment:\n      C: own\n  b:\n    env_file: one.env\n',
@@ -253,7 +256,7 @@ describe('env files', () => {
     ])
   })
 
-  it('of the format raw are read without quotes and variables', () => {
+  it('in raw format are read without unquoting or interpolation', () => {
     const reading = read(
       {
         'c.yml': 'services:\n  a:\n    env_file:\n      - path: r.env\n        format: raw\n',
@@ -265,7 +268,7 @@ describe('env files', () => {
     expect(codes(reading)).toEqual(['error import-bad-line r.env:6'])
   })
 
-  it('that are missing are reported, unless they are not required', () => {
+  it('that are missing are reported, unless they are optional', () => {
     const reading = one(
       'services:\n  a:\n    env_file: [gone.env, {path: free.env, required: false}]\n    environment: {A: 1}\n',
     )
@@ -273,7 +276,7 @@ describe('env files', () => {
     expect(values(reading)).toEqual({ A: '1' })
   })
 
-  it('with lines that are not UTF-8 lose only these lines', () => {
+  it('are read except for lines that are not valid UTF-8', () => {
     const bytes = Buffer.concat([
       Buffer.from('A=1\nB='),
       Buffer.from([0xff]),
@@ -292,7 +295,7 @@ describe('env files', () => {
 })
 
 describe('several files', () => {
-  it('are merged in their order, and later ones win', () => {
+  it('are merged in order, and later files win', () => {
     const texts = {
       'c.yml': 'services:\n  a:\n    environment: {A: base, B: base}\n    env_file: sub/e.env\n',
       'sub/o.yml': 'services:\n  a:\n    environment: [A=over]\n',
@@ -314,13 +317,13 @@ describe('several files', () => {
     expect(over('services:\n  a:\n    environment: !override\n      C: 3\n')).toEqual({ C: '3' })
     expect(over('services:\n  a: !override\n    environment:\n      D: 4\n')).toEqual({ D: '4' })
     expect(over('services:\n  a: !reset null\n')).toEqual({})
-    // Compose cannot take a single name out of a list.
+    // Compose cannot remove a single name from a list.
     const list = 'services: {a: {environment: [A=1, B=2]}}'
     const reset = 'services: {a: {environment: {A: !reset null}}}'
     expect(values(read({ 'c.yml': list, 'o.yml': reset }, {}, ['c.yml', 'o.yml']))).toEqual({ A: '1', B: '2' })
   })
 
-  it('can extend services of the same and of another file', () => {
+  it('can extend services in the same file or another file', () => {
     const reading = read({
       'c.yml':
         'services:\n  a:\n    extends: {service: base, file: sub/b.yml}\n    environment: {A: own}\n  b:\n    extends: a\n',
@@ -355,7 +358,7 @@ describe('several files', () => {
     expect(new Set(reading.findings.map(({ code }) => code))).toEqual(new Set(['import-compose-extends']))
   })
 
-  it('can include others, which have their own .env and folder', () => {
+  it('can include other files, which have their own .env and folder', () => {
     const reading = read({
       'c.yml':
         'include:\n  - sub/i.yml\n  - path: [j.yml, k.yml]\n    env_file: j.env\nservices:\n  a:\n    environment: {A: own, X: $X}\n',
@@ -385,7 +388,7 @@ describe('several files', () => {
     expect(values(reading)).toEqual({ A: '1' })
   })
 
-  it('that include each other again and again are read at most five hundred times', () => {
+  it('that include each other repeatedly are limited to 500 file reads', () => {
     const texts = Object.fromEntries(
       Array.from({ length: 30 }, (_, at) => [
         `f${at}.yml`,
@@ -406,7 +409,7 @@ describe('several files', () => {
 })
 
 describe('secrets and configs', () => {
-  it('are objects where they have a value', () => {
+  it('become entries if they have a value', () => {
     const reading = read(
       {
         'c.yml':
@@ -433,20 +436,20 @@ describe('secrets and configs', () => {
     ['configs: {s: {file: app.cfg}}', 'warning import-compose-file c.yml:1:11'],
     ['secrets: {s: {file: [a]}}', 'error import-compose-shape c.yml:1:15'],
     ['secrets: {s: {}}', 'error import-compose-shape c.yml:1:11'],
-  ])('are findings where they have no value: %s', (text, said) => {
+  ])('produce a finding if they have no value: %s', (text, said) => {
     const reading = one(text)
     expect(codes(reading)).toEqual([said])
     expect(reading.findings[0]?.id).toBe('s')
     expect(reading.found).toEqual([])
   })
 
-  it("are left out where they are Plenum's own credentials", () => {
+  it("are skipped if they are Plenum's own credentials", () => {
     const name = '.plenum/credentials/dev/airflow/backend_kwargs.json'
     const reading = read({ 'c.yml': `secrets: {s: {file: ./${name}}}`, [name]: 'planted' })
     expect([reading.found, reading.findings]).toEqual([[], []])
   })
 
-  it('are findings where their file is not text', () => {
+  it('produce a finding if their file is binary', () => {
     const reading = read({ 'c.yml': 'secrets: {s: {file: k.bin}}', 'k.bin': Buffer.from([0x05, 0x02, 0xff]) })
     expect(codes(reading)).toEqual(['error import-not-text c.yml:1:11'])
   })
@@ -456,7 +459,7 @@ describe('profiles', () => {
   const text =
     'services:\n  a:\n    profiles: [debug]\n    env_file: gone.env\n    environment: {A: 1}\n  b:\n    extends: a\n'
 
-  it('do not keep a service from being read', () => {
+  it('do not prevent a service from being read', () => {
     expect(values(one(text))).toEqual({ A: '1' })
   })
 
@@ -470,7 +473,7 @@ describe('profiles', () => {
 })
 
 describe('the rest of a service', () => {
-  it('gives variables of its build and of its hooks', () => {
+  it('provides the variables of its build and its hooks', () => {
     const reading = one(
       'services:\n  a:\n    build:\n      args:\n        PIP_TOKEN: x\n        FROM_ENV:\n    post_start:\n      - environment: [HOOK_KEY=y]\n',
       { FROM_ENV: 'z' },
@@ -490,7 +493,7 @@ describe('the rest of a service', () => {
     ['command: ["airflow", "variables", "import", "planted.json"]\n', [3]],
     ['command: airflow connections list\n', []],
     ['command: webserver\n', []],
-  ])('gives a warning for commands that add connections or variables, and runs none: %j', (command, lines) => {
+  ])('warns about commands that add connections or variables, and does not run them: %j', (command, lines) => {
     const reading = one(`services:\n  a:\n    ${command}`)
     expect(codes(reading)).toEqual(lines.map((line) => `warning import-compose-command c.yml:${line}`))
     expect(JSON.stringify(reading.findings)).not.toContain('planted')
@@ -507,12 +510,12 @@ describe('the rest of a service', () => {
     ['just a text', 'c.yml:1:1'],
     ['', 'c.yml:1:1'],
     ['# nothing\n', 'c.yml:1:1'],
-  ])('gives a finding with its place where it is not valid: %s', (text, where) => {
+  ])('produces a finding with a location if it is invalid: %s', (text, where) => {
     expect(codes(one(text))).toEqual([`error import-compose-shape ${where}`])
   })
 })
 
-describe('the version of Airflow', () => {
+describe('the Airflow version', () => {
   const said = ({ versions = [] }: Reading) => versions.map((one) => `${one.of} ${one.versions.join()} ${one.where}`)
 
   it.each<[string, string, string[]]>([
@@ -525,7 +528,7 @@ describe('the version of Airflow', () => {
     expect(said(one(`services:\n  ${service}\n`, { TAG: '2.8.4' }))).toEqual(expected)
   })
 
-  it('is that of the Dockerfile where the image is built, with the arguments of the build', () => {
+  it('is read from the Dockerfile and build arguments if the image is built', () => {
     const texts = {
       'c.yml': 'services: {a: {image: "apache/airflow:2.1.0", build: {context: img, args: {VERSION: 2.10.5}}}}',
       'img/Dockerfile': [
@@ -549,7 +552,7 @@ describe('the version of Airflow', () => {
   })
 })
 
-describe('bad texts', () => {
+describe('malformed and unusual files', () => {
   const bomb = `a: &a [x, x, x, x, x, x, x, x, x, x]\n${Array.from({ length: 8 }, (_, at) => `b${at}: &b${at} [${Array.from({ length: 10 }, () => (at === 0 ? '*a' : `*b${at - 1}`)).join()}]`).join('\n')}\n`
 
   it.each<[string, string | Buffer, string]>([
@@ -565,7 +568,7 @@ describe('bad texts', () => {
     expect(values(reading)).toEqual({ A: '1' })
   })
 
-  it('mean the same with a byte order mark and CR LF', () => {
+  it('are read the same with a byte order mark and CRLF', () => {
     const text = service('A: x\nB: |\n  two\n  lines\n')
     expect(values(one(`\uFEFF${text.replaceAll('\n', '\r\n')}`))).toEqual(values(one(text)))
   })
@@ -575,7 +578,7 @@ describe('bad texts', () => {
     expect(reading.found.map(({ id }) => id)).toEqual(['__proto__', 'constructor'])
   })
 
-  it('never cause an exception or a finding with a value', () => {
+  it('never cause an exception or a finding that contains a value', () => {
     const line = fc.constantFrom(
       'services:',
       '  a:',

@@ -22,7 +22,7 @@ describe('devcontainer.json', () => {
 }
 `
 
-  it('sets variables in three places, with comments and commas at the end', () => {
+  it('sets variables in three sections, and may have comments and trailing commas', () => {
     const { found, findings } = read(TEXT, { TOKEN: 't' })
     expect(
       found.map(({ id, origin, data }) => [id, origin.where.replace(/^.*json/, ''), data.reveal()['value']]),
@@ -49,7 +49,7 @@ describe('devcontainer.json', () => {
     ['"${planted}"', 'editor'],
     ['5', undefined],
     ['["planted"]', 'not a string'],
-  ])('leaves out a value that is not fully known: %s', (value, said) => {
+  ])('skips a value that cannot be fully resolved: %s', (value, said) => {
     const { found, findings } = read(`{"containerEnv": {"A": ${value}, "B": "1"}}`)
     expect(found.map(({ id }) => id)).toEqual(said === undefined ? ['A', 'B'] : ['B'])
     expect(findings.map(({ code, id }) => [code, id])).toEqual(
@@ -65,24 +65,27 @@ describe('devcontainer.json', () => {
     ['['.repeat(1000), 'import-json'],
     ['{"containerEnv": {"A": "1", "A": "1"}}', 'import-duplicate-key'],
     [Buffer.from([0x7b, 0xff]), 'import-not-text'],
-  ])('survives %j', (text, code) => {
+  ])('produces a finding for %j', (text, code) => {
     expect(read(text).findings.map((finding) => finding.code)).toEqual([code])
   })
 
-  it.each(['{}', '[]', '{"containerEnv": []}', '{"build": "x"}', 'null'])('has nothing in %s', (text) => {
-    const { found, findings } = read(text)
-    expect([found, findings]).toEqual([[], []])
-  })
+  it.each(['{}', '[]', '{"containerEnv": []}', '{"build": "x"}', 'null'])(
+    'has no entries or findings for %s',
+    (text) => {
+      const { found, findings } = read(text)
+      expect([found, findings]).toEqual([[], []])
+    },
+  )
 })
 
 describe('JSON with comments', () => {
-  it('is the same JSON without them', () => {
+  it('parses to the same value once the comments are removed', () => {
     const gap = fc.constantFrom('', ' ', '\n', '// c "x" ,]\n', '/* , } */', '/* a\n * b */ ')
     fc.assert(
       fc.property(fc.jsonValue(), fc.infiniteStream(gap), fc.boolean(), (value, gaps, hasComma) => {
         const json = JSON.stringify(value)
         const next = (): string => gaps.next().value ?? ''
-        // Between tokens only: a string is one of them.
+        // Insert comments only between tokens. A string counts as one token.
         const tokens = json.match(/"(?:[^"\\]|\\.)*"|[[\]{},:]|[^[\]{},:"]+/g) ?? []
         const text = tokens
           .map((token, at) => {
@@ -95,7 +98,7 @@ describe('JSON with comments', () => {
     )
   })
 
-  it('keeps lines and columns', () => {
+  it('preserves line and column positions', () => {
     const text = '{/* a\nb */ "a": 1, // c\r\n}'
     const after = withoutComments(text)
     expect(after).toHaveLength(text.length)
@@ -103,7 +106,7 @@ describe('JSON with comments', () => {
     expect(JSON.parse(after)).toEqual({ a: 1 })
   })
 
-  it('is quick even with comments that never close', () => {
+  it('is processed quickly even with unclosed comments', () => {
     const text = ',/*'.repeat(100_000)
     const start = performance.now()
     withoutComments(text)

@@ -40,7 +40,7 @@ describe('a Dockerfile', () => {
     expect(values(text)).toEqual(expected)
   })
 
-  it('gives each value its lines', () => {
+  it('records the lines of each value', () => {
     const { found } = read('FROM x\n\n  ENV A=1 \\\n  AIRFLOW_CONN_DB=postgres://h\n', 'images/prod.Dockerfile')
     expect(found.map(({ kind, id, origin }) => [kind, id, origin.where])).toEqual([
       ['name', 'A', 'images/prod.Dockerfile:3:3'],
@@ -78,7 +78,7 @@ describe('a Dockerfile', () => {
     ['ENV A', 'error', undefined],
     ['ENV =planted', 'error', undefined],
     ['ENV B=1 planted', 'error', undefined],
-  ])('does not guess: %j', (text, severity, id) => {
+  ])('reports a value that it cannot resolve instead of guessing: %j', (text, severity, id) => {
     const { found, findings } = read(`${text}\n`)
     expect(findings.map((finding) => [finding.severity, finding.code, finding.id])).toEqual([
       [severity, 'import-dockerfile-value', id],
@@ -87,17 +87,17 @@ describe('a Dockerfile', () => {
     expect(JSON.stringify(findings)).not.toContain('planted')
   })
 
-  it('has no finding where a variable such as PATH is only extended', () => {
+  it('produces no finding if a variable such as PATH is only extended', () => {
     expect(values('ENV PATH=/opt/bin:$PATH\nENV A=1')).toEqual({ A: '1' })
   })
 
-  it('is not read if it is not text', () => {
+  it('is not read if it is binary', () => {
     const { found, findings } = read(Buffer.from([...Buffer.from('ENV A=1\n'), 0xff]))
     expect(found).toEqual([])
     expect(findings.map(({ code, where }) => `${code} ${where}`)).toEqual(['import-not-text Dockerfile:2'])
   })
 
-  it('gives back every quoted value, and never throws', () => {
+  it('round-trips every quoted value, and never throws', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme-ascii', maxLength: 20 }), (text) => {
         const quoted = text.replaceAll(/["\\$]/g, (sign) => `\\${sign}`)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { composePlain } from './plain.ts'
 
-/** Scalars, and the text that compose-go 2.16 makes of each (Go's yaml v4, `fmt.Sprint`). */
+/** YAML scalars, each with the string that compose-go 2.16 converts it to (Go's yaml v4, `fmt.Sprint`). */
 const HANDED_ON: readonly (readonly [string, string])[] = [
   ['text', 'text'],
   ['yes', 'yes'],
@@ -57,16 +57,16 @@ const HANDED_ON: readonly (readonly [string, string])[] = [
   ['2024-01-02T03:04:05', '2024-01-02T03:04:05'],
 ]
 
-describe('a scalar without quotes', () => {
-  it.each(HANDED_ON)('%j is %j to a container', (written, text) => {
+describe('an unquoted scalar', () => {
+  it.each(HANDED_ON)('%j reaches a container as %j', (written, text) => {
     expect(composePlain(written)).toMatchObject({ text, kind: expect.stringMatching(/text|number/) as string })
   })
 
-  it.each(['', '~', 'null', 'Null', 'NULL'])('%j is nothing', (written) => {
+  it.each(['', '~', 'null', 'Null', 'NULL'])('%j has no value', (written) => {
     expect(composePlain(written)).toEqual({ kind: 'nothing' })
   })
 
-  it.each(['.nan', '.inf', '-.INF', '+.inf'])('%j is refused', (written) => {
+  it.each(['.nan', '.inf', '-.INF', '+.inf'])('%j is rejected', (written) => {
     expect(composePlain(written)).toEqual({ kind: 'refused' })
   })
 
@@ -75,11 +75,11 @@ describe('a scalar without quotes', () => {
     '18446744073709551617',
     '-9223372036854775809',
     '3.14159265358979323846264338327950288',
-  ])('%s keeps its digits, and is marked because compose would lose some', (written) => {
+  ])('%s keeps its digits, and is flagged because compose would lose some', (written) => {
     expect(composePlain(written)).toEqual({ kind: 'number', text: written, isExact: false })
   })
 
-  it('gives the same text, or a number of the same size', () => {
+  it('keeps its text or becomes a number of the same magnitude', () => {
     const digits = fc.string({ unit: fc.constantFrom(...'0123456789._-+exob'), maxLength: 12 })
     fc.assert(
       fc.property(digits, (written) => {
@@ -91,7 +91,7 @@ describe('a scalar without quotes', () => {
             .replace(/^([-+]?)0(?=[0-7]+$)/, '$10o')
             .replace(/^[-+](?=0[xob])/, ''),
         )
-        // What would lose digits stays as it is written, with its underscores.
+        // A number that would lose digits is kept as written, including its underscores.
         const size = Math.abs(Number(plain.text.replaceAll('_', '')))
         expect(size).toBe(Number.isNaN(meant) ? size : Math.abs(meant))
       }),

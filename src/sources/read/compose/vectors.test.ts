@@ -1,7 +1,7 @@
 /**
- * Compares with the results of docker compose's own library, compose-go. `null` means that it refuses the text. Left
- * out are texts from which it makes a variable without a name (a name alone at the very end, something after a closing
- * quote), which is a mistake in it.
+ * Compares results with those of compose-go, the library that docker compose uses. `null` means that compose-go rejects
+ * the input. The vectors omit inputs for which a bug in compose-go creates a variable without a name: a bare name at
+ * the very end, or text after a closing quote.
  */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'

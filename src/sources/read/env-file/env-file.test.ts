@@ -20,7 +20,7 @@ function only(reading: Reading): FoundEntry {
 }
 
 describe('.env files', () => {
-  it('become connections, from a URI and from JSON', () => {
+  it('provide connections from URIs and from JSON', () => {
     const { found } = read(
       `AIRFLOW_CONN_MY_DB='postgresql://u:p%40w@db.example.com:5432/app?sslmode=require'\nAIRFLOW_CONN_API={"conn_type": "http", "host": "api.example.com", "extra": {"n": 1}}\n`,
     )
@@ -44,7 +44,7 @@ describe('.env files', () => {
     expect(found[0]?.notes.map(({ text }) => text)).toEqual(['the type postgresql is read as postgres'])
   })
 
-  it('may be JSON with a uri', () => {
+  it('may define a connection as JSON with a uri', () => {
     const found = only(read('AIRFLOW_CONN_QUEUE={"uri": "redis://:q-pw@queue:6379/0", "description": "d"}\n'))
     expect(found.data.reveal()).toEqual({
       conn_type: 'redis',
@@ -57,7 +57,7 @@ describe('.env files', () => {
     expect(found.description).toBe('d')
   })
 
-  it('with an extra that is nested too deep give a finding, and the rest is read', () => {
+  it('with a too deeply nested extra produce a finding, and the rest is read', () => {
     const deep = (levels: number): string => `{"a":${'['.repeat(levels)}${']'.repeat(levels)}}`
     const { found, findings } = read(
       [
@@ -74,7 +74,7 @@ describe('.env files', () => {
     ])
   })
 
-  it('give a note for names that Airflow never finds', () => {
+  it('produce a note for names that Airflow never reads', () => {
     const found = only(read('AIRFLOW_VAR_report_day=monday\n'))
     expect(found.id).toBe('report_day')
     expect(found.notes.map(({ text }) => text)).toEqual([
@@ -88,12 +88,12 @@ describe('.env files', () => {
     ['AIRFLOW_CONN__A_B___C___DB', 'a_b___c', 'db'],
     ['AIRFLOW_CONN__AB___DB', undefined, '_ab___db'],
     ['AIRFLOW_CONN_TRADE___DB', undefined, 'trade___db'],
-  ])('give the team and the id that Airflow sees in %s', (name, team, id) => {
+  ])('provide the team and id that Airflow reads from %s', (name, team, id) => {
     const found = only(read(`${name}=http://example.com\n`))
     expect([found.team, found.id]).toEqual([team, id])
   })
 
-  it('become variables, also of a team', () => {
+  it('provide variables, including team variables', () => {
     const { found } = read('AIRFLOW_VAR_REPORT_DAY=monday\nAIRFLOW_VAR__TRADING___LIMIT=25\n')
     expect(found.map(({ kind, id, team }) => [kind, id, team])).toEqual([
       ['variable', 'report_day', undefined],
@@ -101,7 +101,7 @@ describe('.env files', () => {
     ])
   })
 
-  it('keep other names as they are, with their lines', () => {
+  it('keep other names unchanged, with their line numbers', () => {
     const found = only(read('# a comment\n\nEXCHANGE_KEY="two\nlines"\n'))
     expect([found.kind, found.id, found.data.reveal()]).toEqual(['name', 'EXCHANGE_KEY', { value: 'two\nlines' }])
     expect(found.origin).toEqual({
@@ -111,13 +111,13 @@ describe('.env files', () => {
     })
   })
 
-  it('give the last of several values, with a note', () => {
+  it('use the last of several values, with a note', () => {
     const found = only(read('A=one\nA=two\n'))
     expect(found.data.reveal()).toEqual({ value: 'two' })
     expect(found.notes.map(({ text }) => text)).toEqual(['also set in .env on line 1; the last definition wins'])
   })
 
-  it("leave Airflow's own settings out, and name those that hold a secret", () => {
+  it('skip Airflow settings, and report settings that contain a secret', () => {
     const { found, findings, facts } = read(
       'AIRFLOW__CORE__FERNET_KEY=abc\nAIRFLOW__CORE__LOAD_EXAMPLES=False\nAIRFLOW__DATABASE__SQL_ALCHEMY_CONN_SECRET=conn\n',
     )
@@ -129,14 +129,14 @@ describe('.env files', () => {
     ])
   })
 
-  it('leave out the Fernet key under any name, but not values that only have such a name', () => {
+  it('skip a Fernet key under any name, but not other values with a similar name', () => {
     const key = 'Zm9vYmFyYmF6cXV4Zm9vYmFyYmF6cXV4Zm9vYmFyYmE='
     const { found, findings } = read(`FERNET_KEY=${key},${key}\nFERNET_NOTE=ask ops\nAIRFLOW_VAR_FERNET=${key}\n`)
     expect(found.map(({ kind, id }) => `${kind} ${id}`)).toEqual(['name FERNET_NOTE', 'variable fernet'])
     expect(findings.map(({ code, id }) => `${code} ${id}`)).toEqual(['import-setting-secret FERNET_KEY'])
   })
 
-  it('may be UTF-16, and then people have to clean them up by hand', () => {
+  it('may be UTF-16, in which case they must be cleaned up by hand', () => {
     const { found, findings } = read(Buffer.from('\uFEFFA=1\r\nB=ü\r\n', 'utf16le'))
     expect(found.map(({ id, data }) => [id, data.reveal()])).toEqual([
       ['A', { value: '1' }],
@@ -145,7 +145,7 @@ describe('.env files', () => {
     expect([found[0]?.origin.where, found[0]?.origin.place.kind, findings]).toEqual(['.env:1', 'file', []])
   })
 
-  it('are read to their end, even with broken lines', () => {
+  it('are read to the end, even with malformed lines', () => {
     const bytes = Buffer.concat([
       Buffer.from('A=1\nno assignment\nB="opened only\nC=3\nAIRFLOW_CONN_BAD=http://u:pa#ss@h/x\nD='),
       Buffer.from([0xff, 0xfe]),
@@ -165,7 +165,7 @@ describe('.env files', () => {
     expect(JSON.stringify(findings)).not.toMatch(/pa#ss|opened only|lonely/)
   })
 
-  it('give no value that has a broken line in it', () => {
+  it('skip a value that contains a malformed line', () => {
     const bytes = Buffer.concat([Buffer.from('A="one\n'), Buffer.from([0xc3, 0x28]), Buffer.from('\nthree"\nB=2\n')])
     const { found, findings } = read(bytes)
     expect(found.map(({ id }) => id)).toEqual(['B'])
@@ -175,7 +175,7 @@ describe('.env files', () => {
     ])
   })
 
-  it('show no piece of a key that has several lines without quotes', () => {
+  it('do not reveal any part of an unquoted multi-line key', () => {
     const { found, findings } = read('A_KEY=-----BEGIN KEY-----\nplanted1\nplanted2==\nplanted3\nplanted4=\nB=\n')
     expect(found.map(({ id }) => id)).toEqual(['A_KEY', 'B'])
     expect(findings.map(({ severity, where }) => [severity, where])).toEqual([
@@ -187,7 +187,7 @@ describe('.env files', () => {
     expect(JSON.stringify([found, findings])).not.toContain('planted')
   })
 
-  it('give a note where a value refers to other variables', () => {
+  it('produce a note if a value refers to other variables', () => {
     const env = { get: (name: string) => (name === 'HOME_HOST' ? 'h' : undefined) }
     const { found } = readEnvFiles([file('A=${HOME_HOST}/${NOWHERE}\n')], { env })
     const notes = found[0]?.notes.map(({ text }) => text)
@@ -198,30 +198,30 @@ describe('.env files', () => {
     expect(JSON.stringify(found)).not.toContain('NOWHERE')
   })
 
-  it('that are read together keep their objects apart', () => {
+  it('that are read together keep their entries separate', () => {
     const { found, label } = readEnvFiles([file('A=1', '.env'), file('A=2', '.env.prod')], { env: NO_ENV })
     expect(label).toBe('.env, .env.prod')
     expect(found.map(({ origin }) => origin.where)).toEqual(['.env:1', '.env.prod:1'])
   })
 
-  it('may have CR LF, and a fact says that a shell reads them otherwise', () => {
+  it('may have CRLF, with a notice that a shell would read them differently', () => {
     const { found, facts } = read("A='1'\r\nB=2\r\n")
     expect(found.map(({ data }) => data.reveal()['value'])).toEqual(['1', '2'])
     expect(facts).toEqual(['.env has CRLF line endings, so a shell would add a carriage return to each value'])
   })
 
-  it('may hold 5 MB in one value', () => {
+  it('may contain a 5 MB value', () => {
     const value = 'x'.repeat(5_000_000)
     expect(only(read(`A="${value}"`)).data.reveal()).toEqual({ value })
     expect(only(read(`A=${value}`)).data.reveal()).toEqual({ value })
     expect(only(read(`A='${'\\\\'.repeat(1_000_000)}'`)).data.reveal()).toEqual({ value: '\\'.repeat(1_000_000) })
   })
 
-  it('execute nothing', () => {
+  it('do not execute commands', () => {
     expect(only(read('A=$(echo hi)`echo ho`\n')).data.reveal()).toEqual({ value: '$(echo hi)`echo ho`' })
   })
 
-  it('give back what was written in quotes', () => {
+  it('round-trip any quoted value', () => {
     const value = fc
       .string({ unit: 'grapheme', maxLength: 60 })
       .filter((text) => !text.includes('\r') && !text.includes('\0'))

@@ -1,6 +1,6 @@
 /**
- * Tests every place of the chart's values where a secret can be. They are all in one long file, so that a missing one
- * is noticed.
+ * Tests every location in the chart's values that can contain a secret. The tests share one long file so that a missing
+ * case is easy to notice.
  */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -39,7 +39,7 @@ function base64(text: string | Buffer): string {
   return Buffer.from(text).toString('base64')
 }
 
-describe('the version of Airflow', () => {
+describe('the Airflow version', () => {
   it.each<[string, string, string[]]>([
     ['airflowVersion', 'airflowVersion: "2.9.3"', ['2.9.3 values.yaml:1:1']],
     ['the usual tag', 'defaultAirflowTag: 2.9.3-python3.11', ['2.9.3 values.yaml:1:1']],
@@ -52,8 +52,8 @@ describe('the version of Airflow', () => {
   })
 })
 
-describe('values of the chart', () => {
-  it('give connections, variables and names, with their places', () => {
+describe('chart values', () => {
+  it('provide connections, variables and names, with their locations', () => {
     const reading = read(`env:
   - name: AIRFLOW_CONN_API
     value: '{"conn_type": "http", "host": "h", "password": "p"}'
@@ -99,7 +99,7 @@ grafana: {env: {F: x}}
     expect(reading.findings).toEqual([])
   })
 
-  it('are found below "airflow", where the chart is a part of another', () => {
+  it('are found under "airflow" if the chart is a subchart', () => {
     const reading = read(
       'airflow:\n  env: [{name: A, value: x}]\n  scheduler: {env: [{name: B, value: y}]}\n  fernetKey: k\n',
     )
@@ -149,7 +149,7 @@ grafana: {env: {F: x}}
     expect(reading.found[0]).toMatchObject({ description: 'the lake', origin: { where: 'values.yaml:3:5' } })
   })
 
-  it('of the User-Community chart are findings where a part of them is in Kubernetes', () => {
+  it('of the User-Community chart produce findings if part of an entry is stored in Kubernetes', () => {
     const reading = read(`airflow:
   connections:
     - {id: a, type: http, password: "\${PW}"}
@@ -160,7 +160,7 @@ grafana: {env: {F: x}}
     expect(values(reading)).toEqual([['connection', 'b', { conn_type: 'http', password: '$PW${OTHER}' }]])
   })
 
-  it('of the User-Community chart are findings where the chart would refuse them', () => {
+  it('of the User-Community chart produce findings if the chart would reject them', () => {
     const reading = read(`airflow:
   connections:
     - {id: a}
@@ -186,13 +186,13 @@ grafana: {env: {F: x}}
   })
 
   it.each(['', '# nothing\n', '{}', 'env:\nsecret: []\nextraEnv: ~\nextraSecrets: {}\n', 'extraEnv: ""\n'])(
-    'may be nothing: %j',
+    'may be empty: %j',
     (text) => {
       expect(read(text)).toMatchObject({ found: [], findings: [], facts: [] })
     },
   )
 
-  it('may have CR LF and a byte order mark', () => {
+  it('may have CRLF and a byte order mark', () => {
     const text = '\uFEFFenv:\r\n  - name: A\r\n    value: x\r\nextraEnv: |\r\n  - name: B\r\n    value: y\r\n'
     expect(values(read(text))).toEqual(
       [
@@ -204,7 +204,7 @@ grafana: {env: {F: x}}
 })
 
 describe('secrets and config maps of the chart', () => {
-  it('are read from mappings, and from texts that hold YAML', () => {
+  it('are read from mappings and from strings that contain YAML', () => {
     const reading = read(`extraSecrets:
   '{{ .Release.Name }}-airflow-connections':
     type: Opaque
@@ -248,14 +248,14 @@ extraEnvFrom: |
     ['no base64', 'hunter2!'],
     ['base64 without its end', 'YQ'],
     ['bytes that are no text', base64(Buffer.from([0xff, 0xfe]))],
-  ])('with %s are a finding', (_, written) => {
+  ])('with %s produce a finding', (_, written) => {
     const reading = read(`extraSecrets:\n  s:\n    data: |\n      A: ${written}\n      B: ${base64('b')}\n`)
     expect(reading.found.map(({ id }) => id)).toEqual(['B'])
     expect(codes(reading)).toEqual([['error', 'import-helm-base64', 'values.yaml:4:1', 'A']])
     expect(JSON.stringify(reading.findings)).not.toContain('hunter2')
   })
 
-  it('give a value to each variable that refers to them, and are no objects of their own then', () => {
+  it('supply the value of each variable that refers to them, instead of becoming entries', () => {
     const reading = read(`secret:
   - {envName: AIRFLOW_CONN_DB, secretName: mine, secretKey: connection}
 extraEnv: |
@@ -273,7 +273,7 @@ extraSecrets:
     expect(reading.findings).toEqual([])
   })
 
-  it('that these values do not create are findings', () => {
+  it('that these values do not create produce findings', () => {
     const reading = read(`secret:
   - {envName: A, secretName: other}
   - {envName: AIRFLOW__CORE__FERNET_KEY, secretName: own}
@@ -297,7 +297,7 @@ extraEnvFrom: |
 })
 
 describe('templates', () => {
-  it('are not executed: a value with one is a finding, and the others are read', () => {
+  it('are not executed: a templated value produces a finding, and other values are read', () => {
     const reading = read(`extraEnv: |
   - name: A
     value: "{{ .Values.hunter2 | default "x" }}"
@@ -325,7 +325,7 @@ extraSecrets:
     expect(JSON.stringify(reading.findings)).not.toContain('hunter2')
   })
 
-  it('on a line of their own are findings, and the rest is read', () => {
+  it('on their own line produce findings, and the rest is read', () => {
     const reading = read(
       'extraSecrets:\n  s:\n    stringData: |\n      {{/* a comment */}}\n      E: {{ .x }}\n      {{- include "x" . }}\n      {{ .x }}: f\n      H: |\n        one\n        {{ two }}\n      I: i\n',
     )
@@ -343,13 +343,13 @@ extraSecrets:
     ['conditions', '{{- if .x }}\n  - {name: A, value: x}\n  {{- end }}'],
     ['one over several lines', '- name: A\n    value: {{ .x |\n      quote }}'],
     ['no YAML without them', '- name: A\n    value: "x" {{ .x }}'],
-  ])('that decide which lines there are keep the whole text from being read: %s', (_, text) => {
+  ])('that control which lines are rendered prevent the whole string from being read: %s', (_, text) => {
     const reading = read(`extraEnv: |\n  ${text}\n`)
     expect(reading.found).toEqual([])
     expect(codes(reading)).toEqual([['error', 'import-helm-template', 'values.yaml:1:1', undefined]])
   })
 
-  it('that never close are read quickly', () => {
+  it('that are never closed are read quickly', () => {
     expect(read(`extraEnv: |\n  - name: ${'{{'.repeat(500_000)}\n`).findings).toHaveLength(1)
     expect(read(`extraEnv: |\n  - name: A\n    value: '${'{{x}}'.repeat(100_000)}'\n`).findings).toHaveLength(1)
   })
@@ -382,7 +382,7 @@ extraSecrets: {s: {stringData: {K: one, L: l}}}
     expect(reading.label).toBe('values.yaml, prod.yaml')
   })
 
-  it('lose what a later one sets to null, without a finding if nothing is lost', () => {
+  it('drop values that a later file sets to null, with a finding only if something is lost', () => {
     const reading = read('env: [{name: A, value: x}]\nextraEnv: ""\n', 'env: ~\nextraEnv: "[]"\n', 'replicas: 1\n')
     expect(reading.found).toEqual([])
     expect(codes(reading)).toEqual([['warning', 'import-helm-replaced', 'values.yaml:1:1', 'env']])
@@ -395,8 +395,8 @@ extraSecrets: {s: {stringData: {K: one, L: l}}}
   })
 })
 
-describe('one name in several places', () => {
-  it('gives the value that tasks get, and findings for the others', () => {
+describe('a name that is defined in several locations', () => {
+  it('uses the value that tasks receive, and reports the other values', () => {
     const reading = read(`env: [{name: A, value: all}, {name: B, value: all}, {name: C, value: same}]
 scheduler: {env: [{name: B, value: other}]}
 workers: {env: [{name: A, value: worker}, {name: C, value: same}]}
@@ -417,7 +417,7 @@ secret: [{envName: A, secretName: s}]
     expect(notes(reading)).toEqual(['also set at values.yaml:1:53 with the same value'])
   })
 
-  it('gives the last value of a list, or only a finding if a reference wins', () => {
+  it('uses the last value in a list, or only produces a finding if a reference wins', () => {
     const twice = read('env: [{name: A, value: one}, {name: A, value: two}]\n')
     expect(only(twice).data.reveal()).toEqual({ value: 'two' })
     const reference = read('env: [{name: A, value: one}]\nsecret: [{envName: A, secretName: s}]\n')
@@ -429,7 +429,7 @@ secret: [{envName: A, secretName: s}]
 })
 
 describe("Airflow's own settings", () => {
-  it('are left out, and those that hold a secret are named', () => {
+  it('are skipped, and reported if they contain a secret', () => {
     const reading = read(`fernetKey: k
 jwtSecret: "{{ .Values.x }}"
 webserverSecretKey: ~
@@ -458,8 +458,8 @@ env: [{name: AIRFLOW__CORE__FERNET_KEY, value: hunter2}]
   })
 })
 
-describe('scalars without quotes', () => {
-  // The results are those of sigs.k8s.io/yaml 1.6 and Go's %v, except that no digits are lost.
+describe('unquoted scalars', () => {
+  // The expected values come from sigs.k8s.io/yaml 1.6 and Go's %v, except that no digits are lost.
   it.each([
     ['yes', 'true', 'boolean'],
     ['y', 'true', 'boolean'],
@@ -480,13 +480,13 @@ describe('scalars without quotes', () => {
     ['12:30', '12:30', undefined],
     ['1e400', '1e400', undefined],
     ['~', '', undefined],
-  ])('%s becomes the text that Helm writes', (written, text, said) => {
+  ])('%s becomes the string that Helm renders', (written, text, said) => {
     const reading = read(`env:\n  - name: A\n    value: ${written}\n`)
     expect(only(reading).data.reveal()).toEqual({ value: text })
     expect(notes(reading)).toEqual(said === undefined ? [] : [expect.stringContaining(said)])
   })
 
-  it.each(['yes', '012', '1234567'])('%s inside a text of YAML stays as it is written', (written) => {
+  it.each(['yes', '012', '1234567'])('%s inside a YAML string is kept as written', (written) => {
     const reading = read(`extraEnv: |\n  - name: A\n    value: ${written}\n`)
     expect(only(reading).data.reveal()).toEqual({ value: written })
     expect(notes(reading)).toEqual([expect.stringContaining('Kubernetes rejects')])
@@ -494,7 +494,7 @@ describe('scalars without quotes', () => {
 })
 
 describe('bad values', () => {
-  it('are each a finding, and the rest is read', () => {
+  it('each produce a finding, and the rest is read', () => {
     const reading = read(`env:
   - hunter2
   - {value: hunter2}
@@ -547,13 +547,13 @@ extraConfigMaps: hunter2
     ['no YAML in a text', 'extraEnv: |\n  - "', 'import-yaml'],
     ['depth in a text', `extraEnv: "${'['.repeat(100)}"`, 'import-yaml-size'],
     ['a key twice in a text', 'extraSecrets:\n  s:\n    stringData: |\n      A: 1\n      A: 2', 'import-duplicate-key'],
-  ])('that are %s are a finding', (_, text, code) => {
+  ])('that are %s produce a finding', (_, text, code) => {
     const { findings } = read(text)
     expect(findings.map((finding) => finding.code)).toEqual([code])
     expect(findings[0]?.where).toMatch(/^values\.yaml:\d+:\d+$/)
   })
 
-  it('give no object that has a line which is not UTF-8', () => {
+  it('are skipped if they have a line that is not valid UTF-8', () => {
     const bad = Buffer.from([0xff])
     const reading = read(
       Buffer.concat([
@@ -574,7 +574,7 @@ extraConfigMaps: hunter2
   })
 })
 
-it('values in quotes stay unchanged, in a list and in a text of YAML', () => {
+it('quoted values are unchanged, in a list and in a YAML string', () => {
   const text = fc
     .string({ unit: 'grapheme', maxLength: 40 })
     .filter((one) => !one.includes('\0') && !one.includes('{{'))
@@ -586,7 +586,7 @@ it('values in quotes stay unchanged, in a list and in a text of YAML', () => {
         extraEnv: stringify([{ name: 'B', value }]),
         extraSecrets: { s: { data: stringify({ C: base64(value) }), stringData: { D: value } } },
       }
-      // Without the quotes `n` and `on` are booleans to Helm.
+      // Without quotes, Helm reads `n` and `on` as booleans.
       const written = stringify(all, { defaultStringType: 'QUOTE_DOUBLE' })
       expect(read(written).found.map(({ id, data }) => [id, data.reveal()['value']])).toEqual([
         ['C', value],
@@ -598,7 +598,7 @@ it('values in quotes stay unchanged, in a list and in a text of YAML', () => {
   )
 })
 
-it('values never cause an exception, whatever they hold', () => {
+it('values never cause an exception, whatever they contain', () => {
   const keys = [
     'name',
     'value',

@@ -45,7 +45,7 @@ describe('manifests', () => {
     ['a List', yaml({ kind: 'List', items: [plain] })],
     ['JSON', JSON.stringify({ kind: 'List', items: [plain] }, undefined, 4)],
     ['extraManifests', yaml({ extraManifests: [stringify(plain)] })],
-  ])('give the keys of a Secret in %s, which are cleaned up by hand', (_, text) => {
+  ])('provide the keys of a Secret in %s, which must be cleaned up by hand', (_, text) => {
     const { values, codes, found } = read(text)
     expect({ values, codes }).toEqual({ values: ['variable a a', 'name API_TOKEN b'], codes: [] })
     expect(found[0]?.origin.place).toMatchObject({
@@ -54,7 +54,7 @@ describe('manifests', () => {
     })
   })
 
-  it('give a key under the names that containers have for it, once', () => {
+  it('provide a key once under each name that containers use for it', () => {
     const container = {
       env: [
         from('AIRFLOW_VAR_A', 's', 'a'),
@@ -83,7 +83,7 @@ describe('manifests', () => {
     })
   })
 
-  it('resolve the references of values', () => {
+  it('resolve references in chart values', () => {
     const values = 'secret: [{ envName: AIRFLOW_VAR_A, secretName: s, secretKey: K }]'
     expect(read(values, yaml(secret('s', { K: '1' })))).toMatchObject({
       values: ['variable a 1'],
@@ -92,13 +92,13 @@ describe('manifests', () => {
     })
   })
 
-  it('choose no value where namespaces differ', () => {
+  it('do not choose between values from different namespaces', () => {
     const twins = (key: string): string => yaml(secret('s', { [key]: '1' }), secret('s', { [key]: '2' }))
     expect(read(twins('AIRFLOW_VAR_A')).values).toEqual(['variable a 1', 'variable a 2'])
     expect(read('secret: [{ envName: AIRFLOW_VAR_A, secretName: s }]', twins('value')).values).toEqual([])
   })
 
-  it("give Secrets with Airflow's labels under their exact id", () => {
+  it("provide Secrets with Airflow's labels under their exact id", () => {
     const labelled = (labels: Record<string, string>, data: Record<string, string>): object => {
       const all = Object.entries(labels).map(([name, value]) => [`airflow.apache.org/${name}`, value])
       return secret('s', data, { metadata: { labels: Object.fromEntries(all) } })
@@ -116,7 +116,7 @@ describe('manifests', () => {
     })
   })
 
-  it('skip the Secrets of Kubernetes and Helm, and name other keys that are not imported', () => {
+  it('skip Kubernetes and Helm Secrets, and report other keys that are not imported', () => {
     const bytes = Buffer.from([0xff, 0xfe, 0])
     const text = yaml(
       secret('release', { release: bytes }, { type: 'helm.sh/release.v1' }),
@@ -137,7 +137,7 @@ describe('manifests', () => {
     })
   })
 
-  it('give the values of a release of Airflow, and of no other chart', () => {
+  it('provide the values of an Airflow release, but not of other charts', () => {
     const values = stringify({ env: [{ name: 'AIRFLOW_VAR_A', value: '1' }] })
     const application = (chart: string): object => ({
       kind: 'Application',

@@ -7,7 +7,7 @@ const at = (path: string, prefix = '') => {
   return `${kind} ${id}${superfluous === undefined ? '' : ` without ${superfluous}`}`
 }
 
-describe('a path of another Vault', () => {
+describe('a path in another Vault', () => {
   it.each([
     ['airflow/connections/db', 'connection db'],
     ['airflow/variables/team/x', 'variable team/x'],
@@ -27,23 +27,23 @@ describe('a path of another Vault', () => {
     ['secret/projects/trading/keys', 'secret trading/keys without secret/'],
     ['secret/secret/airflow/connections/db', 'secret secret/secret/airflow/connections/db'],
     ['secret/other', 'secret secret/other'],
-  ])('that has the mount once too often: %s is %s', (path, meaning) => {
+  ])('with an extra mount prefix: %s is %s', (path, meaning) => {
     expect(at(path)).toBe(meaning)
   })
 
-  it('gives secrets outside of the layout ids that begin below the folder that was read', () => {
+  it('outside the layout gets an id relative to the folder that was read', () => {
     expect(at('team/a/b', 'team')).toBe('secret a/b')
     expect(at('team/a/b', 'team/a/b')).toBe('secret b')
     expect(at('airflow/connections/db', 'airflow')).toBe('connection db')
   })
 
-  it('belongs to the inner one of two nested folders', () => {
+  it('belongs to the inner of two nested folders', () => {
     const layout = { connections: 'airflow', variables: 'airflow/variables' }
     expect(recognise('airflow/variables/x', { mount: 'm', prefix: '', layout }).kind).toBe('variable')
     expect(recognise('airflow/x', { mount: 'm', prefix: '', layout }).kind).toBe('connection')
   })
 
-  it('is a secret where the layout has no folders of Airflow, or only empty names', () => {
+  it('is a secret if the layout has no Airflow folders, or only empty folder names', () => {
     const path = 'airflow/connections/db'
     expect(recognise(path, { mount: 'm', prefix: '', layout: 'secrets' })).toMatchObject({ kind: 'secret', id: path })
     expect(recognise(path, { mount: 'm', prefix: '', layout: { connections: '' } })).toMatchObject({ kind: 'secret' })

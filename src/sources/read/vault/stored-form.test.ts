@@ -12,12 +12,12 @@ function form(kind: 'connection' | 'variable' | 'secret', data: JsonObject) {
 }
 
 describe('a connection', () => {
-  it('of the eight fields stays as it is', () => {
+  it('with the eight standard fields is unchanged', () => {
     const data = { conn_type: 'http', host: 'H', login: 'l', password: 'p', port: 443, schema: 's', extra: { a: [1] } }
     expect(form('connection', data)).toEqual({ data, notes: [] })
   })
 
-  it('keeps the numbers of its extra, and prints others as Python does', () => {
+  it('preserves numbers in its extra, and formats other numbers as Python does', () => {
     const written = '{"conn_type":"http","host":1.0,"port":443.0,"extra":{"id":12345678901234567890,"a":[1e3]}}'
     const { data, notes } = form('connection', parseExactJson(written) as JsonObject)
     expect(exactJsonText(data ?? null)).toBe(
@@ -29,7 +29,7 @@ describe('a connection', () => {
     ])
   })
 
-  it('that the Vault command line wrote as texts gets a normal type and a port that is a number', () => {
+  it('written as strings by the Vault CLI gets a normalised type and a numeric port', () => {
     const data = { conn_type: 'postgresql', port: '5432', extra: '{"a": 1}', host: '' }
     const stored = form('connection', data)
     expect(stored.data).toEqual({ conn_type: 'postgres', port: 5432, extra: { a: 1 } })
@@ -39,7 +39,7 @@ describe('a connection', () => {
     ])
   })
 
-  it('that is a URI becomes the eight fields, with a note on what a URI loses', () => {
+  it('that is a URI is converted to the eight fields, with a note about what a URI loses', () => {
     const stored = form('connection', { conn_uri: 'postgresql://u:p%2Fw@DB.Example.com:1/s?a=b', note: 'secret-note' })
     expect(stored.data).toEqual({
       conn_type: 'postgres',
@@ -56,7 +56,7 @@ describe('a connection', () => {
     expect(form('connection', { conn_uri: '{"conn_type": "http"}' }).data).toEqual({ conn_type: 'http' })
   })
 
-  it('that Airflow would lose because of unknown keys is stored without them, with a note', () => {
+  it('with unknown keys that Airflow would fail on is stored without them, with a note', () => {
     const stored = form('connection', { conn_type: 'http', owner: 'planted-owner', conn_uri: '' })
     expect(stored.data).toEqual({ conn_type: 'http' })
     expect(stored.notes).toHaveLength(1)
@@ -76,13 +76,13 @@ describe('a connection', () => {
     [{ conn_type: 'http', host: ['planted'] }],
     [{ conn_type: 'http', password: 1234567 }],
     [{ conn_type: 'http', uri: 'http://planted' }],
-  ])('that Airflow could not read is refused, and no piece of it is shown: %#', (data) => {
+  ])('that Airflow could not read is rejected without showing any part of it: %#', (data) => {
     const { refused } = form('connection', data)
     expect(refused).toBeDefined()
     expect(refused).not.toMatch(/planted|1234567/)
   })
 
-  it.each(['{"id": 12345678901234567890}', '{"timeout": 1.0}'])('keeps %s as the text of its extra', (extra) => {
+  it.each(['{"id": 12345678901234567890}', '{"timeout": 1.0}'])('keeps the extra %s as a string', (extra) => {
     expect(form('connection', { conn_type: 'http', extra })).toEqual({
       data: { conn_type: 'http', extra },
       notes: [
@@ -91,7 +91,7 @@ describe('a connection', () => {
     })
   })
 
-  it('reads the same before and after, for both generations of the backend', () => {
+  it('is read the same before and after conversion by both backend generations', () => {
     const text = fc.string({ minLength: 1, maxLength: 6 })
     const record = fc.record(
       {
@@ -135,7 +135,7 @@ function clear(reading: ReturnType<typeof readStoredConnection>): unknown {
 }
 
 describe('an extra in a URI', () => {
-  it.each(['uri', 'conn_uri'])('of %s keeps its own text where its numbers would change', (key) => {
+  it.each(['uri', 'conn_uri'])('in %s is kept as a string if parsing would change its numbers', (key) => {
     const extra = '{"id": 12345678901234567890}'
     const { data, notes } = form('connection', { [key]: `http://h/?__extra__=${encodeURIComponent(extra)}` })
     expect(data).toEqual({ conn_type: 'http', host: 'h', extra })
@@ -144,12 +144,12 @@ describe('an extra in a URI', () => {
 })
 
 describe('a variable', () => {
-  it('is stored as its text', () => {
+  it('is stored as a string', () => {
     expect(form('variable', { value: 'v' })).toEqual({ data: { value: 'v' }, notes: [] })
     expect(form('variable', { value: '' })).toEqual({ data: { value: '' }, notes: [] })
   })
 
-  it('of another type becomes text that Airflow can hand out', () => {
+  it('of another type becomes a string that Airflow can return', () => {
     const stored = form('variable', { value: { a: 1 }, owner: 'planted' })
     expect(stored.data).toEqual({ value: '{"a":1}' })
     expect(stored.notes?.join()).toMatch(
@@ -159,14 +159,14 @@ describe('a variable', () => {
     expect(readStoredVariable(sensitive(stored.data ?? {})).kind).toBe('variable')
   })
 
-  it('without a value is refused', () => {
+  it('without a value is rejected', () => {
     expect(form('variable', { other: 'x' }).refused).toContain('no "value"')
     expect(form('variable', { value: null }).refused).toContain('no "value"')
   })
 })
 
 describe('a secret', () => {
-  it('stays as it is, with every number', () => {
+  it('is unchanged, including its numbers', () => {
     expect(form('secret', { a: { b: [null, 1.5, true] } }).data).toEqual({ a: { b: [null, 1.5, true] } })
     const exact = parseExactJson('{"a":[{"b":12345678901234567890}],"c":1.0}') as JsonObject
     expect(form('secret', exact).data).toBe(exact)

@@ -50,7 +50,7 @@ afterAll(async () => {
   await server.close()
 })
 
-/** The embedded server has no KV version 1. */
+/** Mock list responses for KV version 1, which the embedded server does not support. */
 const OLD_LISTS: Readonly<Record<string, readonly string[]>> = {
   '/v1/old?list=true': ['airflow/'],
   '/v1/old/airflow?list=true': ['connections', 'connections/'],
@@ -103,7 +103,7 @@ async function clientWith(policy: string, rules: string): Promise<VaultClient> {
 const idsOf = ({ found }: VaultReading) => found.map(({ kind, id }) => `${kind} ${id}`).sort()
 
 describe('KV version 2', () => {
-  it('gives every secret that exists, its kind by its folder, and findings for the others', async () => {
+  it('returns each readable secret with the kind of its folder, and findings for the rest', async () => {
     const reading = await read()
     expect(idsOf(reading)).toEqual([
       'connection db',
@@ -121,7 +121,7 @@ describe('KV version 2', () => {
     expect(JSON.stringify({ ...reading, history: [...reading.history] })).not.toContain('planted')
   })
 
-  it('gives older versions in their order, without those that are deleted or not readable by Airflow', async () => {
+  it('returns older versions in order, except those that are deleted or unreadable by Airflow', async () => {
     const { found, history } = await read()
     const connection = found.find(({ id }) => id === 'db')
     expect(connection?.data.reveal()).toEqual({ conn_type: 'http', host: '3' })
@@ -139,13 +139,13 @@ describe('KV version 2', () => {
     expect(history.size).toBe(2)
   })
 
-  it('reads no older versions when they are not asked for', async () => {
+  it('does not read older versions unless requested', async () => {
     const { history, found } = await read({ withVersions: false })
     expect(history.size).toBe(0)
     expect(found).toHaveLength(7)
   })
 
-  it('keeps custom metadata of others, but not the marks of another hub', async () => {
+  it('keeps third-party custom metadata, but not the marks of another hub', async () => {
     const { found } = await read()
     const variable = found.find(({ id }) => id === 'v')
     expect(variable).toMatchObject({ description: 'about v', customMetadata: { description: 'about v', extra: 'e' } })
@@ -155,7 +155,7 @@ describe('KV version 2', () => {
     expect(found.find(({ id }) => id === 'db')?.customMetadata).toEqual({ team: 't' })
   })
 
-  it('recognises a connection whose path has the mount once too often', async () => {
+  it('recognises a connection whose path has an extra mount prefix', async () => {
     const { found } = await read()
     const lost = found.find(({ id }) => id === 'lost')
     expect(lost?.notes.map(({ kind }) => kind)).toEqual(['normalised', 'lossy'])
@@ -172,7 +172,7 @@ describe('KV version 2', () => {
     expect(idsOf(await read({ prefix: 'airflow/connections/db' }))).toEqual(['connection db'])
   })
 
-  it('reads on where the token may not read something, and says so', async () => {
+  it('reports paths that the token cannot read, and continues', async () => {
     const client = await clientWith(
       'partly',
       'path "secret/metadata/*" { capabilities = ["list"] }\npath "secret/metadata/denied/" { capabilities = ["deny"] }\npath "secret/data/*" { capabilities = ["read"] }\npath "secret/data/a" { capabilities = ["deny"] }',
@@ -200,32 +200,32 @@ describe('KV version 1', () => {
   })
 })
 
-describe('nothing can be read', () => {
-  it('when the mount is of the other version', async () => {
+describe('reading fails', () => {
+  it('when the mount has the other KV version', async () => {
     expect(await refusal({ mount: 'old', version: 2 }, old.connect())).toBe('import-vault-version')
     expect(await refusal({ mount: 'secret', version: 1 })).toBe('import-vault-version')
     expect(await refusal({ mount: 'secret', prefix: 'airflow', version: 1 })).toBe('import-vault-version')
     expect(await refusal({ mount: 'secret', prefix: 'metadata', version: 1 })).toBe('import-vault-version')
   })
 
-  it('when there is no such mount, or it is no KV', async () => {
+  it('when the mount does not exist or is not a KV mount', async () => {
     expect(await refusal({ mount: 'absent' })).toBe('import-vault-mount')
     expect(await refusal({ mount: 'auth/token' })).toBe('import-vault-mount')
   })
 
-  it('when the token may do nothing there', async () => {
+  it('when the token has no permissions on the mount', async () => {
     const client = await clientWith('nothing', 'path "x" { capabilities = ["read"] }')
     expect(await refusal({}, client)).toBe('import-vault-denied')
     await client.close()
   })
 
-  it('but an empty mount gives only a warning', async () => {
+  it('but not for an empty mount, which only produces a warning', async () => {
     const reading = await read({ mount: 'none' })
     expect(reading).toMatchObject({ found: [], findings: [{ code: 'import-vault-empty', severity: 'warning' }] })
   })
 })
 
-it('leaves out the catalog of a hub', async () => {
+it('skips the catalog of a hub', async () => {
   const { client } = server
   await enableSecretsEngine(client, 'hub', { type: 'kv', options: { version: '2' } })
   for (const path of ['plenum/old/catalog/trading', 'shop/old/catalog/key'])
