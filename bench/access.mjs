@@ -1,6 +1,7 @@
 /**
- * Measures `plenum access review` beside `jq`, which only picks who and what out of the same file. The log repeats a
- * read that the embedded server really logged, over 91 days and 2,000 paths. `--objects` is the number of lines.
+ * Benchmarks `plenum access review` against `jq`, which only extracts the identity and path from the same audit log.
+ * The log repeats one real read entry of the embedded server across 91 days and 2,000 paths. `--objects` sets the
+ * number of lines.
  */
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,7 @@
 /**
- * Measures a read, and what a DAG costs Vault, with and without `plenum agent`. The DAG runs under Airflow's scheduler,
- * because only there does each task have its own process. Vault's audit log counts the requests.
+ * Measures read latency, and the number of Vault requests that a DAG causes, with and without `plenum agent`. The DAG
+ * runs under Airflow's scheduler, because only the scheduler gives each task its own process. Requests are counted in
+ * Vault's audit log.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -123,7 +124,7 @@ async function countRequests({ cwd, run, start }, { settings, tasks, startAgent,
   }
 }
 
-/** A folder, and the processes that run in it. */
+/** Creates a working folder and tracks the processes that run in it. */
 function newPlace() {
   const cwd = mkdtempSync(join(tmpdir(), 'plenum-bench-agent-'))
   const options = (env, stdio) => ({ cwd, stdio, env: { PATH: process.env.PATH, HOME: cwd, ...env } })

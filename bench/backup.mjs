@@ -1,6 +1,6 @@
 /**
- * Measures `plenum backup`, alone and with its proof, for 10,000 secrets with 10 versions each: on the embedded server, and
- * on an OpenBao if `bao` is on PATH. `--objects=N` sets the number of secrets.
+ * Measures `plenum backup`, with and without its restore test, for 10,000 secrets with 10 versions each. Runs on the
+ * embedded server, and on OpenBao if `bao` is on PATH. `--objects=N` sets the number of secrets.
  */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -33,7 +33,7 @@ function fill(client, objects) {
   })
 }
 
-/** Stops the server afterwards. Without one, it is the embedded one. */
+/** Benchmarks a backup of `server`, then stops that server. Uses the embedded server if none is passed. */
 async function measure(server, objects, note) {
   const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-backup-'))
   const env = { PATH: process.env.PATH, HOME: folder, XDG_CONFIG_HOME: folder, VAULT_TOKEN: server?.token }

@@ -1,6 +1,6 @@
 /**
- * A bare `node:http` server, which shows what Node itself costs. It looks the token up in a Map, and gives the same
- * answer as a KV read.
+ * A bare `node:http` server that measures the overhead of Node itself. It looks up the token in a Map and returns the
+ * same response as a KV read.
  */
 import { createServer } from 'node:http'
 

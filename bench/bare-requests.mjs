@@ -1,6 +1,6 @@
 /**
- * Measures the least time that an import can take, by sending only its requests. For each object it writes the data and
- * the metadata, and later reads the data, over an undici Pool. Gets its options as JSON in argv, prints the seconds as
+ * Measures the minimum time for an import by sending only its requests, over an undici Pool. For each entry, it writes
+ * the data and the metadata, and later reads the data. Reads its options as JSON from argv and prints the seconds as
  * JSON.
  */
 import { Pool } from 'undici'

@@ -1,4 +1,4 @@
-/** Measures `plenum plan`, `apply` and `list` with many objects, and how long the server takes to its first answer. */
+/** Measures `plenum plan`, `apply` and `list` with many entries, and the time until the server's first response. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,6 @@
 /**
- * Makes a local server look far away: a proxy on loopback that delays everything the client sends, and counts the
- * answers. It passes bytes on without parsing HTTP, so that larger bodies cost it nothing.
+ * A loopback proxy that simulates network latency: it delays everything the client sends and counts the responses. It
+ * forwards bytes without parsing HTTP, so larger bodies add no overhead.
  */
 import { createServer, connect } from 'node:net'
 

@@ -1,6 +1,6 @@
 /**
- * Measures `plenum doctor` on generated DAG files of 145 lines, beside `ruff check --select AIR` where ruff is on the
- * PATH. In public projects two of five files touch a variable or connection; in the second row all do.
+ * Benchmarks `plenum doctor` on generated DAG files of 145 lines, against `ruff check --select AIR` if ruff is on PATH.
+ * In public projects, two in five files use a variable or connection. In the second result row, every file does.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -60,7 +60,7 @@ export function doctor({ quick, objects = quick ? 500 : 5000, print }) {
         join(import.meta.dirname, 'usage.mjs'),
         join(import.meta.dirname, '../dist/cli/main.js'),
       ]
-      // Without a PATH doctor finds no other tool to call.
+      // Without a PATH, doctor cannot find and run external tools.
       const own = timed(process.execPath, [...command, 'doctor', folder, '--json'], { BENCH_USAGE: usage })
       if (JSON.parse(own.stdout).findings?.length !== reads.filter(Boolean).length * 2)
         throw new Error(`doctor did not find each read: ${own.stderr}`)

@@ -1,4 +1,4 @@
-/** Measures what `plenum exec` adds to a program's start on the embedded server, beside the start of Node alone. */
+/** Measures the startup time that `plenum exec` adds on the embedded server, compared with starting Node alone. */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
@@ -12,7 +12,7 @@ export async function exec({ quick, objects = 10, print }) {
   const cwd = mkdtempSync(join(tmpdir(), 'plenum-bench-exec-'))
   const options = { cwd, env: { PATH: process.env.PATH, HOME: cwd } }
   const run = ([program, ...args]) => execFileSync(program, args, options)
-  /** Returns the times until the program's first output, and until all has ended. */
+  /** Returns the median times until the program's first output and until it exits. */
   const medians = async ([program, ...args], isEdited = false) => {
     const [starts, ends] = [[], []]
     while (ends.length < (quick ? 5 : 25)) {

@@ -1,10 +1,10 @@
 /**
- * Measures `plenum import airflow-db`: it imports a whole Airflow database (PostgreSQL, Fernet-encrypted) into the
- * embedded server, into a server behind a delay, and into an OpenBao or Vault when its binary is on PATH.
+ * Measures how long `plenum import airflow-db` takes to import a whole Airflow database (PostgreSQL, Fernet-encrypted).
+ * The targets are the embedded server, a server with simulated latency, and OpenBao or Vault if its binary is on PATH.
  *
- * For comparison, the same requests are sent without Plenum (`bare-requests.mjs`) to a server of the same kind that is
- * just as empty. That shows how much time the command adds to that of the server. The moments at which the command
- * prints something tell how long each phase took.
+ * For comparison, `bare-requests.mjs` sends the same requests without Plenum to an equally empty server of the same
+ * kind. The difference is the command's overhead. The duration of each phase is derived from the timing of the
+ * command's output.
  */
 import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -17,7 +17,7 @@ import { call, cpuOf, freePort, plenumServer, realVault } from './servers.mjs'
 
 const here = import.meta.dirname
 const DELAY_MS = 30
-/** How many connections the bare requests use. In trials, these were enough. */
+/** The number of connections that the bare requests use. These numbers were sufficient in trials. */
 const CONNECTIONS = { near: 32, far: 128 }
 
 export async function importing({ quick, objects = quick ? 300 : 10_000, only = '', print, note }) {
@@ -71,7 +71,7 @@ const PASSES = {
   'plenum import, again': (source) => importArguments(source),
 }
 
-/** The measurements, by name. Each returns a row of the table, or undefined if it is not possible on this machine. */
+/** The measurements, by name. Each returns a table row, or undefined if it cannot run on this machine. */
 const MEASURES = {
   'embedded, started by the import': ({ database }) =>
     inFolder(async (folder) => importOf(database, folder, ['--port', `${await freePort()}`])),
@@ -177,7 +177,7 @@ async function importOf(database, folder, args, env = {}) {
   }
 }
 
-/** Runs the command in a folder. Returns how long it took, its CPU time and memory, and when it printed what. */
+/** Runs Plenum in a folder. Returns its duration, CPU time, memory use and timestamped output. */
 async function plenum(folder, args, env = {}) {
   const usageFile = join(folder, 'home/usage.json')
   const preload = ['--import', pathToFileURL(join(here, 'usage.mjs')).href]

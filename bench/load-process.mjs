@@ -1,5 +1,6 @@
 /**
- * Does the work of `load.mjs` on machines without `wrk`. Gets the request as JSON in argv, prints the result as JSON.
+ * Generates load for `load.mjs` if `wrk` is not installed. Reads the request as JSON from argv and prints the result as
+ * JSON.
  */
 import { Pool } from 'undici'
 

@@ -1,7 +1,6 @@
 /**
- * Puts a server under load: another process sends the same request again and again, over 32 kept-alive connections, for
- * some seconds. That process is `wrk` when it is on PATH, because it needs the least CPU, else Node with an undici
- * Pool.
+ * Puts a server under load: another process repeats one request over 32 keep-alive connections for several seconds.
+ * Uses `wrk` if it is on PATH, because it needs the least CPU, and otherwise Node with an undici Pool.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -13,7 +12,7 @@ export const hasWrk = spawnSync('wrk', ['--version']).error === undefined
 
 /**
  * @param {{ url: string, method?: string, headers?: Record<string, string>, body?: string, spread?: number }} request
- *   `spread`: `{n}` in the URL's path runs through this many numbers.
+ *   `spread`: `{n}` in the URL's path cycles through this many numbers.
  * @returns {Promise<{ perSecond: number, p99Ms: number, bad: number }>}
  */
 export function load(request, seconds) {

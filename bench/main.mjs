@@ -1,5 +1,5 @@
 /**
- * Runs the benchmarks. Each measures Plenum side by side with something else, because only the ratios within one run
+ * Runs the benchmarks. Each compares Plenum with a baseline, because only the ratios within one run
  * can be compared. Prints Markdown tables and changes no file.
  *
  *   npm run bench               every part
@@ -47,7 +47,7 @@ const unknown = wanted.find((name) => !Object.hasOwn(PARTS, name))
 if (unknown !== undefined) throw new Error(`there is no part ${unknown}, only ${Object.keys(PARTS).join(', ')}`)
 const tools = {
   quick: args.includes('--quick'),
-  /** `--objects=2000`: how many connections, and how many variables, the import and the sync have. */
+  /** `--objects=2000` sets the number of connections, and of variables, for the import and sync benchmarks. */
   objects: Number(args.find((arg) => arg.startsWith('--objects='))?.slice('--objects='.length)) || undefined,
   note: (text) => process.stderr.write(`${text}\n`),
   print: (text) => process.stdout.write(`${text}\n`),

@@ -1,4 +1,6 @@
-/** Measures the list of the web UI in Chromium, with 5,000 entries beside 50, on the embedded server and HashiCorp Vault. */
+/**
+ * Measures the web UI's entry list in Chromium with 50 and 5,000 entries, on the embedded server and HashiCorp Vault.
+ */
 import { findChromium, NO_CHROMIUM, startChromium } from '../scripts/chromium.mjs'
 import { vaultProgram } from '../scripts/vault.mjs'
 import { serveHub } from './served-hub.mjs'
@@ -8,7 +10,7 @@ const PROJECTS = 10
 const named = (count, make) => Object.fromEntries(Array.from({ length: count }, (_, index) => make(index)))
 const median = (values) => Math.round(values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)])
 
-/** Runs in the page. Each time ends when the next frame has been drawn. */
+/** Runs in the browser. Each measurement ends when the next frame has been drawn. */
 async function measure() {
   const drawn = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
   while (document.querySelector('.entries .age') === null) await drawn()

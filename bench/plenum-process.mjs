@@ -1,5 +1,6 @@
 /**
- * Runs only the embedded server, as `plenum up` does. Gets the folder for store and key in argv, prints its address.
+ * Runs only the embedded server, as `plenum up` does. Reads the folder for the store and key from argv and prints the
+ * server's address.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

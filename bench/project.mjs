@@ -1,6 +1,6 @@
 /**
- * Measures `plenum plan` and `plenum apply` of one project of 50, beside the same commands for a hub that has only this
- * project, and for the whole hub. Teams are apart, and each project has a file of its own.
+ * Measures `plenum plan` and `plenum apply` for one of 50 projects, compared with a hub that contains only that project
+ * and with the whole hub. The hub uses `teams: apart`, and each project has its own file.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 /**
- * Measures `plenum promote` beside the bare requests that it needs: a read of each object in the source, and two writes
- * and a read in the target. The target is Plenum's server, and a Vault or OpenBao where there is one.
+ * Benchmarks `plenum promote` against the bare requests that it needs: for each entry, one read in the source, and two
+ * writes and one read in the target. The target is Plenum's server, and also Vault or OpenBao if installed.
  */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -41,11 +41,11 @@ export async function promoting({ quick, objects = quick ? 500 : 10_000, print, 
   }
 }
 
-/** Leaves the objects in the folder, as an import into the hub `bench` would. */
+/** Sends the bare requests. The entries remain in `folder`, as they would after an import into the hub `bench`. */
 async function bare(server, objects, folder = 'airflow/connections') {
   const { address, token } = server
   await call(server, 'POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
-  // A new mount of OpenBao refuses requests for a moment.
+  // OpenBao briefly rejects requests to a new mount.
   await sleep(1000)
   const { stdout } = await node('bare-requests.mjs', [
     JSON.stringify({ address, token, objects, folder, connections: CONNECTIONS }),

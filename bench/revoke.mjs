@@ -1,4 +1,7 @@
-/** Measures `plenum revoke` of a project with many live service tokens on Plenum's server, beside its drill's estimate. */
+/**
+ * Measures `plenum revoke` for a project with many live service tokens on Plenum's server, and compares the time with
+ * the drill's estimate.
+ */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

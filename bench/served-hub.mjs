@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 import { stringify } from 'yaml'
 import { root } from '../scripts/setup.mjs'
 
-/** `dags` has the connections of each DAG. */
+/** Applies the hub and serves its web UI. `dags` lists the connections that each DAG uses. */
 export async function serveHub({ projects, dags }, { address, token }) {
   const { applyHub, openHub, serveUi, silent } = await import(pathToFileURL(join(root, 'dist/index.js')).href)
   const folder = mkdtempSync(join(tmpdir(), 'plenum-page-'))
@@ -25,7 +25,7 @@ export async function serveHub({ projects, dags }, { address, token }) {
   const ui = await serveUi(hub, { ...how, port: 0 })
   return {
     address: ui.address,
-    /** Leaves a tab open, from which new tabs get their token. */
+    /** Signs in and leaves the tab open, because new tabs get their token from it. */
     async signIn(context) {
       const tab = await context.newPage()
       await tab.goto(`${ui.address}/ui/dev/look-up`)

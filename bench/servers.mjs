@@ -1,7 +1,7 @@
 /**
- * Starts the servers that are measured side by side, each in a process of its own and all with the same interface:
- * Plenum's embedded server (LMDB), a bare node:http server, and an OpenBao or Vault on raft when its binary is on PATH.
- * All but the bare one write an audit file.
+ * Starts the servers to compare, each in its own process and all with the same interface: Plenum's embedded server
+ * (LMDB), a bare node:http server, and OpenBao or Vault with Raft storage if its binary is on PATH. All except the bare
+ * server write an audit log.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -25,8 +25,9 @@ export async function call(server, method, path, body) {
 }
 
 /**
- * Resident memory of a process in MB, from `/proc`. `own` is what the process has allocated. `mapped` are pages of
- * mapped files (binaries, the store), which the kernel takes back when it needs memory. NaN on systems without `/proc`.
+ * Returns a process's resident memory in MB, from `/proc`. `own` is the memory that the process has allocated. `mapped`
+ * counts pages of mapped files (binaries, the store), which the kernel can reclaim. The values are NaN on systems
+ * without `/proc`.
  */
 export function memoryOf(pid) {
   try {
@@ -39,7 +40,7 @@ export function memoryOf(pid) {
   }
 }
 
-/** CPU time that a process has used so far, in seconds, from `/proc`. NaN on systems without it. */
+/** Returns the CPU time that a process has used, in seconds. Returns NaN on systems without `/proc`. */
 export function cpuOf(pid) {
   try {
     const [, fields] = /^.*\) (.*)$/s.exec(readFileSync(`/proc/${pid}/stat`, 'utf8')) ?? []
@@ -50,7 +51,7 @@ export function cpuOf(pid) {
     throw error
   }
 }
-/** The unit of CPU times in `/proc`: so many ticks are a second. */
+/** Clock ticks per second, the unit of CPU times in `/proc`. */
 const TICKS = 100
 
 function started(command, args, options = {}) {
@@ -91,7 +92,7 @@ export async function bareNode() {
   return { name: 'bare node:http', address, token: 'bench-token', pid: running.child.pid, stop: running.stop }
 }
 
-/** Starts Plenum's server. `restart()` returns the milliseconds from spawning it to its first answer. */
+/** Starts Plenum's server. `restart()` returns the milliseconds from spawning it to its first response. */
 export async function plenumServer() {
   const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-'))
   const boot = async () => {
@@ -188,7 +189,7 @@ ${binary === 'bao' ? 'unsafe_allow_api_audit_creation = true' : ''}
   return server
 }
 
-/** Turns on one audit file, as in production: hashing and writing its entries is a part of every request. */
+/** Enables one file audit device, as in production, so that every request includes the cost of audit logging. */
 function auditInto(server, folder) {
   return call(server, 'PUT', 'sys/audit/file', {
     type: 'file',

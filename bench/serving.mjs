@@ -1,8 +1,8 @@
 /**
- * Measures how many requests per second Plenum's embedded server answers, and its memory. Beside it run a bare
- * node:http server and, when its binary is on PATH, OpenBao or Vault.
+ * Measures the embedded server's requests per second and memory use, compared with a bare node:http server and with
+ * OpenBao or Vault if its binary is on PATH.
  *
- * The servers take turns, so that a machine that becomes slower slows all of them. Only their ratios count.
+ * The servers take turns, so a slowdown of the machine affects all of them. Only the ratios are meaningful.
  */
 import { cpus } from 'node:os'
 import { CONNECTIONS, hasWrk, load } from './load.mjs'

@@ -1,6 +1,6 @@
 /**
- * Measures what a larger hub costs: the same commands with 2,500 to 20,000 objects. Eight times as many objects should
- * take at most eight times as long, and no command should need more than 500 MB.
+ * Measures how commands scale from 2,500 to 20,000 entries. Eight times as many entries should take at most eight times
+ * as long, and no command should need more than 500 MB.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,9 +1,9 @@
 /**
  * Measures `plenum sync` with many Fernet-encrypted rows in PostgreSQL: the first pass into an empty Vault, a full pass
- * of a new process, and passes that find no change, as nearly all passes do. For comparison it runs the same two
- * queries alone, with the same driver in a process that does nothing else.
+ * by a new process, and passes that find no change (the usual case). For comparison, an otherwise idle process runs the
+ * same two queries with the same driver.
  *
- * The command itself reports the time of a pass (`/metrics`), and the kernel its memory.
+ * Pass durations come from the command's `/metrics`, and memory use comes from the kernel.
  */
 import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -89,7 +89,7 @@ async function followed(folder, { dsn, fernetKey }, passes) {
   }
 }
 
-/** How many passes there were, and how long the last one took. Zero until sync listens. */
+/** Returns the number of passes and the duration of the last pass. Both are zero until sync is listening. */
 async function passesSeen(port) {
   let text
   try {

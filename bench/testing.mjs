@@ -1,6 +1,6 @@
 /**
- * Measures how long a unit test waits for a server of its own (`plenum/testing`). Servers are started and closed one
- * after the other in one process, as a test suite does. For comparison it does the same with a bare `node:http` server.
+ * Measures how long a unit test waits for its own server (`plenum/testing`). Servers are started and closed
+ * sequentially in one process, as in a test suite. A bare `node:http` server is the baseline.
  */
 import { createServer } from 'node:http'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { startTestServer } from '../dist/testing/index.js'
 
 const hub = join(import.meta.dirname, '../examples/hub')
 
-/** Starts each kind of server. Each function returns another one that closes it. */
+/** A start function for each kind of server. Each returns a function that closes the server. */
 const SERVERS = {
   'bare node:http': async () => {
     const server = createServer()

@@ -1,6 +1,6 @@
 /**
- * Measures the CPU time and the memory of a process that loads this file with `--import`. When the process ends, this
- * writes them to the file that BENCH_USAGE names.
+ * Measures the CPU time and memory of a process that loads this file with `--import`. On exit, writes both to the file
+ * specified by BENCH_USAGE.
  */
 import { writeFileSync } from 'node:fs'
 

@@ -1,8 +1,8 @@
 /** Decides which integration tests `npm run check` runs for a set of changed files. Pure. */
 
 /**
- * `importersOf(feature)` names the features that import it. `folders` holds the tests to run. `untested` lists the
- * changed folders that slower suites test too.
+ * Returns the test folders to run (`folders`) and the changed folders that slower suites also cover (`untested`).
+ * `importersOf(feature)` must return the features that import `feature`.
  */
 export function affectedTests(changed, importersOf) {
   const features = new Set()

@@ -1,14 +1,14 @@
 /**
- * Joins the compiled modules of the command into a few files, in the folder that is given. Node 20 spends a fifth of a
- * short command on finding and reading some hundred small modules. Dependencies stay outside, so that users can update
- * them, and the library keeps its single modules.
+ * Bundles the CLI's compiled modules into a few files in the specified folder. Without bundling, Node 20 spends a fifth
+ * of a short command on finding and reading several hundred small modules. Dependencies are not bundled, so that users
+ * can update them, and the library keeps its separate modules.
  */
 import { dirname, isAbsolute, join, relative } from 'node:path'
 import { build } from 'rolldown'
 
 const folder = join(process.argv[2], 'cli')
 
-/** Code that looks for a file beside itself goes on looking beside its compiled module. */
+/** Rewrites `import.meta` paths so that bundled code still finds files relative to its original compiled module. */
 const ownPlaces = {
   name: 'own-places',
   transform(code, file) {

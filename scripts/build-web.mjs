@@ -1,6 +1,6 @@
 /**
- * Builds the web page into the folder that is given: one script, one style sheet, three fonts, and the licences of what
- * others wrote. It fails if the page needs Node or another package than Preact, or has grown beyond its limits.
+ * Builds the web UI into the specified folder: one script, one style sheet, three fonts and the third-party licences.
+ * Fails if the UI depends on Node or on any package other than Preact, or exceeds its size limits.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib'
 import { build } from 'rolldown'
 import { root } from './setup.mjs'
 
-/** In bytes, after gzip. */
+/** Size limits in bytes, after gzip. */
 const LIMITS = { 'page.js': 120_000, 'page.css': 10_000 }
 const FONTS = [
   ['sans', 400],
@@ -26,7 +26,7 @@ const {
   input: join(root, 'web/main.tsx'),
   tsconfig: join(root, 'web/tsconfig.json'),
   platform: 'browser',
-  // The index files of src also name modules that need Node. Those fall away unless the page uses them.
+  // The index files in src also export modules that need Node. Tree shaking drops them unless the UI uses them.
   external: (name, _, isResolved) => !isResolved && !/^(?:\.|preact(?:\/|$))/.test(name) && !name.startsWith(root),
   treeshake: { moduleSideEffects: false },
   write: false,

@@ -5,7 +5,7 @@
 import { build, checkNode, installDependencies } from './setup.mjs'
 
 // `npm install --global` with a git URL does not work before npm 12: npm builds in a temporary clone, but the
-// `--global` of the outer command also applies there. So the installed command would lead into that clone, which npm
+// `--global` of the outer command also applies there. So the installed command would link to that clone, which npm
 // then deletes. `_PACOTE_NO_PREPARE_` is only set while npm prepares a package from git. See
 // docs/decisions/0014-built-where-it-is-installed.md.
 if (process.env._PACOTE_NO_PREPARE_ !== undefined && process.env.npm_config_global === 'true') {

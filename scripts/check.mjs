@@ -1,6 +1,6 @@
 /**
- * `npm run check`: the static checks, the unit tests, the transcripts, and the integration tests of what has changed.
- * It compares the working tree with `npm run check -- REF`, else with the upstream branch, else with the last commit.
+ * `npm run check`: runs the static checks, unit tests, transcripts and the integration tests for changed files.
+ * Compares the working tree with REF (`npm run check -- REF`), or else the upstream branch, or else the last commit.
  */
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'

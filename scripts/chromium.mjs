@@ -1,4 +1,4 @@
-/** Finds and starts the machine's own Chromium, for the tests, the pictures and the benchmark of the web page. */
+/** Finds and starts the locally installed Chromium for the web UI's tests, screenshots and benchmark. */
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 
@@ -6,14 +6,14 @@ export const NO_CHROMIUM = 'there is no chromium on the PATH, and PLENUM_TEST_CH
 
 export function findChromium() {
   const folders = (process.env.PATH ?? '').split(delimiter)
-  // The headless shell opens no browser window for each test, which saves a third of their CPU time.
+  // The headless shell does not open a window for each test, which saves a third of the tests' CPU time.
   const usual = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].flatMap((name) =>
     folders.map((one) => join(one, name)),
   )
   return process.env.PLENUM_TEST_CHROMIUM ?? usual.find((path) => existsSync(path))
 }
 
-/** The browser asks nothing of the network by itself, and finds no host but this machine. */
+/** Starts Chromium with background network requests disabled. It cannot resolve any host except this machine. */
 export async function startChromium() {
   const executablePath = findChromium()
   if (executablePath === undefined) throw new Error(NO_CHROMIUM)

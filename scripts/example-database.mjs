@@ -1,6 +1,6 @@
 /**
- * Makes examples/before-plenum/airflow/airflow.db: the tables `connection` and `variable` as Airflow 3.3 has them, with
- * made-up rows, encrypted with the key in airflow.cfg beside it. Needs a build.
+ * Generates examples/before-plenum/airflow/airflow.db: Airflow 3.3's `connection` and `variable` tables with made-up
+ * rows, encrypted with the key in the airflow.cfg next to it. Requires a build.
  */
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
@@ -16,8 +16,8 @@ const fernet = new Fernet(sensitive(key))
 const made = Date.UTC(2026, 0, 15)
 
 /**
- * Encrypts a value as Airflow does. The IV is made from the name instead of at random, so that every run makes the same
- * file.
+ * Encrypts a value as Airflow does. The IV is derived from the name instead of being random, so that every run
+ * generates the same file.
  */
 function encrypt(name, value) {
   const iv = createHash('sha256').update(name).digest().subarray(0, 16)
@@ -59,7 +59,7 @@ const CONNECTIONS = [
     null,
     { region_name: 'eu-central-1' },
   ],
-  // Default connections, as `airflow connections create-default-connections` makes them.
+  // Default connections, as `airflow connections create-default-connections` creates them.
   ['http_default', 'http', null, 'https://www.httpbin.org/', null, null, null, null, null],
   ['postgres_default', 'postgres', null, 'postgres', 'airflow', 'postgres', 'airflow', null, null],
   ['redis_default', 'redis', null, 'redis', null, null, null, 6379, { db: 0 }],

@@ -1,4 +1,7 @@
-/** Makes the pictures in `docs/pictures`: what `npm start` and `plenum ui` show for a copy of the example hub. It needs Chromium. */
+/**
+ * Generates the pictures in `docs/pictures`, which show `npm start` and `plenum ui` on a copy of the example hub.
+ * Requires Chromium.
+ */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'

@@ -1,4 +1,4 @@
-/** A vitest reporter that writes what `stages.mjs` needs to a file: the counts, times, skips and first failure of each test file. */
+/** A vitest reporter that writes each test file's counts, times, skips and first failure to a file for `stages.mjs`. */
 import { writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { root } from './setup.mjs'
@@ -35,7 +35,7 @@ export default class FileReporter {
 
 const skippedOf = (module) => [...module.children.allTests('skipped')]
 
-/** The later failures of a file often follow from its first. */
+/** Returns only a file's first failure, because it often causes the later failures. */
 function firstFailure(module) {
   if (module.ok()) {
     const unexplained = skippedOf(module).find((test) => test.result().note === undefined)

@@ -13,15 +13,15 @@ import { installVault } from './vault.mjs'
 
 const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web']
 const DEFAULT_PARTS = [...CHECK_NAMES, 'unit', ...SUITES, 'node-smoke']
-/** `node` runs only on request: the unit tests on `SUITE_NODE`, and all integration tests on this Node. */
+/** The `node` part runs only on request: unit tests on `SUITE_NODE`, and all integration tests on the current Node. */
 const PARTS = [...DEFAULT_PARTS, 'node']
 
 /** The suites run on this version of Node, which needs a quarter less CPU time for them than Node 20. */
 const SUITE_NODE = '24.24.0'
 
 /**
- * Repeated on the Node that started the tests: the commands' output, and what depends most on the version of Node: HTTP,
- * TLS, native and WebAssembly modules, streams, child processes.
+ * Tests that also run on the Node version that started this script. They cover command output and the areas that depend
+ * most on the Node version: HTTP, TLS, native and WebAssembly modules, streams and child processes.
  */
 const NODE_SMOKE = [
   'test/cli/canary.test.ts',
@@ -79,7 +79,7 @@ if (wanted.has('node')) {
 } else if (wanted.has('node-smoke')) await smokeTest()
 finish()
 
-/** The vitest projects of the wanted parts. Those that lack a tool are reported as skipped. */
+/** Returns the vitest projects for the selected parts. Projects that need a missing tool are reported as skipped. */
 function runnableProjects() {
   const noBrowser = findChromium() === undefined ? NO_CHROMIUM : undefined
   const projects = [
@@ -97,14 +97,14 @@ function runnableProjects() {
 }
 
 async function smokeTest() {
-  // vitest takes file names as filters, and ignores one that matches nothing.
+  // vitest treats file names as filters, and silently ignores a name that matches no file.
   const gone = NODE_SMOKE.filter((file) => !existsSync(join(root, file)))
   if (gone.length > 0) throw new Error(`scripts/test.mjs names tests that do not exist: ${gone.join(', ')}`)
   if (wanted.has('integration') && node === process.execPath) skip('node-smoke', 'the suites ran on this Node')
   else await suites(['integration'], { args: NODE_SMOKE, as: 'node-smoke' })
 }
 
-/** Returns the path of `SUITE_NODE`, whose program an npm package contains, or else that of this Node. */
+/** Installs `SUITE_NODE` from an npm package and returns its path. Falls back to the current Node. */
 async function installSuiteNode() {
   if (Number.parseInt(process.versions.node) === Number.parseInt(SUITE_NODE)) return process.execPath
   const name = `node-${process.platform}-${process.arch}`

@@ -7,13 +7,13 @@ import { cache } from './setup.mjs'
 const VERSION = '2.0.1'
 const folder = join(cache, 'tools', `vault-${VERSION}`)
 
-/** The program that `PLENUM_TEST_VAULT` names, else `vault` on PATH, else the one that `installVault` installs. */
+/** Returns the Vault binary: `PLENUM_TEST_VAULT`, or else `vault` on PATH, or else the copy from `installVault`. */
 export function vaultProgram() {
   const onPath = (process.env.PATH ?? '').split(delimiter).map((each) => join(each, 'vault'))
   return process.env.PLENUM_TEST_VAULT ?? onPath.find((file) => existsSync(file)) ?? join(folder, 'bin', 'vault')
 }
 
-/** Returns `undefined` if `vaultProgram()` exists, otherwise the reason why not. */
+/** Installs Vault if needed. Returns `undefined` if `vaultProgram()` exists, otherwise an error message. */
 export function installVault() {
   if (existsSync(vaultProgram())) return undefined
   if (process.env.PLENUM_TEST_VAULT !== undefined)

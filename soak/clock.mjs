@@ -1,13 +1,13 @@
 /**
- * Lets the machine's clock jump forwards and backwards, and creates tokens, secret-ids, wrapped answers and versions
- * of secrets that expire. The server runs in this process, on a simulated clock.
+ * Lets the machine's clock jump forwards and backwards, and creates tokens, secret IDs, wrapped responses and
+ * versions of secrets that expire. The server runs in this process, on a simulated clock.
  *
- * What has to hold:
+ * Invariants:
  * - Nothing is valid after its lifetime, measured by the time that really passed and not by what the clock shows.
- * - Nothing expires earlier, unless a jump of the clock has ended it.
- * - No answer has a negative remaining time, or a longer one than was granted.
+ * - Nothing expires earlier, unless a jump of the clock has expired it.
+ * - No response has a negative TTL, or a longer TTL than was granted.
  * - What was deleted stays deleted.
- * - No answer is a 500.
+ * - No response has status 500.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -66,8 +66,8 @@ export async function clock({ jumps, seed, note, print }) {
   }
 
   /**
-   * Each is `{ what, made, shown, ttl, isAlive() }`. `made` and `shown` are both the time of its creation: by the time
-   * that really passed, and by the clock of the server.
+   * The items that expire, each as `{ what, made, shown, ttl, isAlive() }`. `made` is the creation time in real elapsed
+   * time, and `shown` is the creation time on the server's clock.
    */
   const things = []
   let number = 0
@@ -162,8 +162,8 @@ export async function clock({ jumps, seed, note, print }) {
       if (random() < 0.1) await must('POST', 'auth/token/tidy')
       if (random() < 0.1) await ask('GET', 'sys/leases/lookup/auth/token/create?list=true')
       if (random() < 0.05) {
-        // A restarted server takes the time from the machine again, which changes the lifetime of everything made
-        // before. So none of that is checked any more.
+        // A restarted server reads the machine's clock again, which changes the lifetime of every existing item. Those
+        // items are therefore no longer checked.
         await server.close()
         await start()
         counts.restarts += 1

@@ -1,7 +1,7 @@
 /**
- * Fills the disk while everything that the server keeps is written to. Acknowledged writes must be kept, a write that
- * does not fit must be an error and change nothing, and reads must go on. When there is room again the server must go
- * on, also after a kill in between.
+ * Fills the disk while writing every kind of data that the server stores. Acknowledged writes must persist, a write
+ * that does not fit must fail without changing anything, and reads must continue to work. The server must recover once
+ * space is available, even if it was killed in the meantime.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
@@ -26,7 +26,7 @@ function mountDisk(disk) {
   return status === 0 ? undefined : 'it needs the right to mount a small disk'
 }
 
-/** Fills the disk until so many bytes are left. */
+/** Fills the disk until only `left` bytes are free. */
 function fill(disk, left) {
   rmSync(join(disk, 'ballast'), { force: true })
   const { bavail, bsize } = statfsSync(disk)
@@ -79,7 +79,7 @@ export async function full({ rounds, seed, note, print }) {
       fill(disk, random.below(MIB))
       await workFor(life, 1500, true)
       if (accounts.reduce((sum, { counts: one }) => sum + one.refused, 0) === refusedBefore) {
-        // The space that was left was enough for everything that this machine wrote in that time.
+        // The remaining space was enough for all writes so far, so fill the disk completely.
         fill(disk, 0)
         await workFor(life, 500, true)
       }

@@ -1,6 +1,6 @@
 /**
- * Kills a server (kill -9) at random moments, while everything that it keeps is written to. Then starts it again, and
- * checks that every acknowledged write is there. One kill in ten comes while the server starts.
+ * Kills a server (kill -9) at random moments while writing every kind of data that it stores. Then restarts it and
+ * checks that every acknowledged write has persisted. One kill in ten happens during startup.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -39,7 +39,7 @@ async function prepare(life, accounts) {
   for (const account of accounts) await account.prepare(life)
 }
 
-/** @returns {Promise<boolean>} whether it was up before it was killed */
+/** @returns {Promise<boolean>} whether the server finished starting before it was killed */
 async function killWhileStarting(place, ms) {
   const life = new Life(place)
   const up = life.ready.then(

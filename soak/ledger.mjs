@@ -1,22 +1,22 @@
 /**
- * Checks that the server loses no acknowledged write when it is killed. An `Account` writes to one thing on the server,
- * such as a secret or a token, and keeps the state in which this thing has to be.
+ * Checks that the server loses no acknowledged write when it is killed. An `Account` writes to one item on the server,
+ * such as a secret or a token, and tracks the item's expected state.
  *
- * That is the state that the server acknowledged last. While a change (a `Move`) is under way, it may have happened or
- * not, so that several states are right. After the kill the thing is read again. What is found has to be one of the
- * right states, and is the state from then on.
+ * The expected state is the last one that the server acknowledged. A change (a `Move`) in progress may or may not have
+ * been applied, so several states can be valid. After the kill, the item is read again. Its state must be one of the
+ * valid states, and becomes the new expected state.
  *
  * @typedef {{
  *   label: string,
- *   to: any,                                    the state once it has happened
- *   also?: any[],                               other states that are right when nobody knows whether it has
- *   send: (life: Life) => Promise<any>,           the answer's body; throws `Gone`
- *   settle?: (body: any) => any,                    the state that the answer shows, where it is more than `to`
+ *   to: any,                                    the state after the move
+ *   also?: any[],                               other valid states if the move's outcome is unknown
+ *   send: (life: Life) => Promise<any>,           the response body; throws `Gone`
+ *   settle?: (body: any) => any,                    the state from the response, if more detailed than `to`
  *   pause?: number,                             ms until the next move
  * }} Move
  * @typedef {{
  *   name: string,
- *   first: any,                                 its state at the beginning
+ *   first: any,                                 the initial state
  *   prepare?: (life: Life) => Promise<void>,
  *   next: (state: any, random: Random) => Move,
  *   observe: (life: Life, states: any[]) => Promise<any>,
@@ -27,7 +27,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { Gone, Refused } from './life.mjs'
 import { randomOf } from './random.mjs'
 
-/** An acknowledged write is not there, or something is there in part. */
+/** Thrown when an acknowledged write is missing, or a write was only partly applied. */
 export class Loss extends Error {}
 
 export class Account {
@@ -38,8 +38,8 @@ export class Account {
   #doing = 'nothing'
   #last = 'nothing'
   /**
-   * Numbers of moves: acknowledged; cut off by a kill; refused by the server; and of the last two, those that had
-   * happened all the same.
+   * Counts of moves that were acknowledged, cut off by a kill, or refused by the server. `happened` counts the cut-off
+   * and refused moves that took effect anyway.
    */
   counts = { acknowledged: 0, cutOff: 0, refused: 0, happened: 0 }
 
@@ -55,8 +55,8 @@ export class Account {
   }
 
   /**
-   * Makes one move after another until the server is gone, or `until` says so. `mayFail`: the server may answer 500, as
-   * when there is no room; then the thing is checked before the next move.
+   * Executes moves until the server exits or `until` returns true. With `mayFail`, the server may respond with 500, for
+   * example when the disk is full. The item is then checked before the next move.
    */
   async work(life, { mayFail = false, until = () => false } = {}) {
     while (!until()) {
@@ -89,7 +89,7 @@ export class Account {
     }
     this.counts.refused += 1
     await this.check(life)
-    // Without this pause it would try again at once, and keep the other accounts from working.
+    // Without this pause, the account would retry immediately and starve the other accounts.
     await new Promise((resolve) => setTimeout(resolve, 20))
     return true
   }

@@ -1,8 +1,8 @@
 /**
- * Runs one server process from its start to its end, and sends requests to it.
+ * Runs one server process from start to exit, and sends requests to it.
  *
- * Invariant: a request that was cut off because the test ended the process throws `Gone`, and nobody knows whether it
- * was done. A request that fails while the process is running throws an ordinary error.
+ * Invariant: a request that is cut off because the test stopped the process throws `Gone`, and its outcome is unknown.
+ * A request that fails while the process is running throws an ordinary error.
  */
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -11,10 +11,10 @@ import { Pool } from 'undici'
 
 const script = join(import.meta.dirname, '../test/server/server-process.mjs')
 
-/** The test ended the process before it answered. */
+/** Thrown when the test stopped the process before it responded. */
 export class Gone extends Error {}
 
-/** An answer that was no success. */
+/** Thrown when the server responds with an error status. */
 export class Refused extends Error {
   constructor(status, text) {
     super(text)
@@ -29,7 +29,7 @@ export class Life {
   #pool
   #ended = false
   #killed = false
-  /** The root token, which is sent unless a request gives another one. */
+  /** The root token, which is sent unless a request specifies another token. */
   token = ''
   said = ''
 
@@ -63,7 +63,7 @@ export class Life {
         })
       })
     })
-    // Callers that await `ready` get the error. This keeps Node from ending the test when nobody awaits it.
+    // Callers that await `ready` still get the error. This handler only prevents an unhandled rejection.
     this.ready.catch(() => undefined)
   }
 
@@ -71,13 +71,14 @@ export class Life {
     return this.#child.pid
   }
 
-  /** Makes the server read the file with its clock again. */
+  /** Makes the server reload its clock file. */
   readClock() {
     this.#child.kill('SIGUSR2')
   }
 
   /**
-   * Kills the process as a power cut would, except that the kernel still writes what it has. Resolves when it is gone.
+   * Kills the process as a power cut would, except that the kernel still flushes its buffers. Resolves when the process
+   * has exited.
    */
   async kill() {
     this.#killed = true
@@ -107,7 +108,7 @@ export class Life {
       return { status: answer.statusCode, body: text === '' ? undefined : JSON.parse(text) }
     } catch (error) {
       if (this.#killed) throw new Gone()
-      // The process may have died by itself, and we may not know yet.
+      // The process may have crashed without its exit being reported yet.
       await Promise.race([this.gone, new Promise((resolve) => setTimeout(resolve, 200))])
       throw new Error(
         `${method} ${path} failed ${this.#ended ? 'with the server' : 'while the server lives'}: ${this.said}`,
@@ -118,7 +119,7 @@ export class Life {
     }
   }
 
-  /** Makes a request that has to succeed. */
+  /** Sends a request that must succeed. */
   async must(method, path, body, options) {
     const answer = await this.ask(method, path, body, options)
     if (answer.status >= 300)

@@ -1,7 +1,7 @@
 /**
- * Puts the server under mixed load for some minutes, with tokens that expire as fast as they are made, to see that its
- * memory does not grow. The memory of the process itself is measured apart from the mapped store. The report has the
- * slope of a line through the former, after the warm-up.
+ * Checks that the server's memory does not grow during several minutes of mixed load, with tokens that expire as fast
+ * as they are created. The process's own memory is measured separately from the mapped store. The report shows the
+ * growth rate of the process's own memory after the warm-up.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

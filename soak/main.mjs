@@ -1,11 +1,11 @@
 /**
  * Endurance tests of the embedded server: kills, a full disk, a jumping clock, long load, many tokens. Progress goes to
- * stderr, a report in Markdown to stdout. Exits with 1 when something was lost.
+ * stderr, a report in Markdown to stdout. Exits with status 1 if any data was lost.
  *
  *   npm run soak                             every part, at its full length (hours)
  *   npm run soak -- kill --kills=1000        one part
  *   npm run soak -- simulation --steps=500   random sequences of commands against one hub
- *   npm run soak -- kill --seed=4711         the same writes again; when exactly kills come depends on the machine
+ *   npm run soak -- kill --seed=4711         the same writes again; the timing of kills depends on the machine
  */
 import { randomInt } from 'node:crypto'
 import { clock } from './clock.mjs'

@@ -1,6 +1,6 @@
 /**
- * Kills the server (kill -9) during operations that are rare: while the store is initialised, while the unseal key
- * is changed, while a mount becomes KV version 2. After each kill, the operation must be either done or not begun.
+ * Kills the server (kill -9) during rare operations: initialising the store, changing the unseal key, and upgrading a
+ * mount to KV version 2. After each kill, the operation must be either complete or not started.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -29,7 +29,7 @@ async function killIn(life, ms, work) {
   return working
 }
 
-/** Measures how long something takes on this machine, so that kills can come while it runs. */
+/** Measures how long `work` takes on this machine, so that kills can be timed to interrupt it. */
 async function timed(work) {
   const began = performance.now()
   await work()
@@ -62,7 +62,7 @@ async function whileInitializing(kills, random, seed) {
       found.uninitialised += 1
     }
     await again.kill()
-    // From either state it must start and work as usual.
+    // In either state, the server must start and work normally.
     const whole = await new Life(place).ready
     await whole.must('GET', 'sys/mounts')
     await whole.kill()
@@ -71,7 +71,7 @@ async function whileInitializing(kills, random, seed) {
   return found
 }
 
-/** The new unseal key is valid once it was given back for verification. Until then the old one is. */
+/** Kills the server during a rekey. The old unseal key stays valid until the new key is submitted for verification. */
 async function whileRekeying(kills, random, seed) {
   const place = newPlace()
   const found = { old: 0, new: 0 }

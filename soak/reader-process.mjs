@@ -1,5 +1,5 @@
 /**
- * A client that reads at a steady pace, however slow the server is: `node reader-process.mjs JSON`, with `{ url, token,
+ * A client that reads at a steady rate, however slow the server is: `node reader-process.mjs JSON`, with `{ url, token,
  * perSecond }`. When its standard input ends, it prints the latencies as JSON. A latency counts from the moment at
  * which the read was due.
  */

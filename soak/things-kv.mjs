@@ -3,7 +3,7 @@
 const filler = 'x'.repeat(200)
 const MOST_VERSIONS = 10
 
-/** State: `null` without a secret, or the number in it. */
+/** A KV version 1 secret. State: the number stored in the secret, or `null` if the secret does not exist. */
 export function kv1Secret(mount, name) {
   const path = `${mount}/${name}`
   return {
@@ -97,7 +97,7 @@ export function kv2Secret(mount, name) {
       const [label, to, method, path, body] = choose(state, random)
       return { label, to, send: (life) => life.must(method, path, body) }
     },
-    /** The content of a deleted version cannot be seen. */
+    /** The content of a deleted version cannot be read. */
     show: (state) =>
       state === null
         ? null

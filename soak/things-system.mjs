@@ -1,14 +1,14 @@
 /** Policies, roles, quotas, users, mounts and the encryption key, each as a `Thing` for `ledger.mjs`. */
 
 /**
- * Something that is always written as a whole. State: `null` if it does not exist, or the number in it.
+ * An item that is always written as a whole. State: `null` if it does not exist, or the number in it.
  * @param {{
  *   name: string,
  *   path: string,
  *   body: (n: number) => object,
  *   numberIn: (data: any) => string | number | undefined,
  *   also?: (life: Life, n: number) => Promise<string | undefined>,
- * }} options `also` checks more, and returns what is wrong
+ * }} options `also` runs extra checks and returns any problem
  */
 function document({ name, path, body, numberIn, also }) {
   return {
@@ -51,12 +51,12 @@ export const rateLimit = (name) =>
   document({
     name: `rate limit ${name}`,
     path: `sys/quotas/rate-limit/${name}`,
-    // The limit is far above what is asked here.
+    // The limit is far above this test's request rate.
     body: (n) => ({ rate: 1_000_000 + n }),
     numberIn: (data) => data.rate - 1_000_000,
   })
 
-/** Password and policies of a user are one write. */
+/** A userpass user. The password and policies are stored in a single write. */
 export const user = (name) =>
   document({
     name: `user ${name}`,
@@ -71,7 +71,10 @@ export const user = (name) =>
     },
   })
 
-/** State: `null`, or `{ at, description, version, n }`; `n` is in its one secret, 0 for none. */
+/**
+ * A KV mount. State: `null` or `{ at, description, version, n }`. `n` is the number in its only secret, or 0 if it has
+ * no secret.
+ */
 export function kvMount(name) {
   const places = [`mount-${name}-a`, `mount-${name}-b`]
   const secretAt = ({ at, version }) => (version === 2 ? `${at}/data/one` : `${at}/one`)
@@ -118,7 +121,7 @@ export function kvMount(name) {
     return { label: 'end of the mount', to: null, send: (life) => life.must('DELETE', `sys/mounts/${state.at}`) }
   }
 
-  /** Reads the secret. Waits while the mount says that it is still upgrading from version 1. */
+  /** Reads the secret. Waits while the mount reports that it is still upgrading from version 1. */
   async function secret(life, state) {
     for (let tries = 0; ; tries += 1) {
       const { status, body } = await life.ask('GET', secretAt(state))
@@ -145,7 +148,7 @@ export function kvMount(name) {
   }
 }
 
-/** An auth mount and the token of a login there. State: `{ mounted, token, alive }`. */
+/** An auth mount and a token from a login to that mount. State: `{ mounted, token, alive }`. */
 export function authMount(name) {
   const path = `auth-${name}`
   const off = { mounted: false, token: '', alive: false }
@@ -188,7 +191,7 @@ export function authMount(name) {
       return {
         label: 'disable',
         to: { mounted: false, token, alive: false },
-        // Its tokens are revoked first.
+        // The mount's tokens are revoked before the mount is removed.
         also: [{ mounted, token, alive: false }],
         send: (life) => life.must('DELETE', `sys/auth/${path}`),
         pause: 5,

@@ -1,6 +1,6 @@
 /**
- * Tokens, logins and wrapped answers, each as a `Thing` for `ledger.mjs`. Tokens get ids that are known before, so that
- * they can be looked up even if the answer was lost.
+ * Tokens, logins and wrapped responses, each as a `Thing` for `ledger.mjs`. Token IDs are chosen in advance, so that a
+ * token can be looked up even if the response was lost.
  */
 
 const LONG = '720h'
@@ -13,7 +13,7 @@ async function stateOf(life, token) {
 }
 
 /**
- * A token with a child and a grandchild; each keeps a note in its cubbyhole. State: `{ family, members }`. A member is
+ * A token with a child and a grandchild; each stores a note in its cubbyhole. State: `{ family, members }`. A member is
  * 'none' (not created yet), 'dead', or the number in its note (0 without a note).
  */
 export function tokenFamily(name) {
@@ -22,7 +22,7 @@ export function tokenFamily(name) {
   const replaced = (members, at, member) => members.map((one, index) => (index === at ? member : one))
   const ended = (members, from) => members.map((one, index) => (index >= from && one !== 'none' ? 'dead' : one))
 
-  /** Returns the next move. `revoke-orphan` ends only the token itself, and its children live on. */
+  /** Returns the next move. `revoke-orphan` revokes only the token itself, and its children stay valid. */
   function next({ family, members }, random) {
     if (members.every((one) => one === 'none' || one === 'dead')) {
       const fresh = { family: family + 1, members: [0, 'none', 'none'] }
@@ -54,7 +54,7 @@ export function tokenFamily(name) {
         to: state(replaced(members, at, 'dead')),
         send: (life) => life.must('POST', 'auth/token/revoke-orphan', { token: id }),
       }
-    // Revoking a token ends its descendants too, but not those whose own parent was already dead.
+    // Revoking a token also revokes its descendants, except those whose own parent was already revoked.
     const below = members[at + 1] === 'dead' ? at + 1 : at + 3
     return {
       label: `revocation of token ${at}`,
@@ -106,7 +106,7 @@ export function tokenFamily(name) {
       const family = Math.max(...states.map((state) => state.family))
       const members = []
       for (const at of [0, 1, 2]) members.push(await look(life, family, at))
-      // If no token of the new family exists, it was not created, and the state is that of the family before.
+      // If no token of the new family exists, the family was not created, and the previous family's state applies.
       const begun = members.some((one) => one !== 'dead') || states.every((state) => state.family === family)
       if (begun) return { family, members }
       const older = []
@@ -141,13 +141,13 @@ export function tokenUses(name) {
       const token = Math.max(...states.map((state) => state.token))
       const entry = await stateOf(life, idOf(token))
       if (entry !== undefined) return { token, left: entry.num_uses }
-      // Spent, or not yet made.
+      // The token is used up, or has not been created yet.
       return states.find((state) => state.left === 0) ?? { token, left: 0 }
     },
   }
 }
 
-/** A role with a secret-id of four uses, and the tokens that it gave. State: `{ secret, left, tokens }`. */
+/** A role with a four-use secret ID, and the tokens issued for it. State: `{ secret, left, tokens }`. */
 export function approle(name) {
   const role = `auth/approle/role/${name}`
   const secretOf = (secret) => `soak-secret-${name}-${secret}`
@@ -205,7 +205,7 @@ export function approle(name) {
   }
 }
 
-/** An answer in a wrapping token. State: `{ token, gone, n }`. `token` may be empty; `gone` is the token before it. */
+/** A wrapped response. State: `{ token, gone, n }`. `token` may be empty, and `gone` is the previous wrapping token. */
 export function wrapped(name) {
   const none = { token: '', gone: '', n: 0 }
   const isThere = async (life, token) => {
@@ -234,7 +234,7 @@ export function wrapped(name) {
       if (random() < 0.6)
         return {
           label: `rewrapping of ${n}`,
-          // If the answer is lost, nobody knows the new token.
+          // If the response is lost, the new token is unknown.
           to: taken,
           send: (life) => life.must('POST', 'sys/wrapping/rewrap', { token }),
           settle: (body) => ({ token: body.wrap_info.token, gone: token, n }),

@@ -23,7 +23,7 @@ async function many(count, work) {
   )
 }
 
-/** Logs in until there are `to` live tokens, `from` of which exist already. */
+/** Logs in repeatedly to raise the number of live tokens from `from` to `to`. */
 async function fill({ life, credentials, from, to, note }) {
   await many(to - from, () => life.must('POST', 'auth/approle/login', credentials, { token: '' }))
   note(`tokens: ${to} live`)
@@ -38,7 +38,7 @@ async function rateOf(life, credentials) {
   return perSecond
 }
 
-/** Counts the entries in the store, read beside the running server. */
+/** Counts the entries in the store by reading it directly while the server runs. */
 async function entriesIn(folder) {
   const database = open({ path: folder, noSubdir: false, readOnly: true })
   const { entryCount } = database.getStats()
@@ -70,7 +70,7 @@ export async function tokens({ tokens: wanted, secrets, note, print }) {
       life.must('POST', `secret/data/folder-${n % 100}/secret-${n}`, { data: { value: `value ${n}` } }),
     )
     note(`tokens: ${secrets} secrets stored`)
-    // The first login creates an entity, which stays. So it comes before the entries are counted.
+    // The first login creates a permanent entity, so log in once before counting the entries.
     const { auth: first } = await life.must('POST', 'auth/approle/login', credentials, { token: '' })
     await life.must('POST', 'auth/token/revoke', { token: first.client_token })
     const without = await entriesIn(place.store)
@@ -81,7 +81,7 @@ export async function tokens({ tokens: wanted, secrets, note, print }) {
       const target = Math.max(live, Math.round(wanted * share))
       await fill({ life, credentials, from: live, to: target, note })
       live = target
-      // This makes a few more tokens, which count for the next step.
+      // Measuring the rate creates a few more tokens, which count towards the next step.
       const rate = await rateOf(life, credentials)
       live += Math.round(rate * 4)
       print(`| ${target.toLocaleString('en')} | ${rate.toFixed(0)} | ${memoryOf(life.pid).own.toFixed(0)} |`)

@@ -1,4 +1,6 @@
-/** Runs tests under real Airflow at a greater length: many more rotations, a long outage behind the agent, more failovers. */
+/**
+ * Runs longer versions of the real-Airflow tests: many more rotations, a long outage behind the agent, more failovers.
+ */
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,7 +27,7 @@ export function production(tools) {
       tools.print(`docs/production.md on ${server}, with the leader killed ten times: no test failed.`)
 }
 
-/** Returns false if it was skipped. */
+/** Runs one test. Returns false if the test was skipped. */
 function runTest(name, settings, { seed, note }, project = 'airflow') {
   if (!existsSync(join(root, '.cache/airflow-3.3'))) {
     note(`skipped: ${name} needs the Airflow that \`npm test -- airflow\` installs`)

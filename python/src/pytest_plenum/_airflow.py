@@ -1,7 +1,8 @@
 """
-Points this process, and the programs that it starts, at a test server, and at nothing else.
+Configures this process and its child processes to use only the test server.
 
-Airflow is never imported here. It may have been imported before, with its secrets backends cached, or may be later.
+This module never imports Airflow. Airflow may already be imported, with its secrets backends cached, or may be imported
+later.
 """
 
 import functools
@@ -46,13 +47,13 @@ def reading_from(address: str, settings: Mapping[str, str]) -> Iterator[None]:
             yield
     finally:
         _clear_sdk_caches()
-        # With only its two default backends in the list, Airflow reads its settings again.
+        # Airflow reloads its backend settings when the list contains only its two default backends.
         _cached_backends()[:] = before or _cached_backends()[-2:]
 
 
 def _require_provider() -> None:
     spec = importlib.util.find_spec("airflow")
-    # A project's own folder named `airflow` has no origin.
+    # A project folder that happens to be named `airflow` has no `spec.origin`.
     if spec is None or spec.origin is None:
         return
     try:
@@ -67,11 +68,11 @@ def _set_environment(patch: pytest.MonkeyPatch, address: str, settings: Mapping[
     no_proxy = os.environ.get("no_proxy") or os.environ.get("NO_PROXY")
     variables = {
         **settings,
-        # These two override airflow.cfg.
+        # These two variables override airflow.cfg.
         "AIRFLOW__WORKERS__SECRETS_BACKEND": settings["AIRFLOW__SECRETS__BACKEND"],
         "AIRFLOW__WORKERS__SECRETS_BACKEND_KWARGS": settings["AIRFLOW__SECRETS__BACKEND_KWARGS"],
         "AIRFLOW__SECRETS__USE_CACHE": "False",
-        # Without it, a client would use port 8200, where the developer's own Vault listens.
+        # Without VAULT_ADDR, a client would use port 8200, where the developer's own Vault listens.
         "VAULT_ADDR": address,
         "no_proxy": "*" if no_proxy == "*" else ",".join(filter(None, [no_proxy, "127.0.0.1"])),
     }
@@ -80,7 +81,7 @@ def _set_environment(patch: pytest.MonkeyPatch, address: str, settings: Mapping[
 
 
 def _cached_backends() -> list[Any]:
-    """Airflow's own list. Modules import it by name, so it has to be changed in place."""
+    """Returns Airflow's cached list of backends. Modules import the list by name, so it must be changed in place."""
     return getattr(sys.modules.get("airflow.configuration"), "secrets_backend_list", [])
 
 
@@ -95,13 +96,13 @@ def _clear_sdk_caches() -> None:
 @contextmanager
 def _hidden_database(patch: pytest.MonkeyPatch) -> Iterator[None]:
     """
-    Airflow reads its database when Vault lacks an id or fails, and that database may be the developer's. A test sees
-    only the variables in it that it has set itself.
+    Hides Airflow's database from the test, except for variables that the test itself has set. Airflow falls back to its
+    database when Vault fails or lacks an ID, and that database may be the developer's own.
     """
     written: set[str] = set()
 
     def filter_reads(module: ModuleType) -> None:
-        # With two hubs in use, as with `plenum_always`, the inner one replaces the outer one's filter.
+        # With two hubs in use, as with `plenum_always`, the inner hub's filter replaces the outer hub's.
         get_variable = getattr(module.MetastoreBackend.get_variable, "unfiltered", module.MetastoreBackend.get_variable)
 
         def get_written(backend: object, key: str, *args: object, **kwargs: object) -> object:
@@ -127,7 +128,7 @@ def _hidden_database(patch: pytest.MonkeyPatch) -> Iterator[None]:
         if name in sys.modules:
             change(sys.modules[name])
     hook = _AfterImport(changes)
-    # Changed in place, because hooks that Airflow's imports add meanwhile have to stay.
+    # Change the list in place, to preserve hooks that Airflow's imports add in the meantime.
     sys.meta_path.insert(0, hook)
     try:
         yield

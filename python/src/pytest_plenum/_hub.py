@@ -8,7 +8,7 @@ from pytest_plenum._server import Server
 
 
 class Hub:
-    """The hub of plenum.yaml on a server that only this test uses."""
+    """The hub defined in plenum.yaml, on a server that only this test uses."""
 
     def __init__(self, server: Server, address: str) -> None:
         self._server = server
@@ -25,16 +25,19 @@ class Hub:
         self._server.call("put", {"variables": {key: value}})
 
     def set_secret(self, path: str, fields: Mapping[str, object]) -> None:
-        """Adds or replaces the secret at a path below the mount, such as `projects/trading/exchange`."""
+        """Adds or replaces the secret at a path under the mount, such as `projects/trading/exchange`."""
         self._server.call("put", {"kv": {path: dict(fields)}})
 
     def env(self, role: str) -> dict[str, str]:
-        """The variables for a program: Airflow's settings for `airflow`, VAULT_ADDR and VAULT_TOKEN for `project-X`."""
+        """
+        Returns environment variables for a role: Airflow's settings for `airflow`, or VAULT_ADDR and VAULT_TOKEN for
+        `project-X`.
+        """
         return dict(self._server.call("env", role))
 
     @contextmanager
     def outage(self, status: int = 503, path: str = "*") -> Iterator[None]:
-        """Fails requests with this status. `path` is below `/v1/`, and may end in `*`."""
+        """Makes requests fail with this status. `path` is relative to `/v1/` and may end in `*`."""
         outage = self._server.call("startOutage", {"status": status, "path": path})
         try:
             yield
@@ -46,5 +49,5 @@ class Hub:
         self._server.call("advance", duration)
 
     def audit_entries(self, path: str = "*") -> list[dict[str, Any]]:
-        """The entries of Vault's audit log for the responses of this test."""
+        """Returns the response entries that this test has produced in Vault's audit log."""
         return list(self._server.call("auditEntries", {"path": path, "type": "response"}))

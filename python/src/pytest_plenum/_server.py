@@ -13,11 +13,11 @@ TIMEOUT_SECONDS = 120
 
 
 class PlenumError(Exception):
-    """Plenum cannot be started, has stopped, or has refused a call."""
+    """Raised when Plenum cannot start, has stopped, or rejects a call."""
 
 
 class Server:
-    """The process exits when its input is closed, so it does not outlive a pytest that is killed."""
+    """The test server process. It exits when its stdin closes, so it does not outlive a killed pytest."""
 
     def __init__(self) -> None:
         program = shutil.which("plenum")
@@ -32,7 +32,7 @@ class Server:
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=self._errors,
-                # Ctrl-C goes to pytest alone, so that fixtures can still use the server while they clean up.
+                # Only pytest receives Ctrl-C, so fixtures can still use the server while they clean up.
                 start_new_session=True,
             )
         except OSError as error:
@@ -66,7 +66,7 @@ class Server:
         self._stop()
 
     def _exchange(self, request: bytes) -> dict[str, Any] | None:
-        """Returns None if the process gives no response."""
+        """Sends a request and returns the response, or None if the process does not respond."""
         stdin, stdout = self._process.stdin, self._process.stdout
         if stdin is None or stdout is None or stdin.closed:
             return None
@@ -79,7 +79,7 @@ class Server:
         except (BrokenPipeError, ValueError):
             return None
         except BaseException:
-            # After an interruption, the next call would get this call's response.
+            # Stop the server, because the next call would otherwise receive the interrupted call's response.
             self._stop()
             raise
         finally:
@@ -88,7 +88,7 @@ class Server:
         return response if isinstance(response, dict) else None
 
     def _stop(self) -> str:
-        """Stops the process, and says how it ended."""
+        """Stops the process and returns a description of how it exited."""
         process = self._process
         for stream in filter(None, (process.stdin, process.stdout)):
             with suppress(BrokenPipeError):
@@ -96,7 +96,7 @@ class Server:
         try:
             status = process.wait(5)
         except subprocess.TimeoutExpired:
-            # A process that a test has forked holds the input open too.
+            # Closing stdin may not be enough: a process forked by a test also holds it open.
             process.kill()
             status = process.wait()
         errors = ""

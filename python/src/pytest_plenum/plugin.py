@@ -1,4 +1,4 @@
-"""The pytest plugin. It starts and changes nothing until a test asks for `plenum_hub`, or `plenum_always` is set."""
+"""The pytest plugin. It starts and changes nothing until a test requests `plenum_hub`, or `plenum_always` is set."""
 
 import json
 from collections.abc import Callable, Iterator, Mapping
@@ -39,7 +39,7 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
 
 @pytest.fixture
 def plenum_hub(request: pytest.FixtureRequest, _plenum_server: Callable[[], Server]) -> Iterator[Hub]:
-    """The hub of plenum.yaml on a new server, with placeholder values. Airflow reads from it during the test."""
+    """The hub defined in plenum.yaml, on a new server with placeholder values. Airflow reads from it in the test."""
     if not request.config.getini("plenum_always") and _airflow.is_imported_with_other_values():
         request.node.warn(pytest.PytestWarning(IMPORTED_EARLY))
     markers = reversed(list(request.node.iter_markers("plenum")))
@@ -61,7 +61,7 @@ IMPORTED_EARLY = (
 
 @pytest.fixture(scope="session")
 def _plenum_server() -> Iterator[Callable[[], Server]]:
-    """One process serves all tests of a session or of an xdist worker. If it dies, the next test gets a new one."""
+    """One process serves all tests of a session or xdist worker. If it dies, the next test starts a new process."""
     servers: list[Server] = []
 
     def running() -> Server:
@@ -97,7 +97,7 @@ def _open_hub(server: Server, config: pytest.Config, near: Path, options: Mappin
         raise PlenumError(f"Airflow does not read with the role {role}: use airflow, or team-NAME if teams are apart.")
     with _airflow.reading_from(hub.address, settings):
         yield hub
-    # This fails if the server has died, which Airflow reports only as an id that is not defined.
+    # This call fails if the server has died. Airflow alone would only report an undefined ID.
     server.call("stop")
 
 

@@ -1,4 +1,4 @@
-"""The page's routes. Airflow leaves a plugin's routes public, so the whole app depends on its permission check."""
+"""The page's routes. Airflow does not protect plugin routes, so every route requires this app's permission check."""
 
 import asyncio
 import json
@@ -63,7 +63,7 @@ def _read_snapshot() -> Snapshot:
 
 
 def _database_ids(model: Any, column: Any) -> Teams:
-    """Each id with its Airflow team. It selects columns, because loading a row would decrypt it."""
+    """Returns each ID with its Airflow team. Selects only columns, because loading a whole row would decrypt it."""
     team = [model.team_name] if hasattr(model, "team_name") else []
     with create_session() as session:
         return {row[0]: row[1] if team else None for row in session.query(column, *team)}
@@ -76,7 +76,7 @@ def _permitted(user: Any, kind: Kind, ids: set[str], teams: Teams) -> set[str]:
     if not is_authorized(method="GET", details=details(), user=user):
         return set()
     filter_ids = getattr(manager, f"filter_authorized_{kind}s", None)
-    # Early releases of 3.1 have no filter.
+    # Early Airflow 3.1 releases have no method for filtering IDs.
     if filter_ids is None:
         return {one for one in ids if is_authorized(method="GET", details=details(one), user=user)}
     by_team = defaultdict(set)
@@ -102,7 +102,7 @@ def _document(state: State[Snapshot], user: Any) -> dict[str, Any]:
     }
     rows = [row for row in listing.rows if row["id"] in permitted[row["kind"]]]
     if state.error is not None:
-        # While Vault is unavailable, Airflow falls back to the database, so nothing is known to be shadowed.
+        # While Vault is unavailable, Airflow falls back to the database, so no row can be reported as shadowed.
         rows = [{**row, "database": row["database"] and {"state": "unchecked", "teams": []}} for row in rows]
     return {
         **status,
@@ -117,7 +117,7 @@ def _document(state: State[Snapshot], user: Any) -> dict[str, Any]:
 
 
 _cache = Cache(_read_snapshot)
-# An auth manager may make a request for each id, which must not use up the threads of Airflow's own routes.
+# An auth manager may send one request per ID. A separate pool keeps that from exhausting Airflow's own threads.
 _filters = ThreadPoolExecutor(2, thread_name_prefix="plenum-filter")
 
 
@@ -138,7 +138,7 @@ def _file_route(name: str, media_type: str) -> Any:
     return route
 
 
-# The OpenAPI routes would not have the dependency.
+# Disable the OpenAPI routes, because they would bypass the permission check.
 app = FastAPI(openapi_url=None, redirect_slashes=False, dependencies=[Depends(requires_access_connection("GET"))])
 app.add_api_route("/entries", entries)
 for path, file in FILES.items():

@@ -1,4 +1,4 @@
-"""Keeps the last listing, and refreshes it in a thread of its own, so that a slow Vault holds no thread of Airflow."""
+"""Caches the last listing and refreshes it in a separate thread, so that a slow Vault blocks no Airflow thread."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class State(Generic[T]):
 
 
 class Cache(Generic[T]):
-    """Only the event loop calls it, so at most one refresh runs."""
+    """Caches one value. Only the event loop calls this class, so at most one refresh runs at a time."""
 
     def __init__(self, read: Callable[[], T]) -> None:
         self._read = read
@@ -55,7 +55,7 @@ class Cache(Generic[T]):
             log.warning("Plenum page: %s", error)
             self._state = State(self._state.value if error.keeps_list else None, str(error))
         except Exception as error:  # noqa: BLE001 - the page reports it.
-            # The message is left out, because it may quote a response or a setting.
+            # Omit the error message, because it may quote a response or a setting.
             log.error("Plenum page: %s\n%s", type(error).__name__, "".join(traceback.format_tb(error.__traceback__)))
             self._state = State(None, "The list could not be read. The API server's log has the details.")
         finally:

@@ -1,4 +1,4 @@
-"""Reads the indexes that `plenum apply` publishes, and the lists of entries that people have changed since."""
+"""Reads the indexes that `plenum apply` publishes, and the lists of entries that users have changed since then."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ class Indexes:
     rows: dict[str, Indexed] = field(default_factory=dict)
     changed: set[str] = field(default_factory=set)
     oldest_at: int | None = None
-    """None if the hub has no index."""
+    """The time of the oldest index, or None if the hub has no index."""
     has_overflowed: bool = False
-    """Whether a change list has dropped changes that its index lacks."""
+    """Whether a change list has overflowed and dropped changes that are not yet in its index."""
 
 
 def read_indexes(vault: Vault, settings: Settings, pool: Executor) -> Indexes:
@@ -35,7 +35,7 @@ def read_indexes(vault: Vault, settings: Settings, pool: Executor) -> Indexes:
         try:
             response = vault.get(f"{settings.mount}/data/{folder}/{path}") or {}
         except DeniedError:
-            # The policy names only declared projects. Entries without an index row are looked up one by one.
+            # The policy covers only declared projects. Entries without an index row are looked up individually.
             return {}
         stored = parse_record(record(response.get("data")).get("json"))
         return stored if stored.get("format") == 1 else {}
@@ -70,6 +70,9 @@ def merge_indexes(settings: Settings, projects: Iterable[tuple[str, list[Record]
 
 
 def _owns(settings: Settings, name: str, path: str) -> bool:
-    """With teams apart a team writes its own index, which must not hide or relabel another team's entries."""
+    """
+    Checks that an index may describe a path. With `teams: apart`, each team writes its own index, which must not hide
+    or relabel another team's entries.
+    """
     own = tuple(f"{folder}/{name}/" for folder in settings.folders.values())
     return settings.teams != "apart" or name == "_hub" or path.startswith(own)

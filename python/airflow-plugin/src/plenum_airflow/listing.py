@@ -49,7 +49,7 @@ def read_listing(vault: Vault, settings: Settings, in_database: Mapping[Kind, Co
         lookups = list(dict.fromkeys([*outdated, *shadowing]))[:MAX_LOOKUPS]
         responses = pool.map(lambda place: vault.get(f"{settings.mount}/metadata/{place.path}"), lookups)
         for place, metadata in zip(lookups, responses, strict=True):
-            # It may have been removed since the list.
+            # The entry may have been removed after it was listed.
             found[place] = metadata or {"current_version": 0}
 
     def details_of(place: Place, metadata: Record | None) -> Details:
@@ -84,7 +84,7 @@ def _notices(indexes: Indexes, unchecked: list[Details]) -> list[str]:
 
 
 def _walk(vault: Vault, mount: str, folder: str, *, is_detailed: bool) -> Iterator[tuple[str, Record | None]]:
-    """Yields every path below the folder. Only OpenBao and the embedded server list them with their metadata."""
+    """Yields every path under the folder. Only OpenBao and the embedded server include metadata in the listing."""
     detailed = vault.get(f"{mount}/detailed-metadata/{folder}", listing=True) if is_detailed else None
     listed = detailed or vault.get(f"{mount}/metadata/{folder}", listing=True) or {}
     for key in listed.get("keys", []):

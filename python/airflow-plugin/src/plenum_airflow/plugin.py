@@ -1,4 +1,4 @@
-"""The entry point. Every Airflow process loads it, so it imports the page only when the first request arrives."""
+"""The plugin's entry point. Every Airflow process loads it, so the page is imported only on the first request."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from airflow.plugins_manager import AirflowPlugin
 DEFAULT_UI_URL = "http://127.0.0.1:8190"
 PREFIX = "/plenum"
 
-# 3.1.0 has frames for plugins, but no session cookie, so a frame cannot show who is signed in.
+# Airflow 3.1.0 has plugin frames but no session cookie, so a frame cannot identify the signed-in user.
 HAS_PAGE = tuple(int(part) for part in re.findall(r"\d+", airflow_version)[:3]) >= (3, 1, 1)
 
 

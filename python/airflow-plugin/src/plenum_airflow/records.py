@@ -19,10 +19,10 @@ Record = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Details:
-    """What is known about the newest version at a path. The defaults mean that nothing is."""
+    """Details of the newest version at a path. The default values mean "unknown"."""
 
     checked: bool = False
-    """Whether this comes from the entry's metadata, and not only from an index."""
+    """Whether these details come from the entry's metadata rather than only from an index."""
     live: bool = True
     at: int | None = None
     by: str | None = None
@@ -95,7 +95,7 @@ def from_metadata(hub: str, metadata: Record, row: Indexed | None, now_ms: float
 
 
 def _author(hub: str, recorded: str | None, change: Record) -> str | None:
-    """Like src/hub/change-authors.ts: a change record never overrides a name that Vault has recorded."""
+    """Returns the author. As in src/hub/change-authors.ts, a name recorded by Vault overrides the change record."""
     prefix = f"plenum-{hub}-"
     role = text(change.get("role"))
     if role and (recorded is None or re.fullmatch(r"root|(\S+-)?approle", recorded)):
@@ -136,7 +136,7 @@ def items(value: object) -> list[Any]:
 
 
 def number(value: object) -> int | None:
-    """Only what a browser accepts as a time."""
+    """Returns the value if it is an integer that a browser accepts as a timestamp, otherwise None."""
     return value if type(value) is int and 0 <= value < 8e15 else None
 
 

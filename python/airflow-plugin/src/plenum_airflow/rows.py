@@ -19,13 +19,13 @@ class Place:
     path: str
     id: str
     team: str | None
-    """The team's folder that the path is in."""
+    """The team folder that contains the path."""
 
 
 class DatabaseRow(TypedDict):
     state: Literal["shadowed", "synced", "invalid", "deleted", "unchecked"]
     teams: list[str]
-    """If not empty, the state holds only for these teams' tasks."""
+    """If not empty, the state applies only to these teams' tasks."""
 
 
 class Row(TypedDict):
@@ -40,7 +40,7 @@ class Row(TypedDict):
 
 
 def place_of(settings: Settings, teams: Container[str], kind: Kind, path: str) -> Place | None:
-    """None for a path that no backend of this layout reads."""
+    """Parses a path into its ID and team. Returns None if no secrets backend reads the path in this layout."""
     below = path.removeprefix(f"{settings.folders[kind]}/")
     team, _, rest = below.partition("/")
     if settings.teams == "apart":
@@ -51,7 +51,7 @@ def place_of(settings: Settings, teams: Container[str], kind: Kind, path: str) -
 
 
 def reads_hub(settings: Settings, kind: Kind) -> bool:
-    """Whether this process's backend reads the folder that Plenum's settings give it."""
+    """Whether this process's secrets backend reads the folder that Plenum's settings specify."""
     common = settings.folders[kind]
     expected = {"together": [common], "moving": [common, f"{common}/{SHARED}"], "apart": [f"{common}/{SHARED}"]}
     return any(folder in settings.backend_folders[kind] for folder in expected[settings.teams])
@@ -67,7 +67,7 @@ def make_rows(
     live = {(place.kind, place.id) for place, one in details.items() if one.live and not one.is_copy}
 
     def exposes_row(place: Place) -> bool:
-        """Whether deleting this entry has left tasks with the database row."""
+        """Whether tasks fall back to the database row because this entry was deleted."""
         return place.id in in_database[place.kind] and (place.kind, place.id) not in live
 
     rows = [
@@ -75,7 +75,7 @@ def make_rows(
             kind=place.kind,
             id=place.id,
             type=one.type if place.kind == "connection" else None,
-            # A team can write any project into its marks, but only in its own folder.
+            # A team can put any project name in Plenum's metadata, but can write only to its own folder.
             project=one.project if place.team is None else settings.renamed.get(place.team, place.team),
             owner=one.owner,
             at=one.at,
@@ -91,12 +91,12 @@ def make_rows(
 
 
 def _database_row(settings: Settings, places: list[Place], original: Details) -> DatabaseRow:
-    """`places` are the original and its live copies."""
+    """Returns the state of an entry's database row. `places` lists the original entry, then its live copies."""
     kind = places[0].kind
     if not original.checked or not reads_hub(settings, kind):
         return DatabaseRow(state="unchecked", teams=[])
     if not original.live:
-        # A deletion outside Plenum leaves the copies, which their teams still get.
+        # Deleting an entry outside Plenum leaves its copies in place, and their teams can still read them.
         team = places[0].team
         if len(places) > 1 and (team is None or any(place.team == SHARED for place in places)):
             return DatabaseRow(state="unchecked", teams=[])
@@ -109,6 +109,6 @@ def _database_row(settings: Settings, places: list[Place], original: Details) ->
         return DatabaseRow(state="synced", teams=[])
     if any(place.path == f"{folder}/{place.id}" for place in places for folder in settings.backend_folders[kind]):
         return DatabaseRow(state="shadowed", teams=[])
-    # Other teams' tasks ask the API server, which finds nothing in Vault and returns the database row.
+    # Other teams' tasks query the API server, which finds nothing in Vault and returns the database row.
     teams = sorted(settings.renamed.get(place.team, place.team) for place in places if place.team)
     return DatabaseRow(state="shadowed" if teams else "unchecked", teams=teams)

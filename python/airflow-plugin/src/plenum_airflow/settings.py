@@ -18,7 +18,7 @@ CONNECTION_KEYS = ("url", "namespace", "verify", "cert")
 
 
 class PageError(Exception):
-    """Its message is shown to users, so it contains nothing from a file or a response."""
+    """An error that is shown to users. Its message must not contain text from a file or a response."""
 
     def __init__(self, message: str, *, keeps_list: bool = False) -> None:
         super().__init__(message)
@@ -33,9 +33,9 @@ class Settings:
     mount: str
     folders: Mapping[Kind, str]
     renamed: Mapping[str, str]
-    """Project names by their name in Vault, where the two differ."""
+    """Maps a project's name in Vault to its project name, where the two differ."""
     vault: Mapping[str, Any] = field(repr=False)
-    """How to reach Vault and log in, under the names of the backend's keyword arguments."""
+    """Vault connection and login settings, keyed like the secrets backend's keyword arguments."""
     backend_folders: Mapping[Kind, tuple[str, ...]]
     """The folders of the hub's mount that this process's secrets backend reads."""
 
@@ -61,7 +61,7 @@ def parse_settings(page: str, backend: str, backend_kwargs: str, backend_kwargs_
 
 
 def _next_to_backend(kwargs: Mapping[str, Any], command: str) -> dict[str, Any]:
-    """Takes the backend's address and certificates, and never its credentials, which can read values."""
+    """Reuses the backend's address and certificates, but never its credentials, which can read secret values."""
     words = shlex.split(command)
     if len(words) != 2 or words[0] != "cat" or "url" not in kwargs:
         raise PageError("Airflow lacks Plenum's [secrets] settings. `plenum airflow config` prints them.")

@@ -1,4 +1,4 @@
-"""The few Vault requests that the page makes. It uses `requests`, like the backend, so the same CAs and proxies apply."""
+"""The page's Vault client. Like the secrets backend, it uses `requests`, so the same CAs and proxies apply."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from plenum_airflow.settings import PageError
 
 REQUEST_SECONDS = 5
 TOTAL_SECONDS = 30
-# Vault locks an AppRole after five failed logins, and forgets them after 15 minutes without one.
+# Vault locks an AppRole after five failed logins, and resets the count after 15 minutes without a failure.
 REFUSAL_SECONDS = 16 * 60
 
 REFUSED = "Vault rejected the login of the page's role. Run `plenum verify`, then `plenum up` to issue new credentials."
@@ -30,7 +30,7 @@ class DeniedError(PageError):
 
 
 class Vault:
-    """Serves one refresh."""
+    """A Vault client that is used for a single refresh."""
 
     def __init__(self, options: Mapping[str, Any], session: Any) -> None:
         self._options = options
@@ -53,7 +53,7 @@ class Vault:
         self._headers["X-Vault-Token"] = _body(response)["auth"]["client_token"]
 
     def get(self, path: str, *, listing: bool = False) -> dict[str, Any] | None:
-        """The response's `data`. None if there is nothing at the path, or this Vault has no such API."""
+        """Returns the response's `data`, or None if the path is not found or this Vault does not support the API."""
         response = self._send("GET", path, params={"list": "true"} if listing else None)
         if response.status_code == 403:
             raise DeniedError
@@ -84,7 +84,7 @@ class Vault:
                 verify=self._options.get("verify"),
                 cert=self._options.get("cert"),
                 timeout=REQUEST_SECONDS,
-                # A redirect would take the token to an address that the settings do not name.
+                # Following a redirect would send the token to an address that is not in the settings.
                 allow_redirects=False,
                 **more,
             )

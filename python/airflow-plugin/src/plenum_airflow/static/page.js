@@ -110,7 +110,7 @@ function render() {
   byId('list').hidden = !hasList
   byId('open').hidden = !hasList
   if (hasList) byId('open').href = data.uiUrl
-  // A refresh keeps the keyboard's place in the list.
+  // Preserve the keyboard focus in the list across a refresh.
   const focused = document.activeElement?.closest('#rows a')?.href
   renderRows()
   for (const link of byId('rows').querySelectorAll('a')) if (link.href === focused) link.focus({ preventScroll: true })
