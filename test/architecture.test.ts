@@ -76,7 +76,7 @@ const TABLE = parseTable({
     'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/entries':
     'airflow base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
-  'core/entry-index': 'core/apply core/entries core/runtime core/store hub vault zod',
+  'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
   'core/people': 'core/admin core/apply core/backups core/credentials core/runtime hub vault',

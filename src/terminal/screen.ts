@@ -107,7 +107,9 @@ export function createScreen(options: ScreenOptions): Screen {
     document(value) {
       if (!json || documented) return
       documented = true
-      io.stdout.write(`${printableJson(JSON.stringify({ formatVersion: FORMAT_VERSION, ...value }, replacer, 2))}\n`)
+      // `airflow config` prints an array, which has no place for a version and which released programs rely on.
+      const versioned = Array.isArray(value) ? value : { formatVersion: FORMAT_VERSION, ...value }
+      io.stdout.write(`${printableJson(JSON.stringify(versioned, replacer, 2))}\n`)
     },
     say(text) {
       if (!quiet) toStderr(text)

@@ -46,8 +46,7 @@ export async function airflowConfig(
   const isSetUp = !needsMethod || (await prepareAuthMethods(hub, roles, options, screen))
   if (note !== undefined) screen.say(note)
   screen.verbatim(text.trimEnd())
-  // Released programs read the settings from the keys "0", "1" and so on.
-  screen.document({ ...Object.fromEntries(settings.entries()), settings })
+  screen.document(settings)
   return isSetUp ? 0 : 1
 }
 
