@@ -1,4 +1,4 @@
-/** A store that begins with what another one holds. */
+/** Tests initializing a store with the content of another store. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer } from './index.ts'
 
@@ -11,7 +11,7 @@ interface World {
 let worlds: EmbeddedServer[] = []
 let old: World
 
-/** Nothing listens: all is asked directly. */
+/** Starts a server without listeners. Requests are passed to it in-process. */
 async function start(content?: ReturnType<EmbeddedServer['core']['content']>): Promise<World> {
   const server = await startServer({ storage: { kind: 'memory' } })
   worlds.push(server)
@@ -37,8 +37,8 @@ beforeEach(async () => {
 })
 afterEach(() => Promise.all(worlds.map((server) => server.close())))
 
-describe('a store with the content of another', () => {
-  it('has every version, with its number, its times and its deletion', async () => {
+describe('a store initialised with the content of another', () => {
+  it('has every version, with its number, timestamps and deletion state', async () => {
     const next = await start(old.server.core.content())
     const metadata = async (world: World) => (await ask(world, 'GET', 'secret/metadata/x/y')).json.data
     expect((await metadata(old)).versions['3'].deletion_time).not.toBe('')
@@ -48,7 +48,7 @@ describe('a store with the content of another', () => {
     expect((await metadata(old)).current_version).toBe(3)
   })
 
-  it('opens with its own key alone, and takes no token of the other server', async () => {
+  it('unseals only with its own key, and accepts no token from the source server', async () => {
     const token = async (type: string): Promise<string> =>
       (await ask(old, 'POST', 'auth/token/create', { type, policies: ['default'], no_parent: true })).json.auth
         .client_token
@@ -63,7 +63,7 @@ describe('a store with the content of another', () => {
     await expect(next.server.core.unsealWithKey(old.key)).rejects.toMatchObject({ code: 'invalid-request' })
   })
 
-  it('is not initialised when the content breaks off', async () => {
+  it('stays uninitialised if the content stream fails', async () => {
     const server = await startServer({ storage: { kind: 'memory' } })
     worlds.push(server)
     const { rotation, batches } = old.server.core.content()

@@ -23,12 +23,12 @@ interface Asked {
 
 const FORM = 'application/x-www-form-urlencoded'
 
-/** What differs from one request to the next, whichever way it comes. */
+/** Strips the fields that vary between requests, whether they are sent over HTTP or in-process. */
 function steady(text: string): string {
   return text.replace(/"request_id":"[^"]*"/, '').replaceAll(/"(?:created|updated)_time":"[^"]*"/g, '')
 }
 
-/** Over the wire and directly. */
+/** Sends the request over HTTP and in-process, and returns both responses. */
 async function both({
   method,
   path,
@@ -41,7 +41,7 @@ async function both({
   return [wire, { status, text: steady(text) }]
 }
 
-describe('a request that comes directly', () => {
+describe('an in-process request', () => {
   it.each<Asked>([
     { method: 'GET', path: '/v1/secret/data/absent' },
     { method: 'GET', path: '/v1/secret/metadata/?list=true' },
@@ -56,12 +56,12 @@ describe('a request that comes directly', () => {
     { method: 'GET', path: '/v1/secret/data/absent', headers: {} },
     { method: 'GET', path: '/v1/secret/data/absent', headers: { authorization: 'Bearer wrong' } },
     { method: 'GET', path: '/v1/sys/seal-status' },
-  ])('$method $path is answered as over the wire', async (asked) => {
+  ])('$method $path gets the same response as over HTTP', async (asked) => {
     const [wire, direct] = await both(asked)
     expect(direct).toEqual(wire)
   })
 
-  it('writes what a request over the wire reads, and the other way round', async () => {
+  it('reads and writes the same data as an HTTP request', async () => {
     const body = JSON.stringify({ data: { k: 'v' }, options: { cas: 0 } })
     const headers = { 'x-vault-token': token }
     const written = await server.answer({ method: 'POST', path: '/v1/secret/data/a', headers, body })
@@ -73,7 +73,7 @@ describe('a request that comes directly', () => {
     expect(again.map(({ status }) => status)).toEqual([400, 400])
   })
 
-  it('is refused with a body beyond the limit', async () => {
+  it('is rejected if its body exceeds the size limit', async () => {
     const body = JSON.stringify({ data: { k: 'v'.repeat(33 * 1024 * 1024) } })
     const headers = { 'x-vault-token': token }
     const { status } = await server.answer({ method: 'POST', path: '/v1/secret/data/large', headers, body })

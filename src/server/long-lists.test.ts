@@ -1,4 +1,4 @@
-/** A list of thousands of names, audited: nobody else waits for it, whatever it is a list of. */
+/** Tests that an audited list of thousands of names does not block other requests, for every kind of list. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -48,7 +48,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-describe('others have their turn', () => {
+describe('the server yields to other requests', () => {
   it.each([
     ['LIST', 'one/f'],
     ['SCAN', 'one'],
@@ -58,20 +58,20 @@ describe('others have their turn', () => {
     ['LIST', 'auth/token/accessors'],
     ['LIST', 'auth/approle/role/r/secret-id'],
     ['LIST', 'sys/leases/lookup/auth/token/create'],
-  ])('while somebody asks for %s %s', async (method, path) => {
+  ])('while serving %s %s', async (method, path) => {
     let keys: readonly string[] = []
     const turns = await turnsDuring(async () => {
       ;({ keys } = (await ask(method, path)).data)
     })
-    // The root token is among the accessors, and is no lease.
+    // The root token has an accessor but no lease, so the accessor list has one extra entry.
     expect(keys.length === NAMES || keys.length === NAMES + 1).toBe(true)
     expect(keys).toEqual([...keys].sort())
-    // Every 250 names that are read, and every 500 that are hashed.
+    // The server yields after every 250 names that it reads and every 500 that it hashes.
     expect(turns).toBeGreaterThanOrEqual(NAMES / 250 - 1 + NAMES / 500 - 1)
     expect(readFileSync(join(folder, 'audit.log'), 'utf8').trimEnd().split('\n').at(-1)).toContain(`"path":"${path}`)
   })
 
-  it('while a mount goes with all that it holds', async () => {
+  it('while deleting a mount with all its secrets', async () => {
     expect(await turnsDuring(() => ask('DELETE', 'sys/mounts/one'))).toBeGreaterThanOrEqual(NAMES / 250 - 1)
     expect(
       (await server.answer({ method: 'LIST', path: '/v1/one/f', headers: { 'x-vault-token': token }, body: undefined }))

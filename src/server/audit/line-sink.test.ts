@@ -4,7 +4,10 @@ import { AuditWriteError, createLineSink, type LineDevice } from './line-sink.ts
 
 type Held = ReturnType<LineDevice['begin']>
 
-/** Holds what it took. `room` bytes fit, then it fails as a full disk does; `most` bytes at a time. */
+/**
+ * A fake device that records its input. It accepts up to `most` bytes per call, and fails like a full disk after `room`
+ * bytes.
+ */
 function device(): LineDevice & {
   text: string
   room: number
@@ -52,7 +55,7 @@ const outcomes = (writes: readonly Promise<void>[]) =>
   )
 
 describe('a line sink', () => {
-  it('writes the lines of one turn together, in order', async () => {
+  it('writes the lines of one event loop turn as a single batch, in order', async () => {
     const to = device()
     const sink = createLineSink(to)
     const writes = ['a\n', 'b\n', 'c\n'].map((line) => sink.write(line))
@@ -63,7 +66,7 @@ describe('a line sink', () => {
     expect([to.text, to.calls]).toEqual(['a\nb\nc\nd\n', 2])
   })
 
-  it('goes on where the device stopped', async () => {
+  it('continues after a partial write', async () => {
     const to = device()
     to.most = 1
     const sink = createLineSink(to)
@@ -72,7 +75,7 @@ describe('a line sink', () => {
     expect(to.text.startsWith('ab\n')).toBe(true)
   })
 
-  it('S44: rejects every line of a turn that failed midway', async () => {
+  it('S44: rejects every line of a batch that failed midway', async () => {
     const to = device()
     to.room = 4
     const sink = createLineSink(to)
@@ -87,12 +90,12 @@ describe('a line sink', () => {
     expect(to.text).toBe('a\nbc\nf\n')
   })
 
-  it('rejects when the device takes nothing, rather than to try for ever', async () => {
+  it('rejects instead of retrying forever when the device accepts no bytes', async () => {
     const sink = createLineSink({ ...device(), name: 'it', take: () => 0 })
     expect(await outcomes([sink.write('a\n')])).toEqual(['cannot write to it: the device is not accepting more data'])
   })
 
-  it('begins a line of its own after what an earlier process left', async () => {
+  it('starts a new line after a partial line left by an earlier process', async () => {
     const to = device()
     to.held = 'torn'
     const sink = createLineSink(to)
@@ -101,7 +104,7 @@ describe('a line sink', () => {
     expect(to.text).toBe('\na\nb\n')
   })
 
-  it('begins afresh in a file that took the place of one that ends within a line', async () => {
+  it('adds no leading newline once a file with a partial last line has been replaced', async () => {
     const to = device()
     to.room = 1
     const sink = createLineSink(to)
@@ -113,7 +116,7 @@ describe('a line sink', () => {
     expect(to.text).toBe('d\n')
   })
 
-  it('S44: rejects what cannot be opened, and takes lines once it can', async () => {
+  it('S44: rejects while the device cannot be opened, and accepts lines once it can', async () => {
     const to = device()
     const begin = to.begin
     to.begin = () => {
@@ -126,7 +129,7 @@ describe('a line sink', () => {
     expect(to.text).toBe('b\n')
   })
 
-  it('never mixes a stored line with the rest of another, wherever the disk fills up', async () => {
+  it('never merges a stored line with a partial one, wherever the disk fills up', async () => {
     const line = fc.string({ unit: fc.constantFrom('a', 'b'), minLength: 1, maxLength: 5 }).map((text) => `${text}\n`)
     const turns = fc.array(fc.record({ lines: fc.array(line, { minLength: 1, maxLength: 4 }), room: fc.nat(12) }), {
       maxLength: 6,
@@ -147,7 +150,7 @@ describe('a line sink', () => {
     )
   })
 
-  it('writes what waits when it closes, and nothing after', async () => {
+  it('flushes pending lines on close, and rejects later writes', async () => {
     const to = device()
     const sink = createLineSink(to)
     const write = sink.write('a\n')

@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { AuditWriteError } from './line-sink.ts'
 import { createSocketDevice } from './socket-device.ts'
 
-/** What a test opened, closed after it. */
+/** Cleanup functions to run after each test. */
 const opened: (() => unknown)[] = []
 afterEach(async () => {
   for (const close of opened.splice(0)) await close()
@@ -47,7 +47,7 @@ function device(options: Parameters<typeof createSocketDevice>[0]) {
 const tcp = (port: number, timeoutMs = 2000) => device({ address: { kind: 'tcp', host: '127.0.0.1', port }, timeoutMs })
 
 describe('the socket device', () => {
-  it('sends lines over TCP, many over one connection', async () => {
+  it('sends multiple lines over one TCP connection', async () => {
     const { port, text, connections } = await collector({ port: 0 })
     const sink = tcp(port)
     await Promise.all([sink.write('one\n'), sink.write('two\n')])
@@ -65,7 +65,7 @@ describe('the socket device', () => {
     await expect.poll(text).toBe('one\n')
   })
 
-  it('sends one line a datagram over UDP', async () => {
+  it('sends one datagram per line over UDP', async () => {
     const receiver = createSocket('udp4')
     opened.push(() => receiver.close())
     const got: string[] = []
@@ -80,7 +80,7 @@ describe('the socket device', () => {
     await expect.poll(() => got).toHaveLength(4)
   })
 
-  it('connects once more when the other end has closed the connection', async () => {
+  it('reconnects when the peer has closed the connection', async () => {
     const first = await collector({ port: 0 })
     const sink = tcp(first.port)
     await sink.write('one\n')
@@ -91,7 +91,7 @@ describe('the socket device', () => {
     await expect.poll(second.text).toBe('two\n')
   })
 
-  it('S44: rejects while nobody listens, and sends again when somebody does', async () => {
+  it('S44: rejects while no collector is listening, and resumes once one is', async () => {
     const first = await collector({ port: 0 })
     await first.close()
     const sink = tcp(first.port)
@@ -104,7 +104,7 @@ describe('the socket device', () => {
     await expect.poll(second.text).toBe('three\n')
   })
 
-  it('S44: rejects when a collector hangs, after the time it may take', async () => {
+  it('S44: rejects after the timeout when the collector hangs', async () => {
     const { port } = await collector({ port: 0 }, true)
     const sink = tcp(port, 100)
     const line = `${'x'.repeat(1 << 20)}\n`
@@ -113,7 +113,7 @@ describe('the socket device', () => {
     expect(outcome[0]).toHaveProperty('reason.message', expect.stringContaining('timed out after 100 ms'))
   })
 
-  it('connects anew when told to', async () => {
+  it('reconnects on reopen', async () => {
     const { port, text, connections } = await collector({ port: 0 })
     const sink = tcp(port)
     await sink.write('one\n')

@@ -4,7 +4,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { createSyslogDevice } from './syslog-device.ts'
 
-/** A `logger` of the test's own, first on PATH: keeps what it is given, and ends as it is told. */
+/**
+ * Tests the syslog device with a fake `logger`, first on PATH, that records its input and exits as each test specifies.
+ */
 describe('the syslog device', () => {
   const before = process.env['PATH'] ?? ''
   let folder = ''
@@ -26,7 +28,7 @@ describe('the syslog device', () => {
     for (const name of ['parameters', 'lines']) rmSync(join(folder, name), { force: true })
   })
 
-  it('gives all lines of a turn to one logger', async () => {
+  it('passes all lines of a batch to one logger process', async () => {
     standIn('exit 0')
     const sink = createSyslogDevice({ facility: 'local3', tag: 'hub' })
     await Promise.all([sink.write('one\n'), sink.write('two\n')])
@@ -49,7 +51,7 @@ describe('the syslog device', () => {
     await expect(sink.write('one\n')).rejects.toThrow(text)
   })
 
-  it('S44: rejects where there is no logger', async () => {
+  it('S44: rejects when logger is not installed', async () => {
     process.env['PATH'] = join(folder, 'nothing')
     const write = createSyslogDevice({ facility: 'auth', tag: 'hub' }).write('one\n')
     await expect(write).rejects.toThrow('spawn logger ENOENT')

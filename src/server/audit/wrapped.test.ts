@@ -19,7 +19,7 @@ const wrapped = auditedResponse({
   },
 })
 
-it('S12: of a wrapped answer the log holds how it is wrapped, token and accessors hashed', () => {
+it('S12: logs the wrap info of a wrapped response, with the token and accessors hashed', () => {
   const line = entries().response(auditedRequest({ wrapTtl: 60 }), wrapped, undefined)
   expect(line).not.toMatch(PLANTED)
   const { request, response } = JSON.parse(line)
@@ -35,7 +35,7 @@ it('S12: of a wrapped answer the log holds how it is wrapped, token and accessor
   expect(Object.keys(response)).not.toContain('data')
 })
 
-it('shows accessors where a device is told to, never the token', () => {
+it('logs accessors in plaintext when hmacAccessor is off, but never the token', () => {
   const line = entries({ hmacAccessor: false }).response(auditedRequest(), wrapped, undefined)
   expect(JSON.parse(line).response.wrap_info).toMatchObject({
     accessor: 'planted-outer',

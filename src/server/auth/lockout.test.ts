@@ -9,7 +9,7 @@ const fail = (lockout: Lockout, times: number, at: number, config: UserLockoutCo
 }
 
 describe('user lockout', () => {
-  it('locks at the fifth failure, for 15 minutes from then', () => {
+  it('locks the user for 15 minutes after the fifth failure', () => {
     const lockout = new Lockout()
     fail(lockout, 4, 0)
     expect(lockout.isLocked(BOB, DEFAULT_USER_LOCKOUT, 0)).toBe(false)
@@ -18,7 +18,7 @@ describe('user lockout', () => {
     expect([locked(1), locked(15.9), locked(16)]).toEqual([true, true, false])
   })
 
-  it('is not made longer by guessing on, and begins anew when it is over', () => {
+  it('is not extended by further failures, and resets the count when it expires', () => {
     const lockout = new Lockout()
     fail(lockout, 5, 0)
     fail(lockout, 50, 14 * MINUTE)
@@ -29,7 +29,7 @@ describe('user lockout', () => {
     expect(lockout.isLocked(BOB, DEFAULT_USER_LOCKOUT, 15 * MINUTE)).toBe(true)
   })
 
-  it('counts anew after 15 minutes without a failure', () => {
+  it('resets the count after 15 minutes without a failure', () => {
     const lockout = new Lockout()
     fail(lockout, 4, 0)
     fail(lockout, 4, 15 * MINUTE)
@@ -38,7 +38,7 @@ describe('user lockout', () => {
     expect(lockout.isLocked(BOB, DEFAULT_USER_LOCKOUT, 29 * MINUTE)).toBe(true)
   })
 
-  it('is cleared by a login, for that name of that mount alone', () => {
+  it('is cleared by a login, only for that user on that mount', () => {
     const lockout = new Lockout()
     const others = [
       { ...BOB, alias: 'ann' },
@@ -54,7 +54,7 @@ describe('user lockout', () => {
     expect(lockout.isLocked(BOB, DEFAULT_USER_LOCKOUT, 0)).toBe(false)
   })
 
-  it('follows the settings', () => {
+  it('uses the configured threshold and durations', () => {
     const lockout = new Lockout()
     const tuned = { threshold: 2, duration: 10, counterReset: 5, disabled: false }
     fail(lockout, 1, 0, tuned)
@@ -64,7 +64,7 @@ describe('user lockout', () => {
     expect([lockout.isLocked(BOB, tuned, 15_999), lockout.isLocked(BOB, tuned, 16_000)]).toEqual([true, false])
   })
 
-  it('can be turned off for a mount, and lists who is locked', () => {
+  it('can be disabled for a mount, and lists locked users', () => {
     const lockout = new Lockout()
     const off = { ...DEFAULT_USER_LOCKOUT, disabled: true }
     fail(lockout, 9, 0, off)

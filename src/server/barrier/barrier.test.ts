@@ -31,8 +31,8 @@ storageSuite({
   runs: 20,
 })
 
-describe('what lies on disk', () => {
-  it('holds no name and no value in clear', async () => {
+describe('the data on disk', () => {
+  it('contains no plaintext names or values', async () => {
     const { barrier, lower } = await makeBarrier()
     await barrier.view('logical/mount-uuid/').commit([put('data/planted-name/1', 'planted-value')])
     const disk = dump(lower)
@@ -52,7 +52,7 @@ describe('what lies on disk', () => {
     expect(sealed).toHaveLength(4 + 1 + 12 + 'text'.length + 16)
   })
 
-  it('never shows a nonce twice', async () => {
+  it('never reuses a nonce', async () => {
     const { barrier, lower } = await makeBarrier()
     const view = barrier.view('a/')
     await view.commit(Array.from({ length: 2000 }, (_, i) => put(`k${i}`, 'same')))
@@ -60,7 +60,7 @@ describe('what lies on disk', () => {
     expect(new Set(nonces).size).toBe(2000)
   })
 
-  it('gives one name another key below another folder', async () => {
+  it('has different keys for the same name in different folders', async () => {
     const { barrier, lower } = await makeBarrier()
     await barrier.view('a/').commit([put('x/same'), put('y/same')])
     const last = dump(lower, 'entries/').map(([key]) => key.split('/').at(-1))
@@ -69,7 +69,7 @@ describe('what lies on disk', () => {
 })
 
 describe('views', () => {
-  it('see one store: a path is the same through a wider one', async () => {
+  it('share one store, so a wider view sees the same entries', async () => {
     const { barrier } = await makeBarrier()
     await barrier.view('core/audit/').commit([put('x', '1')])
     expect(textAt(barrier.view('core/'), 'audit/x')).toBe('1')
@@ -79,7 +79,7 @@ describe('views', () => {
     expect(barrier.view('core/audit/').get('x')).toBeUndefined()
   })
 
-  it('do not leave their prefix', async () => {
+  it('reject keys that escape their prefix', async () => {
     const { barrier } = await makeBarrier()
     await barrier.view('b/').commit([put('secret')])
     const view = barrier.view('a/')
@@ -88,7 +88,7 @@ describe('views', () => {
     expect(() => barrier.view('a')).toThrow(StorageKeyError)
   })
 
-  it('refuse a path that the store cannot hold once its names are encrypted', async () => {
+  it('reject a path that is too long for the store once encrypted', async () => {
     const { barrier } = await makeBarrier()
     const view = barrier.view('a/')
     await expect(view.commit([put(`deep${'/x'.repeat(200)}`)])).rejects.toThrow('storage key is longer than 1978 bytes')
@@ -97,7 +97,7 @@ describe('views', () => {
 })
 
 describe('S45: sealing', () => {
-  it('refuses every use, and unseals with the root key alone', async () => {
+  it('rejects every operation while sealed, and unseals with only the root key', async () => {
     const { barrier } = await makeBarrier()
     const view = barrier.view('a/')
     await view.commit([put('x')])
@@ -115,7 +115,7 @@ describe('S45: sealing', () => {
     expect(textAt(view, 'x')).toBe('x')
   })
 
-  it('overwrites every key that came from the generator', async () => {
+  it('zeroes every generated key', async () => {
     const drawn: Buffer[] = []
     const random = (bytes: number) => {
       const buffer = randomBytes(bytes)
@@ -123,7 +123,7 @@ describe('S45: sealing', () => {
       return buffer
     }
     const { barrier } = await makeBarrier(createMemoryStorage(), { random })
-    // The keyring that was made has been stored, and its keys are gone from memory.
+    // The new keyring has been stored, and its keys have been wiped from memory.
     expect(drawn).toHaveLength(3)
     expect(drawn.every(isZero)).toBe(true)
     await barrier.rotate()
@@ -133,7 +133,7 @@ describe('S45: sealing', () => {
     expect(drawn.every(isZero)).toBe(true)
   })
 
-  it('does not keep or change the caller’s root key', async () => {
+  it('does not retain or modify the caller’s root key', async () => {
     const { lower } = await makeBarrier()
     const barrier = createBarrier({ lower, ...options })
     const mine = Buffer.from(rootKey)
@@ -144,7 +144,7 @@ describe('S45: sealing', () => {
     expect(() => barrier.unseal(rootKey)).not.toThrow()
   })
 
-  it('wipes a new key whose storing a seal overtook, and what was stored opens', async () => {
+  it('wipes a new key if sealed while storing it, and the stored keyring still unseals', async () => {
     const lower = createMemoryStorage()
     const gate = gated(lower)
     const drawn: Buffer[] = []
@@ -165,7 +165,7 @@ describe('S45: sealing', () => {
     expect(barrier.activeKey.term).toBe(2)
   })
 
-  it('never encrypts with a wiped key, whenever the seal overtakes a write that waits for its reservation', async () => {
+  it('never encrypts with a wiped key when sealed while a write waits for its reservation', async () => {
     for (let steps = 0; steps < 25; steps += 1) {
       const gate = gated(createMemoryStorage())
       const { barrier } = await makeBarrier(gate.storage)
@@ -185,7 +185,7 @@ describe('S45: sealing', () => {
     }
   })
 
-  it('does not let a write that a seal overtook fill the next cache', async () => {
+  it('does not let a write that began before the seal populate the cache after unsealing', async () => {
     const gate = gated(createMemoryStorage())
     const { barrier } = await makeBarrier(gate.storage)
     const view = barrier.view('a/')
@@ -205,7 +205,7 @@ describe('S45: sealing', () => {
 })
 
 describe('the cache', () => {
-  it('shows a batch whole or not at all, also when one of its entries was read before', async () => {
+  it('shows a batch atomically, even if one of its entries was already cached', async () => {
     const gate = gated(createMemoryStorage())
     const { barrier } = await makeBarrier(gate.storage)
     const view = barrier.view('a/')
@@ -237,7 +237,7 @@ describe('the cache', () => {
     expect(view.list('')).toEqual(['x'])
   })
 
-  it('ends with what the store holds when two batches write one path at the same time', async () => {
+  it('matches the store after concurrent batches write the same path', async () => {
     const { barrier, lower } = await makeBarrier()
     const view = barrier.view('a/')
     await Promise.all(Array.from({ length: 20 }, (_, i) => view.commit([put('x', String(i))])))

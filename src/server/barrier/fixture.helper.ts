@@ -1,5 +1,5 @@
 /**
- * What the barrier's tests share: a barrier over a memory storage, and a storage whose commits can be held back.
+ * Shared fixtures for the barrier tests: a barrier over in-memory storage, and a storage whose commits can be paused.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { expect } from 'vitest'
@@ -25,7 +25,7 @@ export const textAt = (storage: Storage, key: string): string | undefined => {
   return bytes === undefined ? undefined : Buffer.from(bytes).toString()
 }
 
-/** Every key and value of a storage. */
+/** Returns every key and value in a storage. */
 export function dump(storage: Storage, prefix = ''): [string, Buffer][] {
   return storage.list(prefix).flatMap((name): [string, Buffer][] => {
     const path = prefix + name
@@ -33,7 +33,7 @@ export function dump(storage: Storage, prefix = ''): [string, Buffer][] {
   })
 }
 
-/** The stored key of the one entry that a write adds. */
+/** Runs `write` and returns the storage key of the single entry that it adds. */
 export async function storedKeyOf(lower: Storage, write: () => Promise<void>): Promise<string> {
   const before = new Set(dump(lower).map(([key]) => key))
   await write()
@@ -54,18 +54,18 @@ export function turn(): Promise<void> {
 
 export interface Gate {
   readonly storage: Storage
-  /** How many commits have come so far. */
+  /** Returns the number of commits received so far. */
   commits(): number
-  /** From now on commits wait. */
+  /** Pauses all further commits. */
   shut(): void
   fail(): void
-  /** Shows the commits that wait, as a storage may before they resolve. */
+  /** Makes the paused commits visible to reads without resolving them, as a real storage may do. */
   showThenHold(): void
-  /** Lets through those that wait, and all that follow. */
+  /** Releases the paused commits and stops pausing new ones. */
   open(): void
 }
 
-/** A storage whose commits can be held back, shown before they resolve, or made to fail. */
+/** Wraps a storage so that its commits can be paused, made visible before they resolve, or made to fail. */
 export function gated(lower: Storage): Gate {
   let mode: 'open' | 'shut' | 'fail' = 'open'
   let count = 0

@@ -9,7 +9,7 @@ const segment = fc
   .string({ unit: 'grapheme', minLength: 1, maxLength: 80 })
   .filter((text) => text.isWellFormed() && !text.includes('/'))
 
-it('is AES-256-CTR under a synthetic IV, whatever the name', () => {
+it('encrypts any name with AES-256-CTR under a synthetic IV', () => {
   const names = new Names(keyring)
   fc.assert(
     fc.property(segment, segment, (folder, name) => {
@@ -23,8 +23,8 @@ it('is AES-256-CTR under a synthetic IV, whatever the name', () => {
   )
 })
 
-it('carries the counter over every byte', () => {
-  // An IV that ends in 0xff bytes is rare: with names of many blocks, one in a hundred carries into the next byte.
+it('propagates the counter carry across bytes', () => {
+  // IVs that end in 0xff bytes are rare, so use long names: about one in a hundred of them carries into the next byte.
   const names = new Names(keyring)
   for (let i = 0; i < 400; i += 1) {
     const name = `${i}`.padEnd(160, 'x')
@@ -34,7 +34,7 @@ it('carries the counter over every byte', () => {
   }
 })
 
-it('finds a name back with and without its cache', () => {
+it('decrypts a name with and without its cache', () => {
   const names = new Names(keyring)
   fc.assert(
     fc.property(segment, segment, (folder, name) => {

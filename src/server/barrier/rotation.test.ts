@@ -8,7 +8,7 @@ import { decodeKeyring, encodeKeyring, isNewerKeyring, newKeyring } from './keyr
 
 const HOUR = 3_600_000
 
-/** The layout of format 1, written down apart from the code: no rotation settings. */
+/** Encodes a keyring in format 1, which has no rotation settings, independently of the code under test. */
 function formatOne(keys: readonly Buffer[]): Buffer {
   const [nameMacKey, nameKey, ...rest] = keys
   const count = Buffer.alloc(2)
@@ -31,7 +31,7 @@ async function storeAsKeyring(lower: Storage, plain: Buffer): Promise<void> {
 describe('the stored keyring', () => {
   const four = Array.from({ length: 4 }, () => randomBytes(32))
 
-  it('of format 1 is read, with the usual rotation', () => {
+  it('is read from format 1 with the default rotation settings', () => {
     expect(decodeKeyring(formatOne(four))).toEqual({
       rotation: { enabled: true, maxOperations: MAX_ENCRYPTIONS, interval: 0 },
       nameMacKey: four[0],
@@ -43,7 +43,7 @@ describe('the stored keyring', () => {
     })
   })
 
-  it('comes back as it was stored, and of no other length', () => {
+  it('round-trips, and is rejected if its length is wrong', () => {
     const keyring = {
       ...newKeyring(randomBytes, 5),
       rotation: { enabled: false, maxOperations: 2_000_000, interval: HOUR },
@@ -58,7 +58,7 @@ describe('the stored keyring', () => {
     expect([isNewerKeyring(bytes), isNewerKeyring(Buffer.from([3]))]).toEqual([false, true])
   })
 
-  it('of format 1 unseals, becomes format 2 with its next change, and keeps every key', async () => {
+  it('unseals from format 1, and is upgraded to format 2 on the next change with all its keys', async () => {
     const lower = createMemoryStorage()
     await storeAsKeyring(lower, formatOne(four))
     const barrier = createBarrier({ lower, ...options })
@@ -71,7 +71,7 @@ describe('the stored keyring', () => {
     expect([fresh.activeKey.term, fresh.rotation.maxOperations]).toEqual([2, 1_000_000])
   })
 
-  it('of a later format is refused by name, not as damage', async () => {
+  it('is reported as unsupported, not corrupt, if its format is newer', async () => {
     const lower = createMemoryStorage()
     const later = encodeKeyring(newKeyring(randomBytes, 0))
     later[0] = 3
@@ -94,11 +94,11 @@ describe('rotation', () => {
     expect(barrier.activeKey).toEqual({ term: 2, installed: 2000, encryptions: 0 })
     const fresh = createBarrier({ lower, ...options })
     fresh.unseal(rootKey)
-    // What was reserved and perhaps not used counts as used.
+    // Reserved encryptions count as used, even if they may not have been.
     expect(fresh.activeKey).toEqual({ term: 2, installed: 2000, encryptions: 100 })
   })
 
-  it('comes by itself after as many encryptions as are set', async () => {
+  it('happens automatically after the configured number of encryptions', async () => {
     const { barrier } = await makeBarrier(createMemoryStorage(), { reserveAtOnce: 10 })
     const view = barrier.view('a/')
     await barrier.setRotation({ enabled: true, maxOperations: 40, interval: 0 })
@@ -109,7 +109,7 @@ describe('rotation', () => {
     expect(barrier.activeKey.term).toBe(3)
   })
 
-  it('does not let a setting reach beyond what nonces allow, on or off', async () => {
+  it('enforces the nonce limit even if the configured limit is higher or rotation is off', async () => {
     for (const enabled of [true, false]) {
       const { barrier, lower } = await makeBarrier(createMemoryStorage(), { maxEncryptions: 50, reserveAtOnce: 10 })
       await barrier.setRotation({ enabled, maxOperations: 1_000_000, interval: 0 })
@@ -122,7 +122,7 @@ describe('rotation', () => {
     }
   })
 
-  it('comes when the key is old enough, and not before or when it is off', async () => {
+  it('happens once the interval has passed, but not earlier or when disabled', async () => {
     let now = 0
     const { barrier } = await makeBarrier(createMemoryStorage(), { now: () => now })
     await barrier.rotateIfDue()
@@ -140,7 +140,7 @@ describe('rotation', () => {
     expect(barrier.activeKey.term).toBe(2)
   })
 
-  it('comes when a lower limit is set than has been used', async () => {
+  it('happens when the limit is lowered to the number of encryptions already done', async () => {
     const { barrier } = await makeBarrier()
     for (let i = 0; i < 5; i += 1) await barrier.view('a/').commit([put(`k${i}`)])
     await barrier.setRotation({ enabled: true, maxOperations: 5, interval: 0 })
@@ -149,16 +149,16 @@ describe('rotation', () => {
   })
 })
 
-describe('another root key', () => {
+describe('changing the root key', () => {
   const other = randomBytes(32)
   const beside = { kind: 'put', key: 'core/beside', value: Buffer.from('text') } as const
 
-  it('opens the keyring from then on, and the old one does not', async () => {
+  it('makes the new key unseal the keyring, and the old key fail', async () => {
     const { barrier, lower } = await makeBarrier()
     await barrier.view('a/').commit([put('x')])
     const given = Buffer.from(other)
     await barrier.changeRootKey(given, [beside])
-    // The barrier keeps a copy of its own.
+    // The barrier has its own copy of the key, so the caller can wipe this one.
     given.fill(0)
     await barrier.rotate()
     await barrier.view('a/').commit([put('y')])
@@ -169,7 +169,7 @@ describe('another root key', () => {
     expect([textAt(fresh.view('a/'), 'x'), textAt(fresh.view('a/'), 'y')]).toEqual(['x', 'y'])
   })
 
-  it('is not used, nor anything beside it written, when it cannot be stored', async () => {
+  it('has no effect, and writes none of the accompanying entries, if the commit fails', async () => {
     const gate = gated(createMemoryStorage())
     const { barrier } = await makeBarrier(gate.storage)
     await barrier.ready()
@@ -183,7 +183,7 @@ describe('another root key', () => {
     expect(gate.storage.get('core/beside')).toBeUndefined()
   })
 
-  it('waits its turn: no change of the keyring brings the old one back', async () => {
+  it('is serialized with rotations, so none of them restores the old key', async () => {
     const { barrier, lower } = await makeBarrier()
     await Promise.all([barrier.rotate(), barrier.changeRootKey(other, []), barrier.rotate(), barrier.rotate()])
     const fresh = createBarrier({ lower, ...options })
@@ -191,7 +191,7 @@ describe('another root key', () => {
     expect(fresh.activeKey.term).toBe(4)
   })
 
-  it('counts when the barrier is sealed while it is stored, and leaves no key in memory', async () => {
+  it('takes effect even if the barrier is sealed during the commit, and leaves no key in memory', async () => {
     const gate = gated(createMemoryStorage())
     const { barrier } = await makeBarrier(gate.storage)
     await barrier.ready()
@@ -207,7 +207,7 @@ describe('another root key', () => {
     expect(fresh.sealed).toBe(false)
   })
 
-  it('is refused while sealed', async () => {
+  it('is rejected while sealed', async () => {
     const { barrier } = await makeBarrier()
     barrier.seal()
     await expect(barrier.changeRootKey(other, [])).rejects.toEqual(code('barrier-sealed'))

@@ -3,13 +3,13 @@ import type { Storage } from '../storage/index.ts'
 import { code, makeBarrier, options, put, rootKey, storedKeyOf, textAt } from './fixture.helper.ts'
 import { createBarrier } from './index.ts'
 
-describe('S46: whoever can write the disk cannot change what is read', () => {
+describe('S46: write access to the disk cannot change what is read', () => {
   interface Entry {
     readonly view: Storage
     readonly lower: Storage
     readonly one: string
     readonly other: string
-    /** A barrier without the first one's cache. */
+    /** Returns a view from a new barrier with an empty cache. */
     readonly reopened: () => Storage
   }
   async function twoEntries(): Promise<Entry> {
@@ -27,7 +27,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
   const bytesAt = (lower: Storage, key: string) => Buffer.from(lower.get(key) ?? [])
   const write = (lower: Storage, key: string, value: Uint8Array) => lower.commit([{ kind: 'put', key, value }])
 
-  it('two entries swapped are errors', async () => {
+  it('swapping two entries makes both fail to read', async () => {
     const { lower, one, other, reopened } = await twoEntries()
     const [first, second] = [bytesAt(lower, one), bytesAt(lower, other)]
     await write(lower, one, second)
@@ -36,7 +36,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
     expect(() => reopened().get('f/other')).toThrow(code('barrier-corrupt'))
   })
 
-  it('an entry cut off, emptied or with any bit changed is an error', async () => {
+  it('a truncated, emptied or bit-flipped entry fails to read', async () => {
     const { lower, one, reopened } = await twoEntries()
     const good = bytesAt(lower, one)
     for (const length of [0, 4, 5, 16, 17, 32, good.length - 1]) {
@@ -53,7 +53,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
     expect(textAt(reopened(), 'one')).toBe('one')
   })
 
-  it('an entry relabelled with another term is an error, known or not', async () => {
+  it('an entry relabelled with another term, known or unknown, fails to read', async () => {
     const { barrier, lower } = await makeBarrier()
     const view = barrier.view('a/')
     const key = await storedKeyOf(lower, () => view.commit([put('one')]))
@@ -68,7 +68,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
     }
   })
 
-  it('a name altered, moved to another folder, or invented is an error and not a wrong name', async () => {
+  it('an altered, moved or forged name causes an error, not a wrong name', async () => {
     const { lower, one, other, reopened } = await twoEntries()
     const folder = one.slice(0, one.lastIndexOf('/') + 1)
     const name = one.slice(folder.length)
@@ -86,7 +86,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
       expect(() => reopened().list('')).toThrow(code('barrier-corrupt'))
       await lower.commit([{ kind: 'delete', key: folder + bad }])
     }
-    // The same bytes in other letters: the last one holds bits that stand for nothing.
+    // Another base64url spelling of the same bytes: the last character has unused bits.
     const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
     const alias = name.slice(0, -1) + letters[letters.indexOf(name.slice(-1)) ^ 1]
     expect(Buffer.from(alias, 'base64url')).toEqual(Buffer.from(name, 'base64url'))
@@ -96,7 +96,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
     expect(reopened().list('')).toEqual(['f/', 'one'])
   })
 
-  it('a keyring altered, cut off or missing does not unseal', async () => {
+  it('an altered, truncated or missing keyring does not unseal', async () => {
     const { lower } = await twoEntries()
     const good = bytesAt(lower, 'core/keyring')
     const unseal = () => createBarrier({ lower, ...options }).unseal(rootKey)
@@ -108,7 +108,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
     expect(unseal).toThrow(code('barrier-corrupt'))
   })
 
-  it('an entry put where the keyring lies, or the other way round, does not open', async () => {
+  it('the keyring copied over an entry does not decrypt as that entry', async () => {
     const { lower, one, reopened } = await twoEntries()
     await write(lower, one, bytesAt(lower, 'core/keyring'))
     expect(() => reopened().get('one')).toThrow(code('barrier-corrupt'))
@@ -116,7 +116,7 @@ describe('S46: whoever can write the disk cannot change what is read', () => {
 })
 
 describe('encrypt and decrypt', () => {
-  it('give back what was encrypted, for the same context only', async () => {
+  it('round-trip only with the same context', async () => {
     const { barrier } = await makeBarrier()
     await barrier.ready()
     const sealed = barrier.encrypt('token', Buffer.from('text'))
@@ -137,7 +137,7 @@ describe('encrypt and decrypt', () => {
     expect(fresh.decrypt('token', sealed)?.toString()).toBe('text')
   })
 
-  it('S46: do not open what was stored, nor the other way round', async () => {
+  it('S46: use ciphertexts that are not interchangeable with stored entries', async () => {
     const { barrier, lower } = await makeBarrier()
     const view = barrier.view('a/')
     const key = await storedKeyOf(lower, () => view.commit([put('x')]))

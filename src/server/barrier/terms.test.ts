@@ -4,7 +4,7 @@ import { code, dump, gated, makeBarrier, options, put, rootKey, textAt, turn } f
 import { createBarrier } from './index.ts'
 
 describe('terms', () => {
-  it('rotate without losing what older ones encrypted', async () => {
+  it('rotate without losing data encrypted under older terms', async () => {
     const { barrier, lower } = await makeBarrier()
     const view = barrier.view('a/')
     await view.commit([put('first')])
@@ -18,7 +18,7 @@ describe('terms', () => {
     expect([textAt(fresh.view('a/'), 'first'), textAt(fresh.view('a/'), 'second')]).toEqual(['first', 'second'])
   })
 
-  it('are replaced before a key is used more often than it may be', async () => {
+  it('are replaced before a key exceeds its encryption limit', async () => {
     const { barrier, lower } = await makeBarrier(createMemoryStorage(), { maxEncryptions: 100, reserveAtOnce: 10 })
     const view = barrier.view('a/')
     for (let i = 0; i < 60; i += 1) {
@@ -32,7 +32,7 @@ describe('terms', () => {
     expect(uses.size).toBeGreaterThan(4)
   })
 
-  it('count what a crash may have left unused as used', async () => {
+  it('count reserved encryptions as used after a crash', async () => {
     const lower = createMemoryStorage()
     await makeBarrier(lower, { maxEncryptions: 100, reserveAtOnce: 30 })
     let terms = 0
@@ -45,7 +45,7 @@ describe('terms', () => {
     expect(terms).toBe(3)
   })
 
-  it('refuse to encrypt when no new block can be stored, go on reading, and recover', async () => {
+  it('stop encrypting when a reservation cannot be stored, still allow reads, and recover', async () => {
     const gate = gated(createMemoryStorage())
     const { barrier } = await makeBarrier(gate.storage, { maxEncryptions: 1000, reserveAtOnce: 4 })
     const view = barrier.view('a/')
@@ -64,7 +64,7 @@ describe('terms', () => {
     expect(textAt(view, 'y')).toBe('y')
   })
 
-  it('let a deletion through when nothing can be encrypted', async () => {
+  it('allow a deletion without reserving an encryption', async () => {
     const { barrier, lower } = await makeBarrier()
     const view = barrier.view('a/')
     await view.commit([put('x')])
@@ -76,7 +76,7 @@ describe('terms', () => {
     expect(gate.commits()).toBe(1)
   })
 
-  it('keep their number when the new one cannot be stored', async () => {
+  it('do not advance when the new term cannot be stored', async () => {
     const gate = gated(createMemoryStorage())
     const { barrier } = await makeBarrier(gate.storage)
     await barrier.ready()

@@ -8,7 +8,7 @@ function configOf(text: string): ServerConfig {
   return read.config
 }
 
-/** `2:3 message`, in order. */
+/** Returns the problems in a configuration, in order, as `line:column message`. */
 function problemsOf(text: string): string[] {
   const read = readServerConfig(text)
   return read.kind === 'config' ? [] : read.problems.map(({ line, column, message }) => `${line}:${column} ${message}`)
@@ -18,7 +18,7 @@ const listener = (keys: string): string => `listener "tcp" {\n${keys}\n}`
 const plain = { kind: 'tcp', host: '127.0.0.1', port: 8200, tls: undefined, forwardedFor: undefined }
 
 describe('a configuration', () => {
-  it('of one node, as Vault documents it', () => {
+  it('is parsed from Vault’s documented single-node example', () => {
     const config = configOf(`
       ui            = true
       cluster_addr  = "https://127.0.0.1:8201"
@@ -74,7 +74,7 @@ describe('a configuration', () => {
     })
   })
 
-  it('in JSON, with the older word for storage, as hvac writes it', () => {
+  it('can be JSON with the legacy `backend` key, as hvac writes it', () => {
     const config = configOf(
       JSON.stringify({
         backend: { inmem: {} },
@@ -90,12 +90,12 @@ describe('a configuration', () => {
     })
   })
 
-  it('in JSON with a list of listeners', () => {
+  it('can be JSON with a list of listeners', () => {
     const text = '{"listener": [{"tcp": {"tls_disable": 1}}, {"tcp": [{"tls_disable": "true", "address": ":1"}]}]}'
     expect(configOf(text).listeners).toMatchObject([plain, { ...plain, host: '0.0.0.0', port: 1 }])
   })
 
-  it('is lenient with values as Vault is', () => {
+  it('accepts loosely typed values, as Vault does', () => {
     expect(configOf(`default_lease_ttl = 60\nmax_lease_ttl = "120"\n`).leaseTtl).toEqual({ default: 60, max: 120 })
     expect(configOf(listener('tls_disable = "1"')).listeners).toMatchObject([plain])
     expect(
@@ -103,15 +103,15 @@ describe('a configuration', () => {
     ).toMatchObject([{ maxBodyBytes: undefined, requestTimeoutMs: 30_000 }])
   })
 
-  it('reads whether metrics are for everybody', () => {
+  it('can allow unauthenticated access to metrics', () => {
     const open = listener('tls_disable = true\ntelemetry {\n  unauthenticated_metrics_access = true\n}')
     expect(configOf(open).listeners).toMatchObject([{ openMetrics: true }])
-    // The server's own block says how long to keep what is kept in any case.
+    // A top-level telemetry block is accepted, but does not allow unauthenticated access to metrics.
     const usual = `telemetry {\n  disable_hostname = true\n}\n${listener('tls_disable = true')}`
     expect(configOf(usual).listeners).toMatchObject([{ openMetrics: false }])
   })
 
-  it('reads who may speak for others', () => {
+  it('can list the proxies trusted for X-Forwarded-For', () => {
     const text = listener(
       'tls_disable = true\nx_forwarded_for_authorized_addrs = "10.0.0.0/8, ::1"\nx_forwarded_for_reject_not_authorized = true',
     )
@@ -125,7 +125,7 @@ describe('a configuration', () => {
   })
 })
 
-describe('what is wrong', () => {
+describe('configuration problems', () => {
   it.each([
     ['ui = true\n  uii = true', '2:3 unknown key "uii"'],
     [listener('tls_disable = true\ntelemetry {\n  x = 1\n}'), '4:3 telemetry: unknown key "x"'],
@@ -191,7 +191,7 @@ describe('what is wrong', () => {
     expect(problemsOf(text)).toEqual([problem])
   })
 
-  it('is told all at once, in the order of the file', () => {
+  it('are all reported at once, in file order', () => {
     expect(problemsOf('a = 1\nlog_level = "loud"\nb = 2')).toEqual([
       '1:1 unknown key "a"',
       '2:1 log_level must be one of trace, debug, info, warn, error',
@@ -199,7 +199,7 @@ describe('what is wrong', () => {
     ])
   })
 
-  it('never ends in an exception, whatever the text', () => {
+  it('never cause an exception, for any input', () => {
     const pieces = [
       'listener',
       'storage',
@@ -235,7 +235,7 @@ describe('an address', () => {
     expect(parseAddress(text)).toEqual({ host, port })
   })
 
-  it.each(['8200', '127.0.0.1', '127.0.0.1:70000', '::1:8200', '[x]:1', 'a b:1', '', ':'])('is not "%s"', (text) => {
+  it.each(['8200', '127.0.0.1', '127.0.0.1:70000', '::1:8200', '[x]:1', 'a b:1', '', ':'])('cannot be "%s"', (text) => {
     expect(parseAddress(text)).toBeUndefined()
   })
 })

@@ -8,7 +8,7 @@ function lockoutsOf(text: string): UserLockoutSettings {
   return read.config.userLockout
 }
 
-/** `2:3 message`, in order. */
+/** Returns the problems in a configuration, in order, as `line:column message`. */
 function problemsOf(text: string): string[] {
   const read = readServerConfig(text)
   return read.kind === 'config' ? [] : read.problems.map(({ line, column, message }) => `${line}:${column} ${message}`)
@@ -17,7 +17,7 @@ function problemsOf(text: string): string[] {
 const NOTHING = { threshold: undefined, duration: undefined, counterReset: undefined, disabled: undefined }
 
 describe('user_lockout', () => {
-  it('says it by type, in values as lenient as Vault takes them', () => {
+  it('is set per auth type, and accepts loosely typed values as Vault does', () => {
     const text = `
       user_lockout "all" {
         lockout_threshold     = "10"
@@ -36,7 +36,7 @@ describe('user_lockout', () => {
     })
   })
 
-  it('may be JSON, and may be missing', () => {
+  it('can be written in JSON or omitted', () => {
     const text = '{"user_lockout": {"all": {"lockout_threshold": "4"}, "approle": {"lockout_duration": "1h"}}}'
     expect(lockoutsOf(text)).toEqual({
       all: { ...NOTHING, threshold: 4 },
@@ -84,13 +84,13 @@ describe('user_lockout', () => {
       '2:20 user_lockout "all": disable_lockout must be true or false',
     ],
     ['user_lockout = "all"', '1:16 user_lockout needs a type and a block: user_lockout "…" { … }'],
-  ])('%j is refused', (text, problem) => {
+  ])('%j is rejected', (text, problem) => {
     expect(problemsOf(text)).toEqual([problem])
   })
 })
 
 describe('several files', () => {
-  it('say it together, field by field, the last one last', () => {
+  it('are merged field by field, and the last one wins', () => {
     const merged = mergeUserLockouts([
       { all: { ...NOTHING, threshold: 3, duration: 60 }, userpass: { ...NOTHING, disabled: true } },
       {},

@@ -7,7 +7,7 @@ const HOUR = 3_600_000
 
 interface World {
   readonly now: () => number
-  /** Time passes, and the machine's clock is set by so much. */
+  /** Lets `ms` milliseconds pass, and also shifts the system clock by `step`. */
   pass(ms: number, step?: number): void
   readonly wall: number
 }
@@ -30,14 +30,14 @@ function world(): World {
 }
 
 describe("the server's clock", () => {
-  it('is the machine’s while that is left alone', () => {
+  it('matches the system clock while that is not adjusted', () => {
     const { now, pass } = world()
     expect(now()).toBe(START)
     pass(1500)
     expect(now()).toBe(START + 1500)
   })
 
-  it('goes on when the clock is set back, and comes back to it when that is undone', () => {
+  it('keeps advancing when the system clock is set back, and matches it again once corrected', () => {
     const made = world()
     made.pass(1000, -HOUR)
     expect(made.now()).toBe(START + 1000)
@@ -47,7 +47,7 @@ describe("the server's clock", () => {
     expect([made.now(), made.wall]).toEqual([START + 3000, START + 3000])
   })
 
-  it('follows a clock that is set forward', () => {
+  it('follows the system clock when that is set forward', () => {
     const { now, pass } = world()
     pass(1000, 24 * HOUR)
     expect(now()).toBe(START + 1000 + 24 * HOUR)
@@ -55,7 +55,7 @@ describe("the server's clock", () => {
     expect(now()).toBe(START + 2000 + 24 * HOUR)
   })
 
-  it('waits where the clock is set back by less than a second', () => {
+  it('pauses when the system clock is set back by less than a second', () => {
     const { now, pass } = world()
     pass(100, -600)
     expect(now()).toBe(START)
@@ -65,7 +65,7 @@ describe("the server's clock", () => {
     expect(now()).toBe(START + 100)
   })
 
-  it('never runs back, and never slower than time passes, whatever is done to the clock', () => {
+  it('never runs backwards or slower than real time, however the system clock is adjusted', () => {
     const step = fc.oneof(fc.constant(0), fc.integer({ min: -400 * 24 * HOUR, max: 400 * 24 * HOUR }))
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer({ min: 0, max: 10 * HOUR }), step), { maxLength: 30 }), (changes) => {
@@ -76,7 +76,7 @@ describe("the server's clock", () => {
           pass(ms, by)
           const after = now()
           expect(after).toBeGreaterThanOrEqual(before)
-          // A small step is waited for, once.
+          // A step of less than a second may pause the clock once, for the length of the step.
           owed += ms - (Math.abs(by) < 1000 ? Math.abs(by) : 1)
           expect(after - START).toBeGreaterThanOrEqual(owed)
           before = after

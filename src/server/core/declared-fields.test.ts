@@ -1,6 +1,6 @@
 /**
- * What the tables say that each route takes, held against what its handler looks at: every route of every mount is asked,
- * with data that writes down which names are read.
+ * Compares the fields that each route declares with the fields that its handler reads. Every route of every mount is
+ * called with data that records which field names are read.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer } from '../index.ts'
@@ -71,7 +71,7 @@ beforeAll(async () => {
 })
 afterAll(() => server.close())
 
-/** What is there before each request: a deletion before it must not leave it with nothing to do. */
+/** Recreates the objects that a request needs, in case an earlier request deleted them. */
 async function prepare(path: string): Promise<JsonObject> {
   if (path.startsWith('/auth/approle/')) await send('POST', 'auth/approle/role/r', { bind_secret_id: true })
   if (path.startsWith('/auth/userpass/users/{username}/'))
@@ -86,7 +86,7 @@ async function prepare(path: string): Promise<JsonObject> {
   return { token: auth.client_token, accessor: auth.accessor }
 }
 
-/** Clients may send these along, as in Vault: the path has decided. */
+/** Declared fields that the path overrides. Clients may still send them, as in Vault. */
 const OVERRULED = [
   /^post \/auth\/token\/create(?:-orphan|\/\{role_name\}) declares no_parent/,
   /^post \S+\{url_lease_id\} declares lease_id/,
@@ -94,10 +94,13 @@ const OVERRULED = [
   /^post \S+\{urlbytes\} declares bytes/,
   /^post \S+\{urlalgorithm\} declares algorithm/,
 ]
-/** The pipeline's own: whether it is help that is asked for. */
+/** Fields read by the pipeline rather than a handler. `help` marks a request for help. */
 const OF_THE_PIPELINE = new Set(['help'])
 
-/** That a name is read, whether it is there or not. A look at all names alone is none at one of them. */
+/**
+ * Wraps `data` to record every field name that is read, whether or not it is present. Enumerating the keys is not a
+ * read.
+ */
 function recording(data: JsonObject, read: Set<string>): JsonObject {
   const note = (name: string | symbol): void => {
     if (typeof name === 'string') read.add(name)
@@ -118,7 +121,7 @@ function recording(data: JsonObject, read: Set<string>): JsonObject {
   })
 }
 
-/** Where any value of the type is too little for the handler to go on. */
+/** Sample values for the fields where an arbitrary value of the right type would stop the handler early. */
 const SAMPLES: Readonly<Record<string, JsonValue>> = {
   token_type: 'service',
   password_hash: null,
@@ -150,7 +153,7 @@ const VERBS: Readonly<Record<HttpMethod, readonly CoreMethod[]>> = {
 
 const PLACES: Readonly<Record<string, string>> = { '{urlbytes}': '1', '{source}': 'platform' }
 
-/** What would end the test, and what takes any name or bytes. */
+/** Skipped paths: routes that would end the test, and routes that accept arbitrary fields or raw bytes. */
 const LEFT_OUT =
   /^\/(?:auth\/token\/revoke-self|sys\/(?:seal|step-down|storage\/raft\/snapshot.*|wrapping\/wrap)|one\/.*|cubbyhole\/.*)$/
 
@@ -158,7 +161,7 @@ interface Asked {
   readonly path: string
   readonly method: HttpMethod
   readonly declared: Readonly<Record<string, Schema>>
-  /** Captured from the path. */
+  /** The names of the path parameters. */
   readonly named: ReadonlySet<string>
 }
 
@@ -183,7 +186,10 @@ function declaredBy({ parameters = [], requestBody }: OperationItem): Readonly<R
   }
 }
 
-/** All that the handler reads: of no data, of all that is declared, and of each declared field by itself. */
+/**
+ * Returns the fields that the handler reads when called with no data, with all declared fields, and with each field
+ * alone.
+ */
 async function readBy({ path, method, declared }: Asked): Promise<Set<string>> {
   const read = new Set<string>()
   const place = path.slice(1).replaceAll(/\{\w+\}/g, (name) => PLACES[name] ?? 'r')
@@ -202,7 +208,7 @@ async function readBy({ path, method, declared }: Asked): Promise<Set<string>> {
 }
 
 describe('the declared fields of a route', () => {
-  it('are those that its handler reads, and all of them', { timeout: 120_000 }, async () => {
+  it('are exactly the fields that its handler reads', { timeout: 120_000 }, async () => {
     const asked = operations()
     expect(asked.length).toBeGreaterThan(150)
     const wrong: string[] = []
@@ -223,7 +229,7 @@ describe('the OpenAPI document', () => {
   const operationItems = (): OperationItem[] =>
     items().flatMap(([, item]) => (['get', 'post', 'patch', 'delete'] as const).flatMap((method) => item[method] ?? []))
 
-  it('is one of OpenAPI 3.0: no two paths of one shape, every parameter named once, every id unique', () => {
+  it('is valid OpenAPI 3.0: distinct path shapes, each parameter declared once, unique IDs', () => {
     const shapes = items().map(([path]) => path.replaceAll(/\{\w+\}/g, '{}'))
     expect(new Set(shapes).size).toBe(shapes.length)
     const ids = operationItems().map(({ operationId }) => operationId)
@@ -240,7 +246,7 @@ describe('the OpenAPI document', () => {
     }
   })
 
-  it('says of every place and value what it is', () => {
+  it('specifies the type of every parameter and field', () => {
     const schemas: Schema[] = operationItems().flatMap(({ parameters = [], requestBody }) => [
       ...parameters.map(({ schema }) => schema),
       ...Object.values(requestBody?.content ?? {}).flatMap(({ schema }) => [

@@ -1,4 +1,4 @@
-/** A KV mount on its way from version 1 to version 2: both engines under the mount table, on a store that loses power. */
+/** Tests upgrading a KV mount from version 1 to 2, with both engines under the mount table and simulated power cuts. */
 import { describe, expect, it } from 'vitest'
 import { createKv1, UnversionedSecrets } from '../engines/kv1/index.ts'
 import { createKv2 } from '../engines/kv2/index.ts'
@@ -24,7 +24,7 @@ interface World {
   ask(operation: Operation, path: string, data?: string): Promise<string>
 }
 
-/** The mounts as they are after a start. */
+/** Loads the mount table from `shelf`, as at server startup. */
 function start(shelf: Shelf): World {
   const storage = shelf
   const now = (): number => 1_767_225_600_000
@@ -84,7 +84,7 @@ async function version1(): Promise<World> {
   return world
 }
 
-/** What a crash in the middle of it has left is taken up by the first request. */
+/** Waits for the upgrade to finish. The first request resumes an upgrade that a crash interrupted. */
 async function untilUpgraded(world: World): Promise<void> {
   for (let tries = 0; UPGRADING.test(await world.ask('list', 'metadata/')); tries += 1) {
     expect(tries).toBeLessThan(200)
@@ -101,8 +101,8 @@ async function expectVersion2(world: World): Promise<void> {
   expect(world.shelf.list('v1/')).toEqual([])
 }
 
-describe('a KV mount that becomes version 2', () => {
-  it('has every secret as version 1 of a key, and nothing of version 1 is left', async () => {
+describe('a KV mount that is upgraded to version 2', () => {
+  it('has every secret as its first version, and leaves no KV v1 data behind', async () => {
     const world = await version1()
     await world.mounts.change('kv/', V2)
     await expectVersion2(world)
@@ -110,7 +110,7 @@ describe('a KV mount that becomes version 2', () => {
     expect(await world.ask('update', 'data/a', '{"data":{"n":2}}')).toContain('"version":2')
   })
 
-  it('is whole after a crash at any moment', async () => {
+  it('is intact after a crash at any point', async () => {
     const seen = new Set<string | undefined>()
     for (let commits = 0; ; commits += 1) {
       const world = await version1()
@@ -130,7 +130,7 @@ describe('a KV mount that becomes version 2', () => {
     expect([...seen]).toEqual(['1', '2'])
   })
 
-  it('serves on as version 1 when the change of the table was not stored', async () => {
+  it('keeps serving as version 1 if the mount table change was not stored', async () => {
     const world = await version1()
     world.shelf.cutPowerAfter(0)
     await expect(world.mounts.change('kv/', V2)).rejects.toThrow('power cut')
@@ -139,7 +139,7 @@ describe('a KV mount that becomes version 2', () => {
     expect(await world.ask('update', 'a', '{"n":2}')).toBe('none')
   })
 
-  it('takes along the write that was under way, and refuses those that come too late', async () => {
+  it('includes a write that was in flight, and rejects writes during the upgrade', async () => {
     const world = await version1()
     const early = world.ask('update', 'a', '{"n":"early"}')
     const upgrade = world.mounts.change('kv/', V2)
@@ -151,7 +151,7 @@ describe('a KV mount that becomes version 2', () => {
     expect(world.shelf.list('v1/')).toEqual([])
   })
 
-  it('answers nothing, not even "absent", until all is moved', async () => {
+  it('rejects all reads, even of missing secrets, until every secret is migrated', async () => {
     const world = await version1()
     world.shelf.cutPowerAfter(1)
     await expect(world.mounts.change('kv/', V2)).rejects.toThrow('power cut')
@@ -161,7 +161,7 @@ describe('a KV mount that becomes version 2', () => {
     for (const path of ['data/none', 'metadata/a']) {
       expect(await again.ask('read', path)).toMatch(UPGRADING)
     }
-    // An attempt that fails is no secret either.
+    // A failed upgrade attempt is reported to the caller too.
     await new Promise((resolve) => setTimeout(resolve, 5))
     await expect(again.ask('read', 'data/a')).rejects.toThrow('power cut')
     world.shelf.restorePower()
@@ -169,7 +169,7 @@ describe('a KV mount that becomes version 2', () => {
     await expectVersion2(again)
   })
 
-  it('S46: stays version 1 while a secret cannot be read, and says how many', async () => {
+  it('S46: stays at version 1 while secrets are unreadable, and reports how many', async () => {
     const world = await version1()
     await world.shelf.commit([{ kind: 'delete', key: 'v1/mark/dir/c' }])
     await expect(world.mounts.change('kv/', V2)).rejects.toThrow(
@@ -181,7 +181,7 @@ describe('a KV mount that becomes version 2', () => {
     await expectVersion2(world)
   })
 
-  it('goes through more secrets than are moved at once', async () => {
+  it('migrates more secrets than fit in one batch', async () => {
     const world = await version1()
     const more = Array.from({ length: 600 }, (_, k) => `many/${k}`)
     await Promise.all(more.map((path) => world.ask('update', path, '{"k":"v"}')))

@@ -12,7 +12,7 @@ interface World {
   readonly secretId: string
 }
 
-/** A core with an approle role, and a clock that stands still. */
+/** Creates a core with an approle role and a frozen clock. */
 async function createWorld(userLockout?: boolean): Promise<World> {
   const clock = { now: Date.parse('2026-01-02T03:04:05Z') }
   const events: ServerEvent[] = []
@@ -60,8 +60,8 @@ async function failFiveTimes(world: World): Promise<void> {
   for (let time = 0; time < 5; time += 1) expect(await world.login('wrong')).toBe(400)
 }
 
-describe('a login that is counted', () => {
-  it('is refused after five failures, until the clock says 15 minutes later', async () => {
+describe('a login that is subject to lockout', () => {
+  it('is rejected for 15 minutes after five failures', async () => {
     const world = await createWorld()
     await failFiveTimes(world)
     expect([await world.login('wrong'), await world.login(world.secretId)]).toEqual([403, 403])
@@ -71,7 +71,7 @@ describe('a login that is counted', () => {
     expect(await world.login(world.secretId)).toBe(200)
   })
 
-  it('whoever runs the server hears why, and the client does not', async () => {
+  it('reports why it failed to the server’s operator, but not to the client', async () => {
     const world = await createWorld()
     const told = (): unknown[] => world.events.filter(({ kind }) => kind.startsWith('login-'))
     await world.ask('auth/approle/role/airflow', { secret_id_ttl: 60 })
@@ -88,7 +88,7 @@ describe('a login that is counted', () => {
     expect(JSON.stringify(told())).not.toContain('planted')
   })
 
-  it('begins the count anew when it succeeds', async () => {
+  it('resets the failure count when it succeeds', async () => {
     const world = await createWorld()
     for (let time = 0; time < 4; time += 1) await world.login('wrong')
     expect(await world.login(world.secretId)).toBe(200)
@@ -96,7 +96,7 @@ describe('a login that is counted', () => {
     expect(await world.login(world.secretId)).toBe(403)
   })
 
-  it('stands in the list of who is locked until it is lifted', async () => {
+  it('is listed in sys/locked-users until it is unlocked', async () => {
     const world = await createWorld()
     await failFiveTimes(world)
     const { accessor } = (await world.ask('sys/auth/approle')).json.data as { accessor: string }
@@ -117,7 +117,7 @@ describe('a login that is counted', () => {
     expect(await world.login(world.secretId)).toBe(200)
   })
 
-  it('is refused by nobody where locking is off for the server', async () => {
+  it('is never locked when lockout is disabled for the server', async () => {
     const world = await createWorld(false)
     await failFiveTimes(world)
     expect([await world.login('wrong'), await world.login(world.secretId)]).toEqual([400, 200])

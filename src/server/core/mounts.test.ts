@@ -40,7 +40,7 @@ const mount = (path: string): Omit<MountEntry, 'uuid' | 'accessor'> => ({
 })
 
 describe('the mount table', () => {
-  it('reads a table that was stored before mounts had all their settings', async () => {
+  it('reads a table stored in an older format with fewer mount settings', async () => {
     const storage = createMemoryStorage()
     const old = {
       path: 'old/',
@@ -63,7 +63,7 @@ describe('the mount table', () => {
     })
   })
 
-  it('keeps a move and a tuning across a restart', async () => {
+  it('persists a move and tuned settings across a restart', async () => {
     const storage = createMemoryStorage()
     const table = open(storage)
     await table.enable(mount('a/'))
@@ -78,7 +78,7 @@ describe('the mount table', () => {
     })
   })
 
-  it('keeps what is tuned of the system’s own mounts, and nothing else of them', async () => {
+  it('persists only the tuned settings of built-in mounts', async () => {
     const storage = createMemoryStorage()
     const fixed: MountEntry = { ...mount('auth/token/'), class: 'auth', type: 'token', uuid: 't', accessor: 'a' }
     const start = (entry: MountEntry): MountTable => open(storage, (table) => table.addFixed(entry, BACKEND))
@@ -96,7 +96,7 @@ describe('the mount table', () => {
     ).toEqual(['a/', 'b/'])
   })
 
-  it('serves the old path on when a move cannot be stored', async () => {
+  it('keeps serving the old path when a move cannot be stored', async () => {
     const storage = createMemoryStorage()
     let full = false
     const table = open({
@@ -111,7 +111,7 @@ describe('the mount table', () => {
     expect(table.get('b/')).toBeUndefined()
   })
 
-  it('S40: ends a mount in its table only once what has to end before it has ended', async () => {
+  it('S40: removes a mount from the table only after its cleanup has finished', async () => {
     const storage = createMemoryStorage()
     const table = open(storage)
     await table.enable(mount('a/'))
@@ -125,12 +125,12 @@ describe('the mount table', () => {
       return Promise.resolve()
     }
     await table.disable('a/', 'no', look)
-    // No request reaches it any more, and it is still in the table.
+    // During cleanup the mount receives no requests, but is still in the table.
     expect(seen).toEqual([undefined, 'a/'])
     expect(open(storage).get('a/')).toBeUndefined()
   })
 
-  it('may move a mount below or above its own path', async () => {
+  it('can move a mount to a subpath or parent of its own path', async () => {
     const table = open(createMemoryStorage())
     await table.enable(mount('a/'))
     await table.move('a/', 'a/b/')
@@ -138,7 +138,7 @@ describe('the mount table', () => {
     expect(table.get('a/')?.entry.uuid).toBe('uuid-1')
   })
 
-  it('S41: moves nothing under what belongs to the system', async () => {
+  it('S41: rejects a move to a reserved system path', async () => {
     const table = open(createMemoryStorage())
     await table.enable(mount('a/'))
     for (const to of ['sys/', 'sys/a/', 'auth/a/', 'cubbyhole/', 'identity/a/', ' sys/', '//'])
@@ -146,7 +146,7 @@ describe('the mount table', () => {
     expect(table.get('a/')).toBeDefined()
   })
 
-  it('shows whoever changes a mount what the change before left', async () => {
+  it('applies concurrent changes in turn, each to the result of the previous one', async () => {
     const table = open(createMemoryStorage())
     await table.enable(mount('a/'))
     const add = (text: string): Promise<void> =>

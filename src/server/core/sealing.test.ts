@@ -10,7 +10,7 @@ import type { CoreReply } from './request.ts'
 const work = mkdtempSync(join(tmpdir(), 'plenum-sealing-'))
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
-/** A core with an audit device whose entries wait until they are let through. */
+/** Creates a core with an audit device whose writes can be paused. */
 async function createWorld(storage = createMemoryStorage()) {
   const events: ServerEvent[] = []
   let waiting: (() => void)[] = []
@@ -52,7 +52,7 @@ async function createWorld(storage = createMemoryStorage()) {
     send,
     unseal: () => core.unsealWithKey(Buffer.from(key)),
     kinds: () => events.map(({ kind }) => kind),
-    /** Resolves when an entry waits. */
+    /** Pauses audit writes, and resolves once an entry is waiting. */
     holdEntries() {
       isHeld = true
       return new Promise<void>((resolve) => {
@@ -71,8 +71,8 @@ async function* pieces(chunks: readonly Buffer[]): AsyncGenerator<Buffer> {
   yield* chunks
 }
 
-describe('sealing and unsealing while others are at work', () => {
-  it('two who unseal at once open one session', async () => {
+describe('sealing and unsealing during other requests', () => {
+  it('concurrent unseal requests unseal only once', async () => {
     const { core, unseal, kinds } = await createWorld()
     await Promise.all([unseal(), unseal(), unseal()])
     expect(kinds().filter((kind) => kind === 'unsealed')).toHaveLength(1)
@@ -83,7 +83,7 @@ describe('sealing and unsealing while others are at work', () => {
     ['sys/mounts/late', { type: 'kv' }],
     ['auth/token/create', {}],
     ['sys/rotate', {}],
-  ])('a write to %s that was under way is told that the server is sealed, and is no bug', async (path, body) => {
+  ])('an in-flight write to %s fails as sealed, not as an internal error', async (path, body) => {
     const { core, send, unseal, kinds, holdEntries, letThrough } = await createWorld()
     await unseal()
     const device = { type: 'file', options: { file_path: 'stdout' } }
@@ -102,38 +102,35 @@ describe('sealing and unsealing while others are at work', () => {
   it.each([
     ['memory', () => createMemoryStorage()],
     ['disk', () => openLmdbStorage({ folder: join(work, 'store') })],
-  ])(
-    'requests under way during a restore (%s) are done before it or told that the server is sealed',
-    async (_, open) => {
-      const { core, send, unseal, kinds } = await createWorld(open())
-      await unseal()
-      await send('POST', 'sys/mounts/kv', { type: 'kv', options: { version: '2' } })
-      const snapshot: Buffer[] = []
-      const { stream } = await send('GET', 'sys/storage/raft/snapshot')
-      for await (const chunk of stream?.chunks ?? []) snapshot.push(Buffer.from(chunk))
-      const progress = { restored: false }
-      const requests: Promise<CoreReply>[] = []
-      const restoring = send('POST', 'sys/storage/raft/snapshot', undefined, snapshot).finally(() => {
-        progress.restored = true
-      })
-      const another = send('POST', 'sys/storage/raft/snapshot-force', undefined, snapshot)
-      for (let n = 0; !progress.restored; n += 1) {
-        requests.push(
-          send('POST', `kv/data/${n}`, { data: { n: String(n) } }),
-          send('GET', `kv/data/${n}`),
-          send('GET', 'sys/metrics'),
-          send('GET', 'sys/seal-status'),
-        )
-        await new Promise((resolve) => setImmediate(resolve))
-      }
-      expect([(await restoring).status, (await another).status]).toEqual([204, 400])
-      const statuses = new Set((await Promise.all(requests)).map(({ status }) => status))
-      expect([...statuses].filter((status) => ![200, 404, 503].includes(status))).toEqual([])
-      expect(statuses).toContain(200)
-      expect(kinds()).not.toContain('internal-error')
-      await unseal()
-      expect((await send('GET', 'kv/metadata/', undefined)).status).toBe(404)
-      await core.close()
-    },
-  )
+  ])('requests in flight during a restore (%s) either finish first or fail as sealed', async (_, open) => {
+    const { core, send, unseal, kinds } = await createWorld(open())
+    await unseal()
+    await send('POST', 'sys/mounts/kv', { type: 'kv', options: { version: '2' } })
+    const snapshot: Buffer[] = []
+    const { stream } = await send('GET', 'sys/storage/raft/snapshot')
+    for await (const chunk of stream?.chunks ?? []) snapshot.push(Buffer.from(chunk))
+    const progress = { restored: false }
+    const requests: Promise<CoreReply>[] = []
+    const restoring = send('POST', 'sys/storage/raft/snapshot', undefined, snapshot).finally(() => {
+      progress.restored = true
+    })
+    const another = send('POST', 'sys/storage/raft/snapshot-force', undefined, snapshot)
+    for (let n = 0; !progress.restored; n += 1) {
+      requests.push(
+        send('POST', `kv/data/${n}`, { data: { n: String(n) } }),
+        send('GET', `kv/data/${n}`),
+        send('GET', 'sys/metrics'),
+        send('GET', 'sys/seal-status'),
+      )
+      await new Promise((resolve) => setImmediate(resolve))
+    }
+    expect([(await restoring).status, (await another).status]).toEqual([204, 400])
+    const statuses = new Set((await Promise.all(requests)).map(({ status }) => status))
+    expect([...statuses].filter((status) => ![200, 404, 503].includes(status))).toEqual([])
+    expect(statuses).toContain(200)
+    expect(kinds()).not.toContain('internal-error')
+    await unseal()
+    expect((await send('GET', 'kv/metadata/', undefined)).status).toBe(404)
+    await core.close()
+  })
 })

@@ -3,7 +3,7 @@ import { createMemoryStorage } from '../storage/index.ts'
 import { openSetting } from './setting.ts'
 
 describe('a setting', () => {
-  it('is there again after a restart, and changes take turns', async () => {
+  it('survives a restart, and applies concurrent changes in order', async () => {
     const storage = createMemoryStorage()
     const setting = openSetting<readonly string[]>(storage, 'k', [])
     await Promise.all(['a', 'b', 'c'].map((one) => setting.change((now) => [...now, one])))
@@ -11,7 +11,7 @@ describe('a setting', () => {
     expect(openSetting<readonly string[]>(storage, 'k', []).get()).toEqual(['a', 'b', 'c'])
   })
 
-  it('stays as it was when it cannot be stored', async () => {
+  it('is unchanged when it cannot be stored', async () => {
     const storage = createMemoryStorage()
     const setting = openSetting(
       { ...storage, get: (key) => storage.get(key), commit: () => Promise.reject(new Error('the disk is full')) },

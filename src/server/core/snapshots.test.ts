@@ -12,7 +12,7 @@ async function createWorld() {
   const seal = createSeal({ lower: storage, barrier, random })
   const { rootKey } = await seal.init({ shares: 1, threshold: 1 })
   barrier.unseal(rootKey)
-  // Far more than one piece, so that a snapshot is not over with its first.
+  // Write far more than one chunk of data, so that a snapshot does not end after its first chunk.
   await storage.commit(
     Array.from({ length: 8 }, (_, n) => ({ kind: 'put', key: `bulk/${n}`, value: randomBytes(1_000_000) })),
   )
@@ -20,7 +20,7 @@ async function createWorld() {
   return { barrier, snapshots }
 }
 
-it('few snapshots are saved at once, and whoever stops reading makes room', async () => {
+it('limits concurrent snapshots, and frees a slot when a client stops reading', async () => {
   const { snapshots } = await createWorld()
   const asked = Array.from({ length: 6 }, () => snapshots.save()[Symbol.asyncIterator]())
   const begun = await Promise.allSettled(asked.map((save) => save.next()))
@@ -34,7 +34,7 @@ it('few snapshots are saved at once, and whoever stops reading makes room', asyn
   for (const save of [...asked, next]) await save.return?.()
 })
 
-it('a snapshot that is being saved when the server is sealed is cut off, and tells why', async () => {
+it('aborts a snapshot in progress with a sealed error when the server is sealed', async () => {
   const { barrier, snapshots } = await createWorld()
   const save = snapshots.save()[Symbol.asyncIterator]()
   expect((await save.next()).done).toBe(false)

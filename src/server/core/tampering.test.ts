@@ -1,6 +1,6 @@
 /**
- * The whole server on a store that somebody changed: entries swapped, cut, turned over bit by bit, put back to what they
- * were, or moved to another term. Whatever it is, a secret is answered as it was written, or refused as an error.
+ * Runs the whole server on a tampered store, with entries swapped, truncated, bit-flipped, rolled back or relabelled
+ * with another term. In every case, a read must return the secret as it was written, or an error.
  */
 import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -8,7 +8,7 @@ import { createMemoryStorage, keysBelow, type PhysicalStorage, type Storage } fr
 import { type Core, createCore } from './core.ts'
 import type { CoreMethod, CoreReply } from './request.ts'
 
-/** A store as it lies on disk. */
+/** The raw contents of a store on disk. */
 type Bytes = ReadonlyMap<string, Uint8Array>
 
 const SECRETS: readonly (readonly [path: string, value: string])[] = [
@@ -22,7 +22,7 @@ const SECRETS: readonly (readonly [path: string, value: string])[] = [
 
 let key: Buffer
 let token = ''
-/** Before the secrets were written a second time, and after. */
+/** The store before (`earlier`) and after (`stored`) the secrets were written a second time. */
 let earlier: Bytes
 let stored: Bytes
 let names: readonly string[]
@@ -93,7 +93,10 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ kind: fc.constant('older' as const), first: index }),
 )
 
-/** One entry put back is noticed. All that belong to a secret, put back together, are that secret as it was. */
+/**
+ * At most one entry is rolled back, which is detectable. Rolling back all of a secret's entries together would restore
+ * its earlier state.
+ */
 const changes = fc
   .array(change, { minLength: 1, maxLength: 2 })
   .filter((all) => all.filter(({ kind }) => kind === 'older').length < 2)
@@ -119,8 +122,8 @@ function changed(all: readonly Change[]): Bytes {
   return bytes
 }
 
-describe('S46: a store that was changed', () => {
-  it('gives a secret as it was written, or an error: never another one, never an older one, never "absent"', async () => {
+describe('S46: a tampered store', () => {
+  it('returns a secret as written or an error, never a different or older secret or "not found"', async () => {
     let refused = 0
     await fc.assert(
       fc.asyncProperty(changes, async (all) => {
@@ -128,7 +131,7 @@ describe('S46: a store that was changed', () => {
         try {
           await core.unsealWithKey(Buffer.from(key))
         } catch {
-          // It says so before anything is served.
+          // The tampering was detected during unseal, before any request is served.
           refused += 1
           expect(core.sealed).toBe(true)
           return

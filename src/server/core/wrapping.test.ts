@@ -23,12 +23,12 @@ describe('X-Vault-Wrap-TTL', () => {
     ['99999999999', 'error parsing X-Vault-Wrap-TTL header: invalid duration'],
     ['-5', 'error parsing X-Vault-Wrap-TTL header: requested wrap ttl cannot be negative'],
     ['-5m', 'error parsing X-Vault-Wrap-TTL header: requested wrap ttl cannot be negative'],
-  ])('%j is refused, without being repeated', (header, text) => {
+  ])('%j is rejected without being echoed', (header, text) => {
     expect(() => parseWrapTtl(header)).toThrow(LogicalError)
     expect(() => parseWrapTtl(header)).toThrow(new RegExp(`^${text}$`))
   })
 
-  it('S10, S34: is whole seconds that are not negative, or 400 without its text, whatever is sent', () => {
+  it('S10, S34: parses any input to non-negative whole seconds, or a 400 that does not echo it', () => {
     const mark = 'Zq7'
     const headers = fc.oneof(
       fc.string({ unit: 'binary' }),

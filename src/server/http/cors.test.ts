@@ -10,15 +10,15 @@ const asked = (more: Partial<CrossOriginRequest> = {}): CrossOriginRequest => ({
   ...more,
 })
 
-describe('requests of web pages', () => {
-  it('S49: are like any other while CORS is off', () => {
+describe('cross-origin requests', () => {
+  it('S49: are treated like any other request while CORS is off', () => {
     expect(checkCorsOrigin(undefined, asked({ method: 'OPTIONS', requestedMethod: 'GET' }))).toEqual({
       kind: 'pass',
       headers: [],
     })
   })
 
-  it('pass with the page’s own origin in the answer', () => {
+  it('pass, with the request’s origin echoed in the response', () => {
     for (const cors of [SOME, ALL]) {
       expect(checkCorsOrigin(cors, asked())).toEqual({
         kind: 'pass',
@@ -32,7 +32,7 @@ describe('requests of web pages', () => {
   })
 
   it.each(['https://ui.example.com.evil.example', 'http://ui.example.com', 'https://ui.example.com:8443', '*', 'null'])(
-    'S49: of %s are refused',
+    'S49: from %s are rejected',
     (origin) => {
       expect(checkCorsOrigin(SOME, asked({ origin }))).toMatchObject({
         kind: 'answer',
@@ -42,13 +42,13 @@ describe('requests of web pages', () => {
     },
   )
 
-  it('S49: of a page without an origin of its own are refused, also where all may ask', () => {
+  it('S49: from the null origin are rejected, even if all origins are allowed', () => {
     expect(checkCorsOrigin(ALL, asked({ origin: 'null' }))).toMatchObject({ kind: 'answer', reply: { status: 403 } })
     const listed = { allowedOrigins: ['null'], allowedHeaders: [] }
     expect(checkCorsOrigin(listed, asked({ origin: 'null' }))).toMatchObject({ kind: 'answer', reply: { status: 403 } })
   })
 
-  it('are prepared by a preflight, without credentials', () => {
+  it('get a preflight response that does not allow credentials', () => {
     const verdict = checkCorsOrigin(SOME, asked({ method: 'OPTIONS', requestedMethod: 'LIST' }))
     expect(verdict).toMatchObject({ kind: 'answer', reply: { status: 204, body: undefined } })
     expect(new Map(verdict.headers)).toEqual(

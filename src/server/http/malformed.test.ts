@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { MalformedRequest } from '../core/index.ts'
 import { rateLimitedReporter } from './malformed.ts'
 
-it('tells twenty at once and then one a second, with the count of the others', () => {
+it('reports a burst of twenty, then one per second with the number suppressed', () => {
   const told: MalformedRequest[] = []
   const clock = { now: 0 }
   const note = rateLimitedReporter(

@@ -4,7 +4,7 @@ import { canonicalPath } from './path.ts'
 
 const numRuns = Number(process.env['PLENUM_FUZZ_RUNS'] ?? 3000)
 
-/** Letters that mean something in a path, escapes of them, halves of escapes, and others. */
+/** Generates path fragments: special characters, their percent-encodings, incomplete escapes and other characters. */
 const piece = fc.oneof(
   fc.constantFrom(
     '/',
@@ -50,7 +50,10 @@ const piece = fc.oneof(
 )
 const raw = fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join(''))
 
-/** Decoded once, checked, slashes collapsed: nothing else. `undefined` for a refusal. */
+/**
+ * Reference implementation: decodes the path once, validates it and collapses slashes. Returns `undefined` if it is
+ * rejected.
+ */
 function byTheBook(text: string): string | undefined {
   let decoded: string
   try {
@@ -68,7 +71,7 @@ function byTheBook(text: string): string | undefined {
 }
 
 describe('S8: the path of a request', () => {
-  it('is what is decoded once and collapsed, on the fast way and on the slow one', () => {
+  it('is decoded once and has its slashes collapsed, on both the fast and the slow path', () => {
     fc.assert(
       fc.property(raw, (text) => {
         const found = canonicalPath(`/v1/${text}`)
@@ -78,7 +81,7 @@ describe('S8: the path of a request', () => {
     )
   })
 
-  it('is canonical: written again, in whatever escapes, it is the same path', () => {
+  it('is canonical: any percent-encoding of it yields the same path', () => {
     fc.assert(
       fc.property(raw, fc.func(fc.nat(2)), (text, how) => {
         const found = canonicalPath(`/v1/${text}`)
@@ -95,7 +98,7 @@ describe('S8: the path of a request', () => {
     )
   })
 
-  it('S7: has no segment that goes anywhere else, and no character that cannot be seen', () => {
+  it('S7: has no dot or empty segments, and no invisible characters', () => {
     fc.assert(
       fc.property(raw, (text) => {
         const found = canonicalPath(`/v1/${text}`)

@@ -10,7 +10,7 @@ interface Source {
   ended: boolean
 }
 
-/** Without end unless `pieces` says so. */
+/** Yields `count` chunks, endlessly by default, then throws `failure` if it is set. */
 async function* pieces(source: Source, count = Number.POSITIVE_INFINITY, failure?: Error): AsyncGenerator<Buffer> {
   try {
     while (source.given < count) {
@@ -28,7 +28,10 @@ afterEach(() => {
   for (const close of closing.splice(0)) close()
 })
 
-/** A server that answers everything with the stream; the answer to one request, and how sending it ended. */
+/**
+ * Starts a server that streams `chunks` and sends it one request. Returns the response and the outcome of sending the
+ * stream.
+ */
 async function ask(chunks: AsyncIterable<Uint8Array>, stallMs = 60_000) {
   let settle: (sent: Promise<unknown>) => void
   const sent = new Promise<unknown>((resolve) => {
@@ -60,8 +63,8 @@ const until = async (holds: () => boolean): Promise<void> => {
   while (!holds()) await new Promise((resolve) => setTimeout(resolve, 5))
 }
 
-describe('a streamed answer', () => {
-  it('arrives whole, with its own type', async () => {
+describe('a streamed response', () => {
+  it('arrives complete, with its own content type', async () => {
     const source = { given: 0, ended: false }
     const { message, sent } = await ask(pieces(source, 20))
     let bytes = 0
@@ -72,18 +75,18 @@ describe('a streamed answer', () => {
     expect(source.ended).toBe(true)
   })
 
-  it('waits for a client that takes nothing, and lets go of one that takes nothing for too long', async () => {
+  it('waits for a client that is not reading, and disconnects it after the stall timeout', async () => {
     const source = { given: 0, ended: false }
     const { message, sent } = await ask(pieces(source), 300)
     message.on('error', () => undefined)
     message.pause()
     expect(await sent).toBeUndefined()
     expect(source.ended).toBe(true)
-    // What the sockets hold, and no more: it would have been endless.
+    // The source is endless, so this shows that it stopped once the socket buffers were full.
     expect(source.given).toBeLessThan(1000)
   })
 
-  it('ends with the client that goes away', async () => {
+  it('stops when the client disconnects', async () => {
     const source = { given: 0, ended: false }
     const { message, sent } = await ask(pieces(source))
     message.on('error', () => undefined)
@@ -93,7 +96,7 @@ describe('a streamed answer', () => {
     expect(source.ended).toBe(true)
   })
 
-  it('is cut off, and not short, when its maker fails', async () => {
+  it('is aborted, not silently truncated, when its source fails', async () => {
     const source = { given: 0, ended: false }
     const { message, sent } = await ask(pieces(source, 3, new Error('no more')))
     const read = async (): Promise<void> => {
@@ -103,7 +106,7 @@ describe('a streamed answer', () => {
     expect(await sent).toEqual(new Error('no more'))
   })
 
-  it('leaves room for another answer when its maker fails at once', async () => {
+  it('can be replaced by an error response when its source fails before the first chunk', async () => {
     const { message, sent } = await ask(pieces({ given: 0, ended: false }, 0, new Error('nothing')))
     message.resume()
     expect(message.statusCode).toBe(500)

@@ -7,7 +7,7 @@ const BOB = { accessor: 'auth_userpass_1', alias: 'bob' }
 const open = (storage: Shelf): Entities => new Entities({ storage, now: () => 1000, uuid: randomUUID })
 
 describe('entities', () => {
-  it('S54: a name has one entity, whoever comes at once, and after a restart', async () => {
+  it('S54: are unique per name, even under concurrent logins and after a restart', async () => {
     const shelf = createShelf()
     const entities = open(shelf)
     const ids = await Promise.all(Array.from({ length: 5 }, async () => entities.of(BOB)))
@@ -29,7 +29,7 @@ describe('entities', () => {
     expect(new Set(ids).size).toBe(4)
   })
 
-  it('of a mount that is gone are not found again', async () => {
+  it('of a removed mount are not reused', async () => {
     const shelf = createShelf()
     const entities = open(shelf)
     const other = { ...BOB, accessor: 'auth_userpass_2' }
@@ -40,7 +40,7 @@ describe('entities', () => {
     expect(entities.of(other)).toBe(kept)
   })
 
-  it('are not given out before they are stored', async () => {
+  it('are not returned until they are stored', async () => {
     const shelf = createShelf()
     const entities = open(shelf)
     shelf.cutPowerAfter(0)
@@ -49,7 +49,7 @@ describe('entities', () => {
     expect(await entities.of(BOB)).toMatch(/^[0-9a-f-]{36}$/)
   })
 
-  it('are told by their id, with the name that logged in, until its mount is gone', async () => {
+  it('can be looked up by ID, with their login alias until its mount is removed', async () => {
     const shelf = createShelf()
     const entities = open(shelf)
     const id = await entities.of(BOB)
@@ -76,7 +76,7 @@ describe('entities', () => {
     expect(entities.byId(id)?.aliases).toEqual([])
   })
 
-  it('of the first format find their names', async () => {
+  it('stored in format 1 still resolve their aliases', async () => {
     const shelf = createShelf()
     const ids = [await open(shelf).of(BOB), await open(shelf).of({ ...BOB, alias: 'ann' })]
     for (const id of ids) {
@@ -92,7 +92,7 @@ describe('entities', () => {
     ).toEqual([['bob'], ['ann']])
   })
 
-  it('that cannot be read are an error, not another entity', async () => {
+  it('that cannot be read cause an error instead of being recreated', async () => {
     const shelf = createShelf()
     await open(shelf).of(BOB)
     const key = shelf.keys().find((name) => name.startsWith('alias/')) ?? ''

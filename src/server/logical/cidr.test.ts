@@ -7,7 +7,7 @@ const allow = (cidr: string, address: string) =>
 const deny = (cidr: string, address: string) =>
   it(`${cidr} denies ${address}`, () => expect(cidrsAllow([cidr], address)).toBe(false))
 
-describe('bound networks', () => {
+describe('bound CIDRs', () => {
   allow('10.0.0.0/8', '10.255.1.2')
   allow('10.1.2.3', '10.1.2.3')
   allow('0.0.0.0/0', '1.2.3.4')
@@ -25,14 +25,14 @@ describe('bound networks', () => {
   deny('0.0.0.0/0', '1.2.3.4/32x')
   deny('10.0.0.0/8', '10.0.0.0/9')
 
-  describe('S51: IPv4 mapped into IPv6 is IPv4', () => {
+  describe('S51: an IPv4-mapped IPv6 address is treated as IPv4', () => {
     allow('10.0.0.0/8', '::ffff:10.1.2.3')
     allow('10.0.0.0/8', '::ffff:a01:203')
     allow('::ffff:10.0.0.0/104', '10.1.2.3')
     deny('10.0.0.0/8', '::ffff:11.1.2.3')
   })
 
-  it('nobody is in no block', () => expect(cidrsAllow([], '1.2.3.4')).toBe(false))
+  it('an empty list allows no address', () => expect(cidrsAllow([], '1.2.3.4')).toBe(false))
 
   it.each([
     ['10.1.2.3/8', '10.0.0.0/8'],
@@ -44,7 +44,7 @@ describe('bound networks', () => {
     ['2001:db8::1/64', '2001:db8::/64'],
     ['::', '::'],
     ['0:0:0:1::/64', '0:0:0:1::/64'],
-  ])('%s is written %s', (text, canonical) => expect(parseCidrs([text])).toEqual([canonical]))
+  ])('%s is normalized to %s', (text, canonical) => expect(parseCidrs([text])).toEqual([canonical]))
 
   it.each([
     '',
@@ -57,11 +57,11 @@ describe('bound networks', () => {
     'fe80::1%eth0',
     '10.0.0.0/8/8',
     ' 10.0.0.1',
-  ])('refuses %j without repeating it', (text) =>
+  ])('rejects %j without echoing it', (text) =>
     expect(() => parseCidrs(['10.0.0.0/8', text])).toThrow(/^invalid CIDR blocks$/),
   )
 
-  it('knows what lies within what', () => {
+  it('checks whether one list of blocks is contained in another', () => {
     expect(cidrsWithin(['10.1.0.0/16', '192.168.1.1'], ['10.0.0.0/8', '192.168.0.0/16'])).toBe(true)
     expect(cidrsWithin(['10.0.0.0/8'], ['10.1.0.0/16'])).toBe(false)
     expect(cidrsWithin(['0.0.0.0/0'], ['::/0'])).toBe(false)
@@ -70,7 +70,7 @@ describe('bound networks', () => {
     expect(cidrsWithin(['10.0.0.1'], [])).toBe(false)
   })
 
-  it('canonical spelling is stable and keeps the meaning', () => {
+  it('normalization is idempotent and preserves the meaning', () => {
     fc.assert(
       fc.property(fc.oneof(fc.ipV4Extended(), fc.ipV6(), fc.ipV4()), fc.nat(128), (address, length) => {
         const bits = address.includes(':') ? 128 : 32

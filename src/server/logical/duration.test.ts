@@ -17,12 +17,15 @@ describe('durations', () => {
     expect(parseDurationSeconds(go)).toBe(seconds)
   })
 
-  it.each(['', 'h', '1', '1x', '-1h', '1h ', '1,5h', '99999999999', 'h1'])('%j is read only if it is one', (text) => {
-    expect(parseDurationSeconds(text)).toBe(text === '1' ? 1 : undefined)
-  })
+  it.each(['', 'h', '1', '1x', '-1h', '1h ', '1,5h', '99999999999', 'h1'])(
+    '%j is parsed only if it is a valid duration',
+    (text) => {
+      expect(parseDurationSeconds(text)).toBe(text === '1' ? 1 : undefined)
+    },
+  )
 })
 
-describe('durations, whatever is sent', () => {
+describe('durations from arbitrary input', () => {
   // The units of a duration, in nanoseconds so that nothing is rounded.
   const NANOSECONDS = {
     ns: 1n,
@@ -52,7 +55,7 @@ describe('durations, whatever is sent', () => {
     )
   })
 
-  it('come back from how they are printed', () => {
+  it('round-trip through formatting and parsing', () => {
     fc.assert(
       fc.property(fc.nat(9_223_372_036), (seconds) => {
         for (const text of [goDuration(seconds), shortDuration(seconds), String(seconds)])
@@ -61,7 +64,7 @@ describe('durations, whatever is sent', () => {
     )
   })
 
-  it('S34: are a number that is not negative, or none, and never anything else', () => {
+  it('S34: parse to either a non-negative number or undefined', () => {
     const soup = fc.array(
       fc.constantFrom('1', '0', '.', '-', '+', 'e', 'h', 'm', 's', 'd', 'ms', 'µs', ' ', '9'.repeat(12), 'NaN'),
       { maxLength: 12 },

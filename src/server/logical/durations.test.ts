@@ -9,7 +9,7 @@ function noted(times: readonly number[], at = 0): Durations {
 }
 
 describe('durations', () => {
-  it('are nothing before the first', () => {
+  it('have an empty summary before the first measurement', () => {
     const { lately, ...all } = new Durations().summary(5)
     expect(all).toEqual({ count: 0, sum: 0 })
     expect(lately).toMatchObject({ count: 0, sum: 0, least: 0, most: 0, mean: 0, deviation: 0 })
@@ -23,7 +23,7 @@ describe('durations', () => {
     expect(lately.deviation).toBeCloseTo(Math.sqrt(1.25), 10)
   })
 
-  it('have quantiles that are right to a fortieth, whatever they are', () => {
+  it('have quantiles accurate to about 2.5% for any input', () => {
     const ms = fc.double({ min: 0.001, max: 90_000, noNaN: true })
     fc.assert(
       fc.property(fc.array(ms, { minLength: 1, maxLength: 300 }), fc.constantFrom(0.5, 0.9, 0.99), (times, share) => {
@@ -35,12 +35,12 @@ describe('durations', () => {
     )
   })
 
-  it('of nothing and of very long are counted too', () => {
+  it('are counted even if zero or very long', () => {
     const { lately } = noted([0, 1e12]).summary(0)
     expect([lately.quantile(0.5), lately.most]).toEqual([expect.closeTo(0.001, 4), 1e12])
   })
 
-  it('lately is the last ten to twenty seconds; what is counted and summed stays', () => {
+  it('stay in the recent window for 10 to 20 seconds, and in the totals permanently', () => {
     const durations = noted([100], 0)
     durations.note(10, HALF_WINDOW_MS)
     expect(durations.summary(HALF_WINDOW_MS).lately).toMatchObject({ count: 2, least: 10, most: 100 })

@@ -29,7 +29,7 @@ function refusal(read: () => unknown): LogicalError {
 describe('request fields', () => {
   const readers = { stringField, boolField, intField, durationField, objectField, stringListField, stringMapField }
 
-  it.each(Object.entries(readers))('%s: absent and null are not given', (_, read) => {
+  it.each(Object.entries(readers))('%s: treats absent and null as unset', (_, read) => {
     expect(read({}, 'x')).toBeUndefined()
     expect(read(data(null), 'x')).toBeUndefined()
     expect(read(data(raw(null)), 'x')).toBeUndefined()
@@ -72,7 +72,7 @@ describe('request fields', () => {
     [0, 0],
   ])('a duration from %j is %j seconds', (value, expected) => expect(durationField(data(value), 'x')).toBe(expected))
 
-  it('takes a negative duration only where it may be negative', () => {
+  it('accepts a negative duration only in a signed field', () => {
     expect(signedDurationField(data('-1h'), 'x')).toBe(-3600)
     expect(signedDurationField(data(-5), 'x')).toBe(-5)
     expect(() => durationField(data('-1h'), 'x')).toThrow('non-negative')
@@ -105,7 +105,7 @@ describe('request fields', () => {
     expect(Object.getPrototypeOf(map)).toBeNull()
   })
 
-  it('gives objects as they are', () => {
+  it('returns objects unchanged', () => {
     const object = { a: [1, { b: null }] }
     expect(objectField(data(object), 'x')).toBe(object)
     expect(objectField(data(raw(object)), 'x')).toBe(object)
@@ -135,7 +135,7 @@ describe('request fields', () => {
     ['map from a text', stringMapField, 'planted'],
   ]
 
-  it.each(wrong)('S10: refuses %s with the field and not the value', (_, read, value) => {
+  it.each(wrong)('S10: rejects %s, reporting the field name but not the value', (_, read, value) => {
     const error = refusal(() => read(data(value), 'x'))
     expect(error.status).toBe(400)
     expect(error.clientText).toMatch(
@@ -144,7 +144,7 @@ describe('request fields', () => {
     expect(error.clientText).not.toContain('planted')
   })
 
-  it('every safe integer comes back from its text', () => {
+  it('every safe integer round-trips through its string form', () => {
     fc.assert(
       fc.property(fc.maxSafeInteger(), (n) => {
         expect([intField(data(String(n)), 'x'), intField(data(n), 'x')]).toEqual([n, n])

@@ -4,8 +4,8 @@ import { boundedPageFields, pageFields } from './paging.ts'
 
 const fields = (data: JsonObject): unknown => boundedPageFields(data, 10)
 
-describe('the fields of a page', () => {
-  it('are a name and a number; none, 0, less and max set no bound', () => {
+describe('pagination fields', () => {
+  it('are `after` and `limit`, where a missing, zero, negative or "max" limit means no limit', () => {
     expect(pageFields({ after: 'a/b', limit: '5' })).toEqual({ after: 'a/b', limit: 5 })
     for (const limit of [0, '0', '', -1, '-7', 'max', null])
       expect(pageFields({ limit })).toEqual({ after: '', limit: 0 })
@@ -16,7 +16,7 @@ describe('the fields of a page', () => {
     }
   })
 
-  it('S31: get the bound of the policy when they name none', () => {
+  it('S31: default to the policy’s limit', () => {
     for (const limit of [null, 0, '0', '', '000', 'max'])
       expect(fields({ after: 'x', limit })).toEqual({ after: 'x', limit: 10 })
     expect(boundedPageFields(undefined, 10)).toEqual({ limit: 10 })
@@ -24,7 +24,7 @@ describe('the fields of a page', () => {
     expect(fields({ limit: 10 })).toEqual({ limit: 10 })
   })
 
-  it('S31: are refused when they ask for more, for less than none, or for what is no number', () => {
+  it('S31: are rejected if the limit exceeds the policy’s, is negative or is not a number', () => {
     for (const limit of [
       11,
       '11',
@@ -46,7 +46,7 @@ describe('the fields of a page', () => {
     }
   })
 
-  it('leave the request’s own fields as they are', () => {
+  it('are bounded without mutating the request data', () => {
     const data: JsonObject = { limit: 'max' }
     boundedPageFields(data, 10)
     expect(data).toEqual({ limit: 'max' })

@@ -41,7 +41,7 @@ function ask(
 const ANSWER: LogicalResponse = { kind: 'data', data: { k: 'v' } }
 
 describe('warnings about parameters', () => {
-  it('name what was not used and what the path has set, sorted, behind the warnings that there are', async () => {
+  it('list unused and path-overridden parameters, sorted, after any existing warnings', async () => {
     const told = { ...ANSWER, warnings: ['first'] }
     expect(await ask(told, { b: 1, known: 2, a: 3, name: 'y' })).toEqual({
       ...ANSWER,
@@ -50,11 +50,11 @@ describe('warnings about parameters', () => {
     expect(await ask(Promise.resolve(ANSWER), { a: 1, b: 1 })).toEqual({ ...ANSWER, warnings: [IGNORED] })
   })
 
-  it('are none for declared fields, for an empty request, and for null where the path says it', async () => {
+  it('are omitted for declared fields, an empty request, or a path parameter sent as null', async () => {
     for (const data of [{}, { known: 1 }, { name: null }]) expect(await ask(ANSWER, data)).toBe(ANSWER)
   })
 
-  it('are none where nothing is declared, or any name is', async () => {
+  it('are omitted if the route declares no fields or accepts arbitrary ones', async () => {
     const undeclared = router([{ pattern: /thing/, operations: { read: () => ANSWER } }])
     const request = { operation: 'read', path: 'thing', data: { a: 1 } } as unknown as LogicalRequest
     expect(await undeclared(request)).toBe(ANSWER)
@@ -69,7 +69,7 @@ describe('warnings about parameters', () => {
     { kind: 'document', data: {} },
     { kind: 'raw', status: 200, body: '{}' },
     { kind: 'accepted', warnings: ['started'] },
-  ])('leave an answer as it is that has no place for them: %j', async (response) => {
+  ])('are not added to a response that cannot carry warnings: %j', async (response) => {
     expect(await ask(response, { a: 1 })).toBe(response)
   })
 
@@ -77,18 +77,18 @@ describe('warnings about parameters', () => {
     { kind: 'none', warnings: ['first'] },
     { kind: 'list', keys: ['k'] },
     { kind: 'gone', data: {} },
-  ])('join an answer that has one: %j', async (response) => {
+  ])('are added to a response that can carry warnings: %j', async (response) => {
     const { warnings = [] } = response
     expect(await ask(response, { a: 1, b: 1 })).toEqual({ ...response, warnings: [...warnings, IGNORED] })
   })
 
-  it('do not speak of the page of a list, which the pipeline reads', async () => {
+  it('skip the pagination fields of a list, which the pipeline reads', async () => {
     const list: LogicalResponse = { kind: 'list', keys: ['k'] }
     expect(await ask(list, { after: '', limit: 1 }, { operation: 'list' })).toBe(list)
     expect(await ask(ANSWER, { limit: 1 })).toMatchObject({ warnings: [expect.stringContaining('[limit]')] })
   })
 
-  it('S10, S55: hold no value, and take __proto__ for a name like any other', async () => {
+  it('S10, S55: contain no values, and treat __proto__ as an ordinary name', async () => {
     const data = Object.assign(Object.create(null) as JsonObject, { a: 'planted', ['__proto__']: 'planted' })
     const answer = await ask(ANSWER, data)
     expect(answer.warnings).toEqual(['Endpoint ignored these unrecognized parameters: [__proto__ a]'])

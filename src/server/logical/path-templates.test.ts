@@ -17,7 +17,7 @@ describe('path templates', () => {
     expect(pathTemplates(pattern)).toEqual(templates)
   })
 
-  it.each([/a.b/, /a[bc]/, /\w+/, /a+/, /(a|b)/])('says so of %s, which none can say', (pattern) => {
+  it.each([/a.b/, /a[bc]/, /\w+/, /a+/, /(a|b)/])('throws for %s, which no template can express', (pattern) => {
     expect(() => pathTemplates(pattern)).toThrow(SyntaxError)
   })
 })

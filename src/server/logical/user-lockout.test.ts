@@ -20,22 +20,22 @@ const SETTINGS: UserLockoutSettings = {
   approle: { ...NOTHING, disabled: true },
 }
 
-describe('what holds for a mount', () => {
-  it('is the default where nobody says anything', () => {
+describe('the effective lockout of a mount', () => {
+  it('is the default when nothing is configured', () => {
     expect(effectiveUserLockout('userpass', undefined, {})).toEqual(DEFAULT_USER_LOCKOUT)
     expect(effectiveUserLockout('userpass', UNTUNED_USER_LOCKOUT, {})).toEqual(DEFAULT_USER_LOCKOUT)
   })
 
-  it('is what is said of its type before what is said of all, field by field', () => {
+  it('prefers the settings of its auth type over those for "all", field by field', () => {
     const untuned = (type: string) => effectiveUserLockout(type, undefined, SETTINGS)
     expect(untuned('userpass')).toEqual({ threshold: 3, duration: 70, counterReset: 900, disabled: false })
     expect(untuned('approle')).toEqual({ threshold: 7, duration: 70, counterReset: 900, disabled: true })
-    // A type that has no part of its own, and one that cannot have any.
+    // These types have no settings of their own, or cannot have any, so the settings for "all" apply.
     for (const type of ['ldap', 'token', 'all'])
       expect(untuned(type)).toEqual({ threshold: 7, duration: 70, counterReset: 900, disabled: false })
   })
 
-  it('is the tuning before all of them, where it is not 0', () => {
+  it('prefers non-zero tuned values over the configuration', () => {
     const tuned = { ...UNTUNED_USER_LOCKOUT, threshold: 2, counterReset: 20 }
     expect(effectiveUserLockout('userpass', tuned, SETTINGS)).toEqual({
       threshold: 2,
@@ -45,7 +45,7 @@ describe('what holds for a mount', () => {
     })
   })
 
-  it('is off where tuning or configuration turns it off; a type can turn on what is off for all', () => {
+  it('can be disabled by tuning or configuration, and a type can override a disabled "all"', () => {
     const off = { ...UNTUNED_USER_LOCKOUT, disabled: true }
     expect(effectiveUserLockout('userpass', off, SETTINGS).disabled).toBe(true)
     expect(effectiveUserLockout('approle', UNTUNED_USER_LOCKOUT, SETTINGS).disabled).toBe(true)

@@ -45,7 +45,7 @@ describe('an ACL', () => {
     fc.assert(
       fc.property(plainPolicies, requestPath, (policies, path) => {
         const shown = compileAcl(policies).capabilitiesOn(path)
-        // The path is shown as a list's: only lists look past a closing slash.
+        // A path with a trailing slash is reported as a list path, because only list and scan ignore that slash.
         const comparable = path.endsWith('/') ? (['list', 'scan'] as const) : OPERATIONS
         const granted = comparable.filter((one) => decide(policies, path, one).allowed)
         expect(granted).toEqual(comparable.filter((one) => shown.has(one)))
@@ -54,7 +54,7 @@ describe('an ACL', () => {
     )
   })
 
-  it('decides by the rule that a search through all of them would choose', () => {
+  it('applies the rule that an exhaustive search would choose', () => {
     fc.assert(
       fc.property(plainPolicies, requestPath, operation, (policies, path, asked) => {
         expect(decide(policies, path, asked).allowed).toBe(chosenByHand(policies, path, asked))
@@ -63,7 +63,7 @@ describe('an ACL', () => {
     )
   })
 
-  it('keeps no request and changes none', () => {
+  it('does not retain or mutate a request', () => {
     const acl = compileAcl([parsePolicy('p', ruleText('a', ['update'], 'allowed_parameters = { k = ["x"] }'))])
     const asked = Object.freeze({
       path: 'a',
@@ -75,7 +75,7 @@ describe('an ACL', () => {
     expect(acl.authorize(asked)).toEqual(acl.authorize(asked))
   })
 
-  it('drops a rule when its expiration has passed, and says until when it holds', () => {
+  it('drops an expired rule, and reports how long the ACL stays valid', () => {
     const text = 'path "a" { capabilities = ["read"] expiration = "2030-01-01T00:00:00Z" }'
     const end = Date.parse('2030-01-01T00:00:00Z')
     const policy = parsePolicy('p', text)
@@ -86,7 +86,7 @@ describe('an ACL', () => {
     expect([after.authorize(asked).allowed, after.validUntil]).toEqual([false, Number.POSITIVE_INFINITY])
   })
 
-  it('S55: treats names of Object.prototype as names', () => {
+  it('S55: treats Object.prototype members as ordinary names', () => {
     const acl = compileAcl([
       parsePolicy('p', ruleText('constructor', ['update'], 'allowed_parameters = { "__proto__" = ["x"] }')),
     ])

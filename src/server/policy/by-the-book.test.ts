@@ -1,6 +1,6 @@
 /**
- * The access decision against its rules, done again here word by word in the most naive way and with nothing of the
- * fast matcher: rules as texts, every one tried on every request.
+ * Compares the access decision with a naive reference implementation that shares no code with the fast matcher. The
+ * reference treats rules as strings and tries each one on every request.
  */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -16,7 +16,7 @@ interface Rule {
 
 const isSegmented = (path: string): boolean => path === '+' || path.startsWith('+/') || path.includes('/+')
 
-/** Rules of the same path are one, and a slash at the beginning is none. */
+/** Merges rules with the same path, ignoring a leading slash. */
 function merged(written: readonly Rule[]): Rule[] {
   const rules = written.map((rule) => ({ ...rule, path: rule.path.replace(/^\//, '') }))
   const paths = [...new Set(rules.map(({ path }) => path))]
@@ -26,11 +26,14 @@ function merged(written: readonly Rule[]): Rule[] {
   }))
 }
 
-/** "exact(path)" */
+/** Returns the rule without wildcards whose path equals `path`. */
 const exact = (rules: readonly Rule[], path: string): Rule | undefined =>
   rules.find((rule) => !rule.path.endsWith('*') && !isSegmented(rule.path) && rule.path === path)
 
-/** "split both on `/`; `+` matches exactly one segment; without `*` segment counts must be equal; with `*` ..." */
+/**
+ * Matches segment by segment. `+` matches exactly one segment, and the segment counts must be equal unless the pattern
+ * ends in `*`.
+ */
 function segmentsMatch(pattern: string, path: string): boolean {
   const open = pattern.endsWith('*')
   const wanted = (open ? pattern.slice(0, -1) : pattern).split('/')
@@ -42,7 +45,7 @@ function segmentsMatch(pattern: string, path: string): boolean {
   })
 }
 
-/** "candidates = the longest matching prefix rule + every segment-wildcard rule that matches", the highest of them. */
+/** Returns the highest-priority rule among the longest matching prefix rule and all matching segment-wildcard rules. */
 function nonExact(rules: readonly Rule[], path: string): Rule | undefined {
   const [longest] = rules
     .filter((rule) => rule.path.endsWith('*') && !isSegmented(rule.path) && path.startsWith(rule.path.slice(0, -1)))
@@ -53,7 +56,7 @@ function nonExact(rules: readonly Rule[], path: string): Rule | undefined {
   return candidates.toSorted((a, b) => priority(b.path, a.path))[0]
 }
 
-/** Positive when the first is the higher. */
+/** Compares two patterns. The result is positive if `a` has the higher priority. */
 function priority(a: string, b: string): number {
   const bare = (path: string): string => path.replace(/\*$/, '')
   const firstWildcard = (path: string): number => (isSegmented(path) ? path.indexOf('+') : bare(path).length)
@@ -67,7 +70,7 @@ function priority(a: string, b: string): number {
   )
 }
 
-/** "First hit is *the* rule; nothing else is consulted." */
+/** Returns whether the operation is allowed. The first matching rule decides, and no other rule is consulted. */
 function verdict(rules: readonly Rule[], path: string, operation: AccessOperation): boolean {
   if (operation === 'help') return true
   const lists = operation === 'list' || operation === 'scan'
@@ -88,7 +91,7 @@ const rule: fc.Arbitrary<Rule> = fc.record({
     { weight: 1, arbitrary: fc.constant(['deny']) },
   ),
 })
-/** Paths that a rule names, so that many are hit, and others. */
+/** Generates request paths: some random, and some derived from the rules so that many requests match. */
 const asked = (rules: readonly Rule[]): fc.Arbitrary<string> =>
   fc.oneof(
     requestPath,
@@ -108,7 +111,7 @@ describe('S5, S8: the access decision', () => {
         fc.constantFrom(...OPERATIONS),
         fc.integer({ min: 0, max: 8 }),
         ([rules, path], operation, cut) => {
-          // Over two policies, for a caller has several.
+          // Split the rules over two policies, since a caller usually has several.
           const texts = [rules.slice(0, cut), rules.slice(cut)].map((part) =>
             part.map((one) => ruleText(one.path, one.capabilities)).join('\n'),
           )

@@ -55,7 +55,7 @@ describe('a value', () => {
 })
 
 describe('a required parameter', () => {
-  it('must be there under its lower-case name, whatever its value', () => {
+  it('must be present under its lower-case name, with any value', () => {
     expect(judge('required_parameters = ["Ttl"]', { ttl: null })).toBe('allowed')
     expect(judge('required_parameters = ["Ttl"]', { Ttl: 'x' })).toBe('parameter-missing')
     expect(judge('required_parameters = ["ttl"]', undefined)).toBe('parameter-missing')

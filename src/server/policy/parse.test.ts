@@ -5,7 +5,7 @@ import type { Policy } from './policy.ts'
 import { MAX_DEPTH } from '../hcl/index.ts'
 import { MAX_POLICY_BYTES, PolicySyntaxError } from './syntax-error.ts'
 
-/** Path and capabilities of each rule. */
+/** Parses a policy and returns the path and capabilities of each rule. */
 function rulesOf(source: string): [string, string[]][] {
   return parsePolicy('p', source).rules.map((rule) => {
     const path = rule.path.kind === 'template' ? '{{}}' : `${rule.path.kind} ${rule.path.text}`
@@ -33,7 +33,7 @@ function outcomeOf(source: string): string {
 }
 
 describe('the HCL form', () => {
-  it('knows comments, commas, quoted keys and an equals sign before a block', () => {
+  it('supports comments, commas, quoted keys and an equals sign before a block', () => {
     const source = `
       # one
       // two
@@ -64,11 +64,11 @@ describe('the HCL form', () => {
   it.each([
     ['<<EOF\nread\nEOF\n', false],
     ['<<-EOF\n    read\n    EOF\n', false],
-  ])('reads heredocs: %j holds a closing newline', (heredoc) => {
+  ])('reads the heredoc %j with its trailing newline', (heredoc) => {
     expect(errorOf(`path "a" {\n  policy = ${heredoc}}`).message).toBe('path "a": invalid policy "read\\n"')
   })
 
-  it('keeps every block: two of one path are two rules', () => {
+  it('keeps two blocks with the same path as two rules', () => {
     const source = 'path "a" { capabilities = ["read"] }\npath "a" { capabilities = ["deny"] }'
     expect(rulesOf(source)).toEqual([
       ['exact a', ['read']],
@@ -76,14 +76,14 @@ describe('the HCL form', () => {
     ])
   })
 
-  it('lets deny wipe capabilities and parameters of its rule', () => {
+  it('lets deny clear the other capabilities and parameters of its rule', () => {
     const source = 'path "a" { capabilities = ["read", "deny"] required_parameters = ["x"] max_wrapping_ttl = "1h" }'
     const [rule] = parsePolicy('p', source).rules
     expect(rule && [...rule.capabilities]).toEqual(['deny'])
     expect([rule?.parameters.required.size, rule?.maxWrappingTtl]).toEqual([0, 0])
   })
 
-  it('accepts what it cannot enforce, and says so', () => {
+  it('accepts settings that it cannot enforce, with a warning', () => {
     const source =
       'path "a" { capabilities = ["read", "subscribe", "recover"] mfa_methods = ["m"] control_group { x = 1 } }'
     const policy: Policy = parsePolicy('p', source)
@@ -107,7 +107,7 @@ describe('the HCL form', () => {
 })
 
 describe('the JSON form', () => {
-  it('takes an object, or a list of objects, or a list of blocks for one path', () => {
+  it('accepts an object, a list of objects, or a list of blocks for one path', () => {
     const expected = [
       ['exact a', ['read']],
       ['prefix b/', ['deny']],
@@ -119,7 +119,7 @@ describe('the JSON form', () => {
     expect(rulesOf(JSON.stringify({ path: { a: [a], 'b/*': [b] } }))).toEqual(expected)
   })
 
-  it('keeps both of two equal keys, so that no deny is lost', () => {
+  it('keeps duplicate keys, so that no deny is lost', () => {
     const source = '{"path":{"a":{"capabilities":["deny"]}},"path":{"a":{"capabilities":["read"]}}}'
     expect(rulesOf(source)).toEqual([
       ['exact a', ['deny']],
@@ -127,7 +127,7 @@ describe('the JSON form', () => {
     ])
   })
 
-  it('S55: takes __proto__ as a path like any other', () => {
+  it('S55: treats __proto__ as an ordinary path', () => {
     expect(rulesOf('{"path":{"__proto__":{"capabilities":["read"]}}}')).toEqual([['exact __proto__', ['read']]])
   })
 })
@@ -156,14 +156,14 @@ describe('an error', () => {
     ['{"path": {"a": {"policy": "read"}}', 'at 1:35: expected a comma or }', 1],
     ['{"path": {}} x', 'at 1:14: expected the end of the input', 1],
     ['§', 'at 1:1: unexpected character', 1],
-  ])('says what and where: %j', (source, message, line) => {
+  ])('reports the problem and its position: %j', (source, message, line) => {
     const error = errorOf(source)
     expect(error.message).toBe(message)
     expect(error.line).toBe(line)
     expect(error.code).toBe('policy-syntax')
   })
 
-  it('is what nesting without end gives, and size without end', () => {
+  it('is thrown for excessive nesting or size', () => {
     for (const open of ['[', '{ a = [', '{ a ']) {
       expect(errorOf(`path "a" { allowed_parameters = { k = ${open.repeat(100_000)}`).message).toMatch(
         /nested too deeply|labels/,
@@ -215,7 +215,7 @@ describe('the parser', () => {
   const word = fc.constantFrom(...words, ...more)
   const soup = fc.array(word, { maxLength: 40 })
 
-  it('gives a policy or a PolicySyntaxError, and nothing else', () => {
+  it('returns a policy or throws a PolicySyntaxError for any input', () => {
     const source = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
       soup.map((words) => words.join(' ')),
@@ -239,7 +239,7 @@ describe('the parser', () => {
     expect(performance.now() - started).toBeLessThan(4000)
   })
 
-  it('S3: knows one form of a name', () => {
+  it('S3: normalizes the case and whitespace of a policy name', () => {
     for (const name of ['Root', ' root', 'ROOT ', '\troot\n', '\u00a0rOOt'])
       expect(normalizePolicyName(name)).toBe('root')
   })

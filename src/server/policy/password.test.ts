@@ -34,14 +34,14 @@ describe('parsePasswordPolicy', () => {
     ['length = {', '', 'unable to decode'],
     ['length = 10', rule('a').repeat(101), 'more than 100 rules'],
     ['length = 10', `${rule('a')}${'# why\n'.repeat(11_000)}`, 'longer than'],
-  ])('refuses %s %j', (length, rules, reason) => {
+  ])('rejects %s %j', (length, rules, reason) => {
     expect(() => parsePasswordPolicy(`${length}\n${rules}`)).toThrow(PasswordPolicyError)
     expect(() => parsePasswordPolicy(`${length}\n${rules}`)).toThrow(reason)
   })
 })
 
 describe('generatePassword', () => {
-  it('meets every rule, also where chance alone never would', () => {
+  it('satisfies every rule, even those unlikely to be met by chance', () => {
     fc.assert(
       fc.property(fc.integer({ min: 4, max: 100 }), fc.integer({ min: 0, max: 4 }), (length, min) => {
         const policy = parsePasswordPolicy(`length = ${length}\n${rule('abcdefghijklmnopqrstuvwxyz')}${rule('1', min)}`)
@@ -55,8 +55,8 @@ describe('generatePassword', () => {
     expect(generatePassword(all, randomBytes).replaceAll('c', '')).toHaveLength(50)
   })
 
-  it('draws without bias: bytes beyond the last whole round are thrown away', () => {
-    // 65,535 is beyond three times 21,845; with a remainder it would be an `a`.
+  it('avoids modulo bias by discarding out-of-range random values', () => {
+    // 65,535 is outside the unbiased range of 3 × 21,845 values. Taken modulo 3, it would produce an `a`.
     const policy = parsePasswordPolicy(`length = 4\n${rule('abc')}`)
     const bytes = Buffer.from([255, 255, 0, 2, 255, 255, 0, 1, 0, 0, 0, 2])
     expect(generatePassword(policy, () => bytes)).toBe('cbac')

@@ -1,4 +1,4 @@
-/** Arbitrary policies and requests for the property tests: few names, so that rules meet. */
+/** Arbitrary policies and requests for the property tests. They use few distinct names, so that rules overlap. */
 import * as fc from 'fast-check'
 import type { AccessOperation } from './acl.ts'
 import { parsePolicy } from './parse.ts'
@@ -17,7 +17,7 @@ export const OPERATIONS: readonly Exclude<AccessOperation, 'help'>[] = [
 const segment = fc.constantFrom('a', 'b', 'ab', '')
 const patternSegment = fc.constantFrom('a', 'b', 'ab', 'a+', '+a', '', '+', '+')
 
-/** `+*` is the one thing that a pattern may not hold. */
+/** Generates path patterns, excluding `+*`, the only sequence that a pattern cannot contain. */
 export const patternText: fc.Arbitrary<string> = fc
   .tuple(fc.array(patternSegment, { minLength: 1, maxLength: 4 }), fc.boolean())
   .map(([parts, open]) => parts.join('/') + (open ? '*' : ''))

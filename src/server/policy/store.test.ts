@@ -6,7 +6,7 @@ import { DEFAULT_POLICY_TEXT } from './fixed.ts'
 import { ruleText } from './rules.helper.ts'
 import { PolicyStore, StoredPolicyError } from './store.ts'
 
-/** Just enough of a storage for a flat folder of policies. */
+/** Returns a minimal storage that supports a flat folder of policies. */
 function flatStorage(): Storage & { readonly entries: Map<string, Uint8Array> } {
   const entries = new Map<string, Uint8Array>()
   const list = (prefix: string): string[] =>
@@ -36,7 +36,7 @@ const canRead = (store: PolicyStore, names: readonly string[], path: string) =>
   store.acl(names).authorize({ path, operation: 'read', data: undefined, wrapTtlSeconds: undefined }).allowed
 
 describe('the policy store', () => {
-  it('S53: an edit and a deletion count from the next request on', async () => {
+  it('S53: applies an edit or a deletion from the next request on', async () => {
     const store = openStore()
     const names = ['team']
     expect(canRead(store, names, 'a')).toBe(false)
@@ -51,7 +51,7 @@ describe('the policy store', () => {
     expect(store.generation).toBeGreaterThan(generation)
   })
 
-  it('compiles a set of policies once, in whatever order it comes', async () => {
+  it('compiles a set of policies once, regardless of their order', async () => {
     const store = openStore()
     await store.put('a', ruleText('a', ['read']))
     expect(store.acl(['a', 'b'])).toBe(store.acl(['b', 'a']))
@@ -67,7 +67,7 @@ describe('the policy store', () => {
     expect(canRead(store, ['own'], 'n/a')).toBe(false)
   })
 
-  it('compiles again when a rule has expired', async () => {
+  it('recompiles when a rule has expired', async () => {
     let time = 1000
     const store = openStore(flatStorage(), () => time)
     await store.put('p', 'path "a" { capabilities = ["read"] expiration = 2 }')
@@ -77,7 +77,7 @@ describe('the policy store', () => {
   })
 
   it.each(['Root', ' root', 'ROOT ', '\troot'])(
-    'S3: %j is the same name as root, and never gives its power',
+    'S3: reserves %j as the name root, but never grants root access for it',
     async (name) => {
       const store = openStore()
       await expect(store.put(name, ruleText('*', ['read']))).rejects.toThrow('cannot update "root" policy')
@@ -88,7 +88,7 @@ describe('the policy store', () => {
     },
   )
 
-  it('S3: names are kept in lower case, without blanks around them', async () => {
+  it('S3: stores names trimmed and in lower case', async () => {
     const store = openStore()
     expect(await store.put(' Team-A ', ruleText('a', ['read']))).toEqual(['policy name was converted to team-a'])
     expect(store.get('TEAM-a')?.name).toBe('team-a')
@@ -96,14 +96,14 @@ describe('the policy store', () => {
     expect(store.list()).toEqual(['root', 'team-a'])
   })
 
-  it('refuses root beside other policies', async () => {
+  it('rejects root combined with other policies', async () => {
     const store = openStore()
     await store.ensureDefault()
     expect(() => store.acl(['root', 'default'])).toThrow(RootPolicyError)
     expect(store.acl(['root', 'no-such-policy']).root).toBe(true)
   })
 
-  it('makes default once, lets it be changed and not be deleted', async () => {
+  it('creates the default policy once, and allows editing but not deleting it', async () => {
     const store = openStore()
     await store.ensureDefault()
     expect(store.get('default')?.text).toBe(DEFAULT_POLICY_TEXT)
@@ -114,14 +114,14 @@ describe('the policy store', () => {
     await expect(store.delete('default')).rejects.toThrow('cannot delete default policy')
   })
 
-  it('hides response-wrapping and keeps it as it is', async () => {
+  it('hides the response-wrapping policy and rejects changes to it', async () => {
     const store = openStore()
     expect(store.list()).toEqual(['root'])
     expect(canRead(store, ['response-wrapping'], 'cubbyhole/response')).toBe(true)
     await expect(store.put('response-wrapping', ruleText('*', ['read']))).rejects.toThrow(LogicalError)
   })
 
-  it('takes HCL, JSON and base64 of either', async () => {
+  it('accepts HCL and JSON, plain or base64-encoded', async () => {
     const store = openStore()
     const json = JSON.stringify({ path: { a: { capabilities: ['read'] } } })
     for (const text of [
@@ -135,7 +135,7 @@ describe('the policy store', () => {
     }
   })
 
-  it('says what is wrong with a policy, and stores nothing', async () => {
+  it('reports why a policy is invalid, and stores nothing', async () => {
     const storage = flatStorage()
     const store = openStore(storage)
     await expect(store.put('p', 'path "a" {')).rejects.toThrow('failed to parse policy: at 1:10')
@@ -145,7 +145,7 @@ describe('the policy store', () => {
     expect(storage.entries.size).toBe(0)
   })
 
-  it('S55, S7: any name is one entry, whatever it spells', async () => {
+  it('S55, S7: stores each name as a single entry, whatever characters it contains', async () => {
     const storage = flatStorage()
     const store = openStore(storage)
     const names = ['__proto__', 'constructor', 'a/../b', 'a/b', '%2e%2e', 'ü']
@@ -157,7 +157,7 @@ describe('the policy store', () => {
     expect(canRead(store, ['tostring', 'valueof'], 's/0')).toBe(false)
   })
 
-  it('decides nothing by guessing: what cannot be read is an error', () => {
+  it('throws for a stored policy that cannot be read', () => {
     const storage = flatStorage()
     storage.entries.set('acl/p', Buffer.from('{"version":2,"text":""}'))
     storage.entries.set('acl/q', Buffer.from('{"version":1,"text":"path"}'))

@@ -39,12 +39,12 @@ describe('a templated path', () => {
     '{{identity.groups.ids.g-2.name}}',
     '{{identity.entity.none}}',
     '{{}}',
-  ])('S55, S6: %s resolves for nobody, and the path is dropped', (template) => {
+  ])('S55, S6: %s does not resolve, so the path is dropped', (template) => {
     expect(canRead(`s/${template}*`, 's/', subject)).toBe(false)
     expect(canRead(`s/${template}*`, 's/undefined', subject)).toBe(false)
   })
 
-  it('S6: a name never widens the path, whatever it holds', () => {
+  it('S6: is never widened by the characters in a name', () => {
     const hostile = fc.array(fc.constantFrom('*', '+', '/', 'a', ''), { maxLength: 4 }).map((parts) => parts.join(''))
     fc.assert(
       fc.property(hostile, fc.constantFrom('name', 'metadata.m', 'aliases.acc.name'), (value, selector) => {
@@ -62,11 +62,11 @@ describe('a templated path', () => {
     )
   })
 
-  it.each(['s/{{identity.entity.id', 's/identity.entity.id}}', 's/}}{{', 's/{{a{{b}}'])('refuses %s', (path) => {
+  it.each(['s/{{identity.entity.id', 's/identity.entity.id}}', 's/}}{{', 's/{{a{{b}}'])('rejects %s', (path) => {
     expect(() => parsePolicy('p', ruleText(path, ['read']))).toThrow('failed to validate policy templating')
   })
 
-  it('refuses a template that could make a forbidden wildcard', () => {
+  it('rejects a template that could produce a forbidden wildcard', () => {
     expect(() => parsePolicy('p', ruleText('s/{{identity.entity.id}}/+*', ['read']))).toThrow("'+*' is forbidden")
   })
 })

@@ -1,19 +1,17 @@
 /**
- * The vectors of the access decision, as data in test/vectors/policy. The same files can be played against a real
- * server.
- *
- * The loader refuses what it does not know: a vector with a misspelt key must fail, not pass by checking nothing.
+ * Loads the access decision test vectors from test/vectors/policy. The same files can be run against a real server.
+ * Unknown keys are rejected, so that a vector with a misspelt key fails instead of passing without checking anything.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AccessOperation } from './acl.ts'
 
 interface Numbered {
-  /** The number of the check. Several vectors share one where it takes more than one request to make it. */
+  /** The number of the check. A check that needs several requests has several vectors with the same number. */
   readonly number: number
 }
 interface Given extends Numbered {
-  /** Names of policies of the file. */
+  /** The policies to apply, by their names in the vector file. */
   readonly given: readonly string[]
 }
 export interface AccessVector extends Given {
@@ -21,9 +19,9 @@ export interface AccessVector extends Given {
   readonly operations: readonly AccessOperation[]
   readonly path: string
   readonly data?: Readonly<Record<string, unknown>>
-  /** Seconds. */
+  /** The requested wrapping TTL, in seconds. */
   readonly wrapTtl?: number
-  /** The path is one that needs sudo as well. */
+  /** Whether the path also requires sudo. */
   readonly needsSudo?: boolean
   readonly subject?: { readonly id: string; readonly name: string }
   readonly allowed: boolean
@@ -33,7 +31,7 @@ export interface AccessVector extends Given {
 export interface CapabilitiesVector extends Given {
   readonly kind: 'capabilities'
   readonly path: string
-  /** Sorted. */
+  /** The expected capabilities, sorted. */
   readonly capabilities: readonly string[]
 }
 export interface MergedVector extends Given {

@@ -14,7 +14,7 @@ function policiesOf(file: VectorFile, given: readonly string[]): Policy[] {
   return given.map((name) => parsePolicy(name, (file.policies[name] ?? []).join('\n')))
 }
 
-/** As the server's own parser makes it: without prototypes. */
+/** Copies a value into objects without prototypes, as the server's JSON parser creates them. */
 function plain(value: unknown): JsonValue {
   if (Array.isArray(value)) return value.map(plain)
   if (typeof value !== 'object' || value === null) return value as JsonValue
@@ -23,7 +23,7 @@ function plain(value: unknown): JsonValue {
   return out
 }
 
-/** What the code makes of a vector, in the shape of `wanted`. */
+/** Runs a vector and returns the actual result, in the same shape as `wanted`. */
 function found(file: VectorFile, vector: Vector): unknown {
   switch (vector.kind) {
     case 'access':
@@ -72,7 +72,7 @@ function aclOf(file: VectorFile, { given, subject }: AccessVector): Acl {
   return compileAcl(policiesOf(file, given), subject && { ...subject, metadata: {}, aliases: [], groups: [] })
 }
 
-/** `sudo` and `grantedBy` only where the vector asks for them. */
+/** Returns the ACL's decision, including `sudo` and `grantedBy` only if the vector specifies them. */
 function decided(
   { path, data, wrapTtl, needsSudo, ...asked }: AccessVector,
   operation: AccessOperation,
@@ -110,12 +110,12 @@ describe('the policy vectors', () => {
     })
   }
 
-  it('are all there, 1 to 134', () => {
+  it('cover every number from 1 to 134', () => {
     const numbers = new Set(files.flatMap(({ vectors }) => vectors.map(({ number }) => number)))
     expect([...numbers].sort((a, b) => a - b)).toEqual(Array.from({ length: 134 }, (_, index) => index + 1))
   })
 
-  it('cannot hold a key that nobody reads', () => {
+  it('are rejected if they contain an unknown key or policy', () => {
     const vector = { number: 1, kind: 'visible', given: [], mount: 'a/', visible: true }
     const file = { about: '', policies: {}, vectors: [vector] }
     expect(readVectorFile('ok', file).vectors).toHaveLength(1)

@@ -30,7 +30,7 @@ function placed(text: string, mode = 0o600): string {
 }
 
 describe('the key file', () => {
-  it('gives back every key', () => {
+  it('round-trips any key', () => {
     for (const key of [
       randomBytes(32),
       Buffer.alloc(32, 0xff),
@@ -41,7 +41,7 @@ describe('the key file', () => {
     }
   })
 
-  it('is JSON that says what it is', () => {
+  it('is JSON that identifies its format, version and store', () => {
     const key = Buffer.alloc(32, 0xab)
     expect(JSON.parse(readFileSync(written(key), 'utf8'))).toEqual({
       format: 'plenum-unseal-key',
@@ -51,14 +51,14 @@ describe('the key file', () => {
     })
   })
 
-  it('S14: is its owner’s alone, and so is the folder made for it', () => {
+  it('S14: is accessible only to its owner, as is the folder created for it', () => {
     const path = written()
     expect(statSync(path).mode & 0o777).toBe(0o600)
     expect(statSync(dirname(path)).mode & 0o777).toBe(0o700)
     expect(readdirSync(dirname(path))).toEqual(['unseal.key'])
   })
 
-  it('is not overwritten: not by the key of another store, nor by another key of this one', () => {
+  it('is never overwritten with a different key, whether of this store or another', () => {
     const key = randomBytes(32)
     const path = written(key)
     expect(() => writeKeyFile(path, randomBytes(32), 'another store')).toThrow(code('key-file-wrong-store'))
@@ -68,13 +68,13 @@ describe('the key file', () => {
     expect(readdirSync(dirname(path))).toEqual(['unseal.key'])
   })
 
-  it.each([0o640, 0o604, 0o620, 0o666, 0o610])('S14: is refused with mode %o', (mode) => {
+  it.each([0o640, 0o604, 0o620, 0o666, 0o610])('S14: is rejected with mode %o', (mode) => {
     const path = written()
     chmodSync(path, mode)
     expect(() => readKeyFile(path, store)).toThrow(code('key-file-unsafe'))
   })
 
-  it('is refused when it is missing, of another store, or a folder', () => {
+  it('is rejected if it is missing, belongs to another store, or is a folder', () => {
     expect(() => readKeyFile(newPath(), store)).toThrow(code('key-file-missing'))
     expect(() => readKeyFile(written(), 'another store')).toThrow(code('key-file-wrong-store'))
     expect(() => readKeyFile(dirname(written()), store)).toThrow(code('key-file-corrupt'))
@@ -95,20 +95,20 @@ describe('the key file', () => {
     ],
     ['cut off', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key}`],
     ['too large', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key}"}${' '.repeat(5000)}`],
-  ])('S10: %s is refused without showing what it holds', (_, text) => {
+  ])('S10: %s is rejected without revealing its contents', (_, text) => {
     const path = placed(text)
     expect(() => readKeyFile(path, store)).toThrow(code('key-file-corrupt'))
     expect(() => readKeyFile(path, store)).not.toThrow(/abab/)
   })
 
-  it('is read however it is laid out', () => {
+  it('is read regardless of its JSON formatting', () => {
     const path = placed(
       `{\n  "key" : "${key.toUpperCase()}",\n  "version": 1, "format": "plenum-unseal-key",\n  "store": "${store}"\n}\n`,
     )
     expect(readKeyFile(path, store)).toEqual(Buffer.alloc(32, 0xab))
   })
 
-  it('says why it cannot be written', () => {
+  it('reports an error when it cannot be written', () => {
     const path = placed('in the way')
     expect(() => writeKeyFile(join(path, 'below', 'a file'), randomBytes(32), store)).toThrow(
       code('key-file-unwritable'),

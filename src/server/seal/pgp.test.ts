@@ -31,7 +31,7 @@ async function person(name: string, options: Partial<Parameters<typeof generateK
   }
 }
 
-/** What the holder of the key reads. */
+/** Decrypts a message with the person's private key. */
 async function read(message: Uint8Array, { secret }: Person): Promise<Buffer> {
   const { data } = await decrypt({
     message: await readMessage({ binaryMessage: message }),
@@ -49,7 +49,7 @@ beforeAll(async () => {
   ;[ada, bob, rsa] = await Promise.all([person('Ada'), person('Bob'), person('Rsa', { type: 'rsa', rsaBits: 2048 })])
 })
 
-/** The text of the refusal, which never repeats what was given. */
+/** Returns the message that the keys are rejected with, after checking that it does not echo them. */
 async function refusal(texts: readonly string[], at = now): Promise<string> {
   const error: unknown = await readPgpKeys(texts, { now: at }).then(
     () => new Error('nothing was refused'),
@@ -62,7 +62,7 @@ async function refusal(texts: readonly string[], at = now): Promise<string> {
 }
 
 describe('a PGP key', () => {
-  it('is read in base64 and armoured, and takes messages that its holder alone reads', async () => {
+  it('is read in base64 or armoured form, and encrypts messages that only its owner can read', async () => {
     const texts = [ada.base64, bob.armored, rsa.base64, `${ada.base64.slice(0, 60)}\n${ada.base64.slice(60)}\n`]
     const recipients = await readPgpKeys(texts, { now })
     const people = [ada, bob, rsa, ada]
@@ -93,11 +93,11 @@ describe('a PGP key', () => {
       'error parsing given PGP key: the key does not contain an OpenPGP public key',
     ],
     ['A'.repeat(1024 * 1024 + 4), 'error decoding given PGP key: the key is longer than 1048576 characters'],
-  ])('is not %.20j', async (text, message) => {
+  ])('cannot be %.20j', async (text, message) => {
     expect(await refusal([text])).toBe(message)
   })
 
-  it('is not a message, a truncated key or several keys', async () => {
+  it('cannot be a message, a truncated key or several keys', async () => {
     const message = await encrypt({
       message: await createMessage({ text: 'x' }),
       encryptionKeys: ada.secret.toPublic(),
@@ -111,7 +111,7 @@ describe('a PGP key', () => {
     )
   })
 
-  it('is never a private one', async () => {
+  it('cannot be a private key', async () => {
     const given = [ada.secret.armor(), Buffer.from(ada.secret.write()).toString('base64')]
     for (const text of given)
       expect(await refusal([text])).toBe(
@@ -119,7 +119,7 @@ describe('a PGP key', () => {
       )
   })
 
-  it('has to be in force, and made for encryption', async () => {
+  it('must be unexpired, unrevoked and usable for encryption', async () => {
     const cannot =
       'error parsing given PGP key: the key cannot be used for encryption: it is expired, revoked or signing-only'
     const brief = await person('Brief', { keyExpirationTime: 30 })
@@ -131,13 +131,13 @@ describe('a PGP key', () => {
     expect(await refusal([Buffer.from(publicKey.write()).toString('base64')])).toBe(cannot)
   })
 
-  it('is told by its number when there are several', async () => {
+  it('is identified by its position in errors when there are several', async () => {
     expect(await refusal([ada.base64, 'bm90IGEga2V5', bob.base64])).toBe(
       'error parsing given PGP key: key 2 of 3 does not contain an OpenPGP public key',
     )
   })
 
-  it('that runs out later is refused when it has to take a message', async () => {
+  it('is rejected at encryption time if it expired after being read', async () => {
     const brief = await person('Brief', { keyExpirationTime: 3600 })
     let time = NOW
     const [recipient] = await readPgpKeys([brief.base64], { now: () => time })
@@ -150,7 +150,7 @@ describe('a PGP key', () => {
     expect(plain).toEqual(Buffer.alloc(1))
   })
 
-  it('is refused with what to install when the package is not there', async () => {
+  it('is rejected with install instructions when the openpgp package is missing', async () => {
     const load = () => Promise.reject(new Error('Cannot find package'))
     await expect(readPgpKeys([ada.base64], { now, load })).rejects.toMatchObject({
       code: 'invalid-request',
@@ -160,8 +160,8 @@ describe('a PGP key', () => {
   })
 })
 
-describe('shares for the holders of PGP keys', () => {
-  it('are their digits, encrypted one by one, and overwritten', async () => {
+describe('PGP-encrypted shares', () => {
+  it('are hex-encoded and encrypted individually, and the originals are wiped', async () => {
     const shares = [randomBytes(33), randomBytes(33)]
     const digits = shares.map((share) => share.toString('hex'))
     const encrypted = await encryptShares(shares, await readPgpKeys([ada.base64, bob.base64], { now }))
@@ -170,7 +170,7 @@ describe('shares for the holders of PGP keys', () => {
     for (const share of shares) expect(share).toEqual(Buffer.alloc(33))
   })
 
-  it('of a rekey open the store, are kept when a backup is asked for, and before the old ones are useless', async () => {
+  it('from a rekey unseal the store, and a requested backup is stored while the old shares still work', async () => {
     const { keys, seal, lower } = await unsealed(3, 2)
     let kept: ShareBackup | undefined
     const rekey = createRekey({
@@ -202,7 +202,7 @@ describe('shares for the holders of PGP keys', () => {
     })
   })
 
-  it('change nothing when one of the keys has run out, or the backup cannot be kept', async () => {
+  it('leave the seal unchanged if a key has expired or the backup cannot be stored', async () => {
     const { keys, seal, lower } = await unsealed(1, 1)
     const brief = await person('Brief', { keyExpirationTime: 3600 })
     let time = NOW
@@ -218,7 +218,7 @@ describe('shares for the holders of PGP keys', () => {
     expect(await unsealWith(make(lower).seal, keys)).toBe(true)
   })
 
-  it('are given back decrypted when the rekey is to be verified', async () => {
+  it('are submitted decrypted to verify a rekey', async () => {
     const { keys, seal, lower } = await unsealed(1, 1)
     const rekey = createRekey({ seal, random: randomBytes, keepBackup: () => Promise.reject(new Error('none')) })
     const recipients = await readPgpKeys([ada.base64, bob.base64], { now })
@@ -238,8 +238,8 @@ describe('shares for the holders of PGP keys', () => {
   })
 })
 
-describe('a root token for the holder of a PGP key', () => {
-  it('is encrypted, and made only if it can be', async () => {
+describe('a root token generated for a PGP key', () => {
+  it('is encrypted, and is created only if encryption is possible', async () => {
     const { keys, seal } = await unsealed(1, 1)
     const token = 'hvs.abcdefghijklmnopqrstuvwx'
     let made = 0

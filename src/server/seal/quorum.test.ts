@@ -6,20 +6,20 @@ import { splitKey } from './shares.ts'
 const isZero = (bytes: Buffer) => bytes.every((byte) => byte === 0)
 
 describe('a quorum', () => {
-  it('combines what was given, and overwrites it', async () => {
+  it('combines the submitted shares and wipes them', async () => {
     const key = randomBytes(32)
     const shares = await splitKey(key, { shares: 5, threshold: 3 })
     const quorum = new Quorum()
     for (const share of shares.slice(1, 4)) expect(quorum.add(share)).toBe(true)
     const combining = quorum.combine()
-    // Whoever comes while it combines begins anew.
+    // A share submitted while these are being combined starts a new quorum.
     expect(quorum.progress).toBe(0)
     expect(await combining).toEqual(key)
     expect(shares.slice(1, 4).every(isZero)).toBe(true)
     expect(shares.slice(4).some(isZero)).toBe(false)
   })
 
-  it('counts a share once', () => {
+  it('counts a duplicate share only once', () => {
     const quorum = new Quorum()
     const share = randomBytes(33)
     const again = Buffer.from(share)
@@ -28,7 +28,7 @@ describe('a quorum', () => {
     expect([quorum.add(randomBytes(33)), quorum.add(randomBytes(20)), quorum.progress]).toEqual([true, true, 3])
   })
 
-  it('overwrites what it forgets, and what does not belong together', async () => {
+  it('wipes shares that it discards or cannot combine', async () => {
     const quorum = new Quorum()
     const [one, two] = [randomBytes(33), randomBytes(20)]
     quorum.add(one)

@@ -11,7 +11,7 @@ async function world(shares = 3, threshold = 2, made: Sealed = make()): Promise<
   return { ...all, rekey: createRekey({ seal: all.seal, random: randomBytes, keepBackup: noBackup }) }
 }
 
-/** Gives shares until it is complete. */
+/** Submits shares until the rekey is complete, and returns its result. */
 async function complete(
   rekey: Rekey,
   keys: readonly Buffer[],
@@ -29,7 +29,7 @@ const noBackup = () => Promise.reject(new Error('nobody asked for a backup'))
 const two = { shares: 5, threshold: 3, verify: false }
 
 describe('a rekey', () => {
-  it('counts shares up to today’s threshold, and answers the new ones', async () => {
+  it('collects shares up to the current threshold, then returns the new shares', async () => {
     const { rekey, keys, seal } = await world()
     expect(rekey.status()).toEqual({
       started: false,
@@ -55,13 +55,13 @@ describe('a rekey', () => {
     expect(rekey.status()).toMatchObject({ started: false, required: 3 })
   })
 
-  it('leaves the new shares alone to open the store, and what was stored readable', async () => {
+  it('lets only the new shares unseal the store, and keeps its data readable', async () => {
     const { rekey, keys, lower, barrier } = await world()
     await barrier.view('a/').commit([{ kind: 'put', key: 'x', value: Buffer.from('text') }])
     rekey.start(two)
     const made = await complete(rekey, keys)
     expect(made.keys.map((key) => key.length)).toEqual([33, 33, 33, 33, 33])
-    // Still unsealed, and what it stores from now on opens as well.
+    // The barrier stays unsealed, and data written after the rekey must be readable too.
     await barrier.rotate()
     await barrier.view('a/').commit([{ kind: 'put', key: 'y', value: Buffer.from('more') }])
     await expect(opensWith(lower, keys)).rejects.toEqual(refusal('unseal failed, invalid key'))
@@ -73,7 +73,7 @@ describe('a rekey', () => {
     ])
   })
 
-  it('goes from one key to several and back', async () => {
+  it('can change from one key to several shares and back', async () => {
     const { rekey, keys, lower } = await world(1, 1)
     rekey.start(two)
     const several = await complete(rekey, keys)
@@ -83,7 +83,7 @@ describe('a rekey', () => {
     expect(await opensWith(lower, one.keys)).toBe(true)
   })
 
-  it('changes the root key: the old one does not open the new keyring', async () => {
+  it('changes the root key, so the old one cannot decrypt the new keyring', async () => {
     const made = make()
     const { keys, rootKey } = await made.seal.init({ shares: 1, threshold: 1 })
     await unsealWith(made.seal, keys)
@@ -95,7 +95,7 @@ describe('a rekey', () => {
     )
   })
 
-  it('refuses a second one, and takes no nonce but its own', async () => {
+  it('rejects a second rekey and a wrong nonce', async () => {
     const { rekey, keys } = await world()
     await expect(rekey.submit(hex(keys[0]), '')).rejects.toEqual(refusal('no barrier rekey in progress'))
     const { nonce } = rekey.start(two)
@@ -112,7 +112,7 @@ describe('a rekey', () => {
     [3, 1, 'threshold must be greater than one for multiple shares'],
     [256, 3, 'shares must be less than 256'],
     [3, 4, 'threshold cannot be larger than shares'],
-  ])('refuses %i shares with a threshold of %i', async (shares, threshold, reason) => {
+  ])('rejects %i shares with a threshold of %i', async (shares, threshold, reason) => {
     const { rekey } = await world()
     expect(() => rekey.start({ shares, threshold, verify: false })).toThrow(
       `invalid rekey seal configuration: ${reason}`,
@@ -120,7 +120,7 @@ describe('a rekey', () => {
     expect(rekey.status().started).toBe(false)
   })
 
-  it('refuses a share given twice, and starts over after a wrong combination', async () => {
+  it('rejects a duplicate share, and starts over after a wrong combination', async () => {
     const { rekey, keys, lower } = await world()
     const { nonce } = rekey.start(two)
     await rekey.submit(hex(keys[0]), nonce)
@@ -133,7 +133,7 @@ describe('a rekey', () => {
     await complete(rekey, keys)
   })
 
-  it('forgets everything when it is cancelled', async () => {
+  it('discards all progress when it is cancelled', async () => {
     const { rekey, keys } = await world()
     const { nonce } = rekey.start(two)
     await rekey.submit(hex(keys[0]), nonce)
@@ -144,7 +144,7 @@ describe('a rekey', () => {
     expect(rekey.status().progress).toBe(0)
   })
 
-  it('is not carried out when it is cancelled, or the server sealed, while shares are combined', async () => {
+  it('is aborted if it is cancelled or the server is sealed while shares are being combined', async () => {
     const { rekey, keys, lower } = await world()
     const { nonce } = rekey.start(two)
     await rekey.submit(hex(keys[0]), nonce)
@@ -154,7 +154,7 @@ describe('a rekey', () => {
     expect(await opensWith(lower, keys.slice(0, 2))).toBe(true)
   })
 
-  it('makes new shares once, when two quorums are complete at the same moment', async () => {
+  it('generates new shares only once when two quorums complete concurrently', async () => {
     for (const verify of [false, true]) {
       const { rekey, keys } = await world(4, 2)
       const { nonce } = rekey.start({ ...two, verify })
@@ -199,7 +199,7 @@ describe('a rekey', () => {
     ])
   })
 
-  it('is waited for by whoever unseals meanwhile: the keyring of the old root key never comes back', async () => {
+  it('makes a concurrent unseal wait, so the old root key’s keyring is never restored', async () => {
     const lower = createMemoryStorage()
     let holding = false
     let arrive = () => {}
@@ -239,7 +239,7 @@ describe('a rekey', () => {
 describe('a rekey with verification', () => {
   const verified = { ...two, verify: true }
 
-  it('keeps the old shares until a quorum of the new ones has come back', async () => {
+  it('keeps the old shares valid until a quorum of the new ones is submitted', async () => {
     const { rekey, keys, lower, seal } = await world()
     rekey.start(verified)
     const made = await complete(rekey, keys)
@@ -263,7 +263,7 @@ describe('a rekey with verification', () => {
     expect(await opensWith(lower, made.keys.slice(2))).toBe(true)
   })
 
-  it('takes no share more once the new ones are made', async () => {
+  it('accepts no more old shares once the new ones are generated', async () => {
     const { rekey, keys } = await world()
     const { nonce } = rekey.start(verified)
     const { verificationNonce } = await complete(rekey, keys)
@@ -274,7 +274,7 @@ describe('a rekey with verification', () => {
     )
   })
 
-  it('refuses other shares than the new ones, and starts over', async () => {
+  it('rejects shares other than the new ones, and starts over', async () => {
     const { rekey, keys, lower } = await world()
     rekey.start({ shares: 3, threshold: 2, verify: true })
     const { verificationNonce: nonce, keys: made } = await complete(rekey, keys)
@@ -288,7 +288,7 @@ describe('a rekey with verification', () => {
     expect(await rekey.verify(hex(made[2]), nonce)).toMatchObject({ kind: 'complete' })
   })
 
-  it('begins anew under another nonce, with the same new shares', async () => {
+  it('restarts verification with a new nonce and the same new shares', async () => {
     const { rekey, keys } = await world()
     rekey.start({ shares: 3, threshold: 2, verify: true })
     const made = await complete(rekey, keys)
@@ -302,7 +302,7 @@ describe('a rekey with verification', () => {
     expect(await rekey.verify(hex(made.keys[1]), nonce)).toMatchObject({ kind: 'complete' })
   })
 
-  it('refuses what there is nothing for', async () => {
+  it('rejects verification requests when no rekey or verification is in progress', async () => {
     const { rekey, keys } = await world()
     expect(() => rekey.verification()).toThrow('no rekey configuration found')
     expect(() => rekey.restartVerification()).toThrow('no rekey configuration found')
@@ -312,7 +312,7 @@ describe('a rekey with verification', () => {
     await expect(rekey.verify(hex(keys[0]), '')).rejects.toEqual(refusal('no rekey verification in progress'))
   })
 
-  it('leaves the old shares when it is cancelled, and no new key in memory', async () => {
+  it('keeps the old shares and wipes the new key when it is cancelled', async () => {
     const drawn: Buffer[] = []
     const random = (bytes: number) => {
       const buffer = randomBytes(bytes)

@@ -33,7 +33,7 @@ function decode(encoded: string, otp: string): string {
 }
 
 describe('generating a root token', () => {
-  it('takes a quorum, and answers the token under a password that was answered before', async () => {
+  it('requires a quorum, and returns the token encoded with the OTP issued at the start', async () => {
     const { generation, keys, tokens } = await world()
     expect(generation.status()).toEqual({
       started: false,
@@ -64,7 +64,7 @@ describe('generating a root token', () => {
     expect(tokens()).toBe(1)
   })
 
-  it('takes a password of the caller’s, and does not repeat it', async () => {
+  it('accepts an OTP from the caller, and does not echo it', async () => {
     const { generation, keys } = await world(1, 1)
     const mine = '0123456789012345678901234567'
     const { nonce, otp } = generation.start(mine)
@@ -73,7 +73,7 @@ describe('generating a root token', () => {
   })
 
   it.each(['x', OTP.slice(1), `${OTP}2`, `${OTP.slice(1)}ü`])(
-    'refuses a password of another length (%#)',
+    'rejects an OTP of the wrong length (%#)',
     async (otp) => {
       const { generation } = await world()
       expect(() => generation.start(otp)).toThrow('OTP string is wrong length')
@@ -81,7 +81,7 @@ describe('generating a root token', () => {
     },
   )
 
-  it('S16: takes no share without the nonce of this attempt', async () => {
+  it('S16: accepts no share without the nonce of the current attempt', async () => {
     const { generation, keys } = await world()
     await expect(generation.submit(hex(keys[0]), '')).rejects.toEqual(refusal('no root generation in progress'))
     const { nonce } = generation.start(undefined)
@@ -93,7 +93,7 @@ describe('generating a root token', () => {
     expect(() => generation.start(undefined)).toThrow('root generation already in progress')
   })
 
-  it('refuses a share given twice, and starts over after a wrong combination', async () => {
+  it('rejects a duplicate share, and starts over after a wrong combination', async () => {
     const { generation, keys, tokens } = await world()
     const { nonce } = generation.start(undefined)
     await generation.submit(hex(keys[0]), nonce)
@@ -112,7 +112,7 @@ describe('generating a root token', () => {
     expect((await generation.submit(hex(keys[1]), nonce)).complete).toBe(true)
   })
 
-  it('makes no token when it is cancelled while shares are combined', async () => {
+  it('creates no token if it is cancelled while shares are being combined', async () => {
     const { generation, keys, tokens } = await world(1, 1)
     const { nonce } = generation.start(undefined)
     const last = generation.submit(hex(keys[0]), nonce)
@@ -123,7 +123,7 @@ describe('generating a root token', () => {
     expect(generation.status().started).toBe(false)
   })
 
-  it('makes one token, when two quorums are complete at the same moment', async () => {
+  it('creates only one token when two quorums complete concurrently', async () => {
     const { generation, keys, tokens } = await world(4, 2)
     const { nonce } = generation.start(undefined)
     const answers = await Promise.allSettled(keys.map((key) => generation.submit(hex(key), nonce)))

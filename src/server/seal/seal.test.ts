@@ -13,13 +13,13 @@ describe('initialisation', () => {
     [3, 1, 'threshold must be greater than one for multiple shares'],
     [256, 3, 'shares must be less than 256'],
     [3, 4, 'threshold cannot be larger than shares'],
-  ])('refuses %i shares with a threshold of %i', async (shares, threshold, reason) => {
+  ])('rejects %i shares with a threshold of %i', async (shares, threshold, reason) => {
     const { seal, lower } = make()
     await expect(seal.init({ shares, threshold })).rejects.toEqual(refusal(`invalid seal configuration: ${reason}`))
     expect(lower.list('')).toEqual([])
   })
 
-  it('makes shares of 33 bytes that Vault’s own format combines, and stays sealed', async () => {
+  it('generates 33-byte shares in Vault’s format, and stays sealed', async () => {
     const { seal, keys } = await initialized(5, 3)
     expect(keys.map((key) => key.length)).toEqual([33, 33, 33, 33, 33])
     expect(new Set(keys.map((key) => key[32])).size).toBe(5)
@@ -35,14 +35,14 @@ describe('initialisation', () => {
     })
   })
 
-  it('with one share gives the key itself', async () => {
+  it('returns the key itself when there is only one share', async () => {
     const { seal, keys } = await initialized(1, 1)
     expect(keys.map((key) => key.length)).toEqual([32])
     await seal.unsealWithKey(keys[0] ?? Buffer.alloc(0))
     expect(seal.status().sealed).toBe(false)
   })
 
-  it('happens once', async () => {
+  it('is rejected the second time', async () => {
     const { seal } = await initialized(1, 1)
     await expect(seal.init({ shares: 1, threshold: 1 })).rejects.toEqual(refusal('Vault is already initialized'))
   })
@@ -96,7 +96,7 @@ describe('initialisation', () => {
 })
 
 describe('unsealing', () => {
-  it('counts shares up to the threshold, under one nonce', async () => {
+  it('collects shares up to the threshold under one nonce', async () => {
     const { seal, keys } = await initialized(5, 3)
     const first = await seal.submitUnsealKey(hex(keys[4]))
     expect(first).toMatchObject({ sealed: true, progress: 1 })
@@ -126,7 +126,7 @@ describe('unsealing', () => {
     expect((await seal.submitUnsealKey(hex(keys[2]))).sealed).toBe(false)
   })
 
-  it('refuses shares of different lengths as a wrong combination', async () => {
+  it('rejects shares of different lengths as a wrong combination', async () => {
     const { seal, keys } = await initialized(3, 2)
     await seal.submitUnsealKey(hex(keys[0]))
     await expect(seal.submitUnsealKey(hex(randomBytes(20)))).rejects.toEqual(refusal('unseal failed, invalid key'))
@@ -138,13 +138,13 @@ describe('unsealing', () => {
     ['abc', "'key' must be a valid hex or base64 string"],
     ['AAAA', 'invalid key: key is shorter than minimum 16 bytes'],
     [Buffer.alloc(34).toString('base64'), 'invalid key: key is longer than maximum 33 bytes'],
-  ])('refuses %j', async (text, reason) => {
+  ])('rejects %j', async (text, reason) => {
     const { seal } = await initialized(3, 2)
     await expect(seal.submitUnsealKey(text)).rejects.toEqual(refusal(reason))
     expect(seal.status().progress).toBe(0)
   })
 
-  it('forgets what was given when it is reset or sealed', async () => {
+  it('discards the submitted shares on reset or seal', async () => {
     const { seal, keys } = await initialized(3, 2)
     await seal.submitUnsealKey(hex(keys[0]))
     expect(seal.resetUnseal()).toMatchObject({ progress: 0, nonce: '' })
@@ -153,24 +153,24 @@ describe('unsealing', () => {
     expect(seal.status()).toMatchObject({ sealed: true, progress: 0, nonce: '' })
   })
 
-  it('changes nothing while unsealed', async () => {
+  it('has no effect when already unsealed', async () => {
     const { seal, keys } = await initialized(1, 1)
     await seal.submitUnsealKey(hex(keys[0]))
     expect(await seal.submitUnsealKey(hex(randomBytes(32)))).toMatchObject({ sealed: false, progress: 0 })
   })
 
-  it('refuses while uninitialised', async () => {
+  it('is rejected before initialisation', async () => {
     const { seal } = make()
     await expect(seal.submitUnsealKey('00'.repeat(32))).rejects.toEqual(refusal('Vault is not initialized'))
     expect(() => seal.verifyKey(Buffer.alloc(32))).toThrow(LogicalError)
   })
 
-  it('opens again what was written before sealing, also in a new process', async () => {
+  it('makes data written before sealing readable again, even in a new process', async () => {
     const { seal, barrier, lower, keys } = await initialized(1, 1)
     const key = keys[0] ?? Buffer.alloc(0)
     await seal.unsealWithKey(key)
     await barrier.view('a/').commit([{ kind: 'put', key: 'x', value: Buffer.from('text') }])
-    // Ready: what is not stored can be encrypted at once.
+    // The barrier is ready, so data that is not stored, such as tokens, can be encrypted immediately.
     expect(() => barrier.encrypt('token', Buffer.from('x'))).not.toThrow()
     seal.sealNow()
     expect(seal.status().sealed).toBe(true)
@@ -180,7 +180,7 @@ describe('unsealing', () => {
     expect(later.seal.status().storeId).toBe(seal.status().storeId)
   })
 
-  it('accepts the whole seal key and no other', async () => {
+  it('accepts only the exact seal key', async () => {
     const { seal, keys } = await initialized(1, 1)
     const key = keys[0] ?? Buffer.alloc(0)
     for (const wrong of [
@@ -198,8 +198,8 @@ describe('unsealing', () => {
   })
 })
 
-describe('S46: what the seal stored', () => {
-  it('does not open when it comes from another store', async () => {
+describe('S46: the seal’s stored data', () => {
+  it('does not unseal if it was copied from another store', async () => {
     const { seal, lower, keys } = await initialized(1, 1)
     const other = await initialized(1, 1)
     const path = 'core/hsm/barrier-unseal-keys'
@@ -213,13 +213,13 @@ describe('S46: what the seal stored', () => {
     '{}',
     '{"version":0,"type":"shamir","secret_shares":1,"secret_threshold":1,"storeId":"x"}',
     '{"version":1,"type":"shamir","secret_shares":1,"secret_threshold":2,"storeId":"x"}',
-  ])('is an error and not "uninitialised" when the configuration reads %j', async (text) => {
+  ])('is reported as corrupt, not uninitialised, when the configuration is %j', async (text) => {
     const lower = createMemoryStorage()
     await lower.commit([{ kind: 'put', key: 'core/seal-config', value: Buffer.from(text) }])
     expect(() => make(lower).seal.status()).toThrow(expect.objectContaining({ code: 'seal-corrupt' }))
   })
 
-  it('is refused by name, not as damage, when a later Plenum wrote it', async () => {
+  it('is reported as unsupported, not corrupt, when a newer Plenum wrote it', async () => {
     const lower = createMemoryStorage()
     const value = Buffer.from('{"version":2,"type":"other","storeId":"x"}')
     await lower.commit([{ kind: 'put', key: 'core/seal-config', value }])
@@ -228,7 +228,7 @@ describe('S46: what the seal stored', () => {
     expect(lower.get('core/seal-config')).toEqual(Uint8Array.from(value))
   })
 
-  it('is an error when the root key is missing', async () => {
+  it('is reported as corrupt when the root key is missing', async () => {
     const { seal, lower, keys } = await initialized(1, 1)
     await lower.commit([{ kind: 'delete', key: 'core/hsm/barrier-unseal-keys' }])
     await expect(seal.unsealWithKey(keys[0] ?? Buffer.alloc(0))).rejects.toThrow(

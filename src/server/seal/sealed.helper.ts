@@ -1,4 +1,4 @@
-/** What the seal's tests share: a seal over a memory storage, and one that is initialised and unsealed. */
+/** Shared fixtures for the seal tests: a seal over in-memory storage, optionally initialised and unsealed. */
 import { randomBytes } from 'node:crypto'
 import { expect } from 'vitest'
 import { type Barrier, createBarrier } from '../barrier/index.ts'

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { LogicalError } from '../logical/index.ts'
 import { combineShares, decodeShare, splitKey } from './shares.ts'
 
-/** The share, or the refusal. */
+/** Returns the decoded share, or the error that it was rejected with. */
 function decoded(text: string): Buffer | LogicalError {
   try {
     return decodeShare(text)
@@ -14,14 +14,14 @@ function decoded(text: string): Buffer | LogicalError {
   }
 }
 
-describe('a share as text', () => {
-  it('comes back from hex in any case and from base64', () => {
+describe('an encoded share', () => {
+  it('is decoded from upper- or lower-case hex and from base64', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 33 }), (bytes) => {
         const share = Buffer.from(bytes)
         expect(decodeShare(share.toString('hex'))).toEqual(share)
         expect(decodeShare(share.toString('hex').toUpperCase())).toEqual(share)
-        // Base64 of these lengths that happens to be hex of another share cannot be told from it, as in Vault.
+        // Skip base64 strings that are also valid hex. They are ambiguous, as they are in Vault.
         fc.pre(!/^[0-9a-f]+$/i.test(share.toString('base64')))
         expect(decodeShare(share.toString('base64'))).toEqual(share)
       }),
@@ -29,7 +29,7 @@ describe('a share as text', () => {
     )
   })
 
-  it('S10: is 16 to 33 bytes or a refusal that does not repeat it, whatever was sent', () => {
+  it('S10: decodes to 16 to 33 bytes or is rejected without being echoed, for any input', () => {
     const texts = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 80 }),
       fc.string({ unit: fc.constantFrom(...'0123456789abcdefABCDEF+/=-_ \n'), maxLength: 90 }),
@@ -52,7 +52,7 @@ describe('a share as text', () => {
 })
 
 describe('shares', () => {
-  it('make the key when there are enough, and another or none when there are not or one is altered', async () => {
+  it('reconstruct the key at the threshold, but not with too few or an altered one', async () => {
     const splits = fc
       .record({ shares: fc.integer({ min: 2, max: 12 }), threshold: fc.integer({ min: 2, max: 12 }) })
       .filter(({ shares, threshold }) => threshold <= shares)
@@ -60,7 +60,7 @@ describe('shares', () => {
       fc.asyncProperty(splits, fc.nat(), fc.nat(), fc.nat(255), async (split, first, place, change) => {
         const key = randomBytes(32)
         const made = await splitKey(key, split)
-        // Any of them in a row, around the end.
+        // Picks `count` consecutive shares from a random start, wrapping around at the end.
         const some = (count: number) =>
           Array.from({ length: count }, (_, at) => Buffer.from(made[(first + at) % split.shares] ?? []))
         const chosen = split.threshold + (place % (split.shares - split.threshold + 1))
@@ -75,11 +75,11 @@ describe('shares', () => {
     )
   })
 
-  it('are the key itself where there is one', async () => {
+  it('are the key itself when there is only one', async () => {
     const key = randomBytes(32)
     const [only, ...others] = await splitKey(key, { shares: 1, threshold: 1 })
     expect([only, others]).toEqual([key, []])
-    // A copy: the caller overwrites both.
+    // The share must be a copy, because the caller wipes both it and the key.
     expect(only).not.toBe(key)
   })
 })

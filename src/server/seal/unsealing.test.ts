@@ -1,6 +1,6 @@
 /**
- * Unsealing as whoever holds some of the shares, right or wrong, may try it: in any order, any number of times, from
- * another store, altered, or none at all. A model of a few lines says what must come of it.
+ * Tests unsealing with arbitrary sequences of shares: valid, repeated, altered, from another store, or not shares at
+ * all. A small model predicts the outcome.
  */
 import { randomBytes } from 'node:crypto'
 import * as fc from 'fast-check'
@@ -43,11 +43,11 @@ function written(bytes: Buffer, form: 'hex' | 'HEX' | 'base64'): string {
 }
 
 describe('S34: unsealing', () => {
-  it('takes the threshold of right shares, each counted once, and nothing less or else', async () => {
+  it('succeeds only with the threshold number of distinct, valid shares', async () => {
     const { seal, barrier, keys } = await initialized(SHARES, THRESHOLD)
     const other = await initialized(SHARES, THRESHOLD)
-    // Each in a byte of its own: changes to the same byte of two shares can cancel each other out when they are put
-    // together (two of them and a right share do so once in 255 times), and the key is then the right one.
+    // Alter a different byte in each share. Changes to the same byte of two shares can cancel out and yield the correct
+    // key (once in 255 times for two altered shares and a valid one).
     const altered = keys.map((key, which) => {
       const copy = Buffer.from(key)
       copy[which] = (copy[which] ?? 0) ^ 1
@@ -92,7 +92,7 @@ describe('S34: unsealing', () => {
     expect(opened).toBeGreaterThan(20)
   })
 
-  it('is not done by any bytes of the right size', async () => {
+  it('fails for random bytes of a valid length', async () => {
     const { seal, barrier } = await initialized(1, 1)
     for (let guess = 0; guess < 200; guess += 1) {
       await expect(seal.submitUnsealKey(randomBytes(16 + (guess % 18)).toString('hex'))).rejects.toThrow(LogicalError)

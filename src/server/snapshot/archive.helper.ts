@@ -1,4 +1,4 @@
-/** Archives taken apart and put together again, for tests that alter them. */
+/** Unpacks and repacks snapshot archives, for tests that alter them. */
 import { createHash } from 'node:crypto'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { archiveEnd, BLOCK, fileHeader, paddingOf, parseHeader } from './tar.ts'
@@ -14,7 +14,7 @@ export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Buffer
   return Buffer.concat(all)
 }
 
-/** In pieces of `size` bytes, as a network may deliver them. */
+/** Yields `bytes` in chunks of `size`, as a network might deliver them. */
 export async function* inPieces(bytes: Buffer, size = 1000): AsyncGenerator<Buffer> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
 }
@@ -41,7 +41,7 @@ export function pack(files: readonly NamedFile[]): Buffer {
   return gzipSync(Buffer.concat([...pieces, archiveEnd()]))
 }
 
-/** With other content in one file, and sums that agree with it: what somebody without the key can do. */
+/** Changes one file in the archive and recomputes the plaintext checksums, as an attacker without the key could. */
 export function forged(archive: Buffer, name: string, change: (content: Buffer) => Buffer): Buffer {
   const files = unpack(archive).map((file) => (file.name === name ? { name, content: change(file.content) } : file))
   const sums = files

@@ -43,13 +43,13 @@ async function refusalOf(archive: Buffer): Promise<SnapshotErrorCode> {
   throw new Error('it was read')
 }
 
-/** Keys and digests, which are compared faster than bytes. */
+/** Returns each entry's key, length and digest, which are faster to compare than the bytes. */
 const digests = (entries: readonly StoredEntry[]): string[] =>
   entries.map(({ key, value }) => `${key} ${value.length} ${createHash('sha256').update(value).digest('hex')}`)
 const contentOf = (storage: PhysicalStorage): string[] => digests([...storage.freeze().batches()].flat())
 
 describe('a snapshot', () => {
-  it('holds the four files that the clients of Vault look for, in their order', async () => {
+  it('contains the four files that Vault clients expect, in order', async () => {
     const files = unpack(await collect(save(await makeStore())))
     expect(files.map(({ name }) => name)).toEqual(['meta.json', 'state.bin', 'SHA256SUMS', 'SHA256SUMS.sealed'])
     const [meta, , sums, sealedSums] = files
@@ -63,7 +63,7 @@ describe('a snapshot', () => {
     expect(String(sealedSums?.content)).toBe(`sealed ${String(sums?.content)}`)
   })
 
-  it('comes back as it was, in whatever pieces it arrives', async () => {
+  it('round-trips regardless of chunk size', async () => {
     const storage = await makeStore(300)
     await storage.commit([put('large', randomBytes(3_000_000)), put('empty', new Uint8Array(0))])
     const archive = await collect(save(storage))
@@ -75,7 +75,7 @@ describe('a snapshot', () => {
     }
   })
 
-  it('is of one moment, however slowly it is taken and whatever is written meanwhile', async () => {
+  it('captures one point in time, even if it is read slowly during writes', async () => {
     const storage = createMemoryStorage()
     await storage.commit(
       Array.from({ length: 30 }, (_, i) => put(`k/${String(i).padStart(2, '0')}`, randomBytes(300_000))),
@@ -89,7 +89,7 @@ describe('a snapshot', () => {
     expect(digests((await read(Buffer.concat(chunks))).entries)).toEqual(before)
   })
 
-  it('holds nothing before it is asked for a byte, and lets go when whoever reads stops or the store fails', async () => {
+  it('freezes the store only once read, and releases it when the reader stops or the store fails', async () => {
     const storage = await makeStore(5000)
     let open = 0
     const counted = () =>
@@ -123,7 +123,7 @@ describe('a snapshot', () => {
     expect(open).toBe(0)
   })
 
-  it('is asked for its next piece only when the last one was taken', async () => {
+  it('produces the next chunk only after the previous one was consumed', async () => {
     const storage = createMemoryStorage()
     await storage.commit(Array.from({ length: 64 }, (_, i) => put(`k/${i}`, randomBytes(1_000_000))))
     let given = 0
@@ -153,15 +153,15 @@ describe('a snapshot', () => {
   })
 })
 
-describe('S46: an archive that is not whole is refused', () => {
-  it('cut off anywhere', async () => {
+describe('S46: a damaged archive is rejected', () => {
+  it('when truncated at any point', async () => {
     const archive = await collect(save(await makeStore()))
     for (let bytes = 0; bytes < archive.length; bytes += 13) {
       expect(await refusalOf(archive.subarray(0, bytes)), `${bytes} of ${archive.length}`).toBe('snapshot-damaged')
     }
   })
 
-  it('cut off inside, and compressed again', async () => {
+  it('when its content was truncated and recompressed', async () => {
     const plain = gunzipSync(await collect(save(await makeStore())))
     for (let bytes = 0; bytes < plain.length - 1024; bytes += 97) {
       expect(await refusalOf(gzipSync(plain.subarray(0, bytes))), `${bytes}`).toBe('snapshot-damaged')
@@ -177,7 +177,7 @@ describe('S46: an archive that is not whole is refused', () => {
         const altered = Buffer.from(plain)
         altered[at] = (altered[at] ?? 0) ^ mask
         const code = await refusalOf(gzipSync(altered)).catch((error: unknown) => String(error))
-        // A header can say some things in two ways; none of them changes what is stored.
+        // Some header fields have two equivalent encodings, so altering a header may not affect the stored data.
         if (isHeaderByte(at, plain) && code === 'Error: it was read') return
         expect(code).toMatch(/^snapshot-(?:damaged|version)$/)
         refused += 1
@@ -187,7 +187,7 @@ describe('S46: an archive that is not whole is refused', () => {
     expect(refused).toBeGreaterThan(100)
   })
 
-  it('with files missing, in another order, twice, or of another snapshot', async () => {
+  it('with files that are missing, reordered, duplicated or from another snapshot', async () => {
     const files = unpack(await collect(save(await makeStore())))
     const others = unpack(await collect(save(await makeStore())))
     const [meta, state, sums, sealedSums] = files
@@ -204,13 +204,13 @@ describe('S46: an archive that is not whole is refused', () => {
       [{ name: '../meta.json', content: meta.content }, state, sums, sealedSums],
     ]
     for (const [index, archive] of wrong.entries()) {
-      // Swapping meta.json of two stores that hold as much changes nothing.
+      // Swapping meta.json between two stores of the same size changes nothing, so skip that case.
       if (index === 6) continue
       expect(await refusalOf(pack(archive)), `case ${index}`).toBe('snapshot-damaged')
     }
   })
 
-  it('with entries missing, in another order, or under names that no store has', async () => {
+  it('with entries that are missing, reordered or have invalid keys', async () => {
     const archive = await collect(save(await makeStore(3)))
     const records = (...entries: [string, string][]) =>
       encodeRecords(entries.map(([key, value]) => ({ key, value: Buffer.from(value) })))
@@ -227,7 +227,7 @@ describe('S46: an archive that is not whole is refused', () => {
       expect(await refusalOf(forged(archive, 'state.bin', () => state))).toBe('snapshot-damaged')
   })
 
-  it('of a later Plenum, of a raft cluster, or nothing of the kind', async () => {
+  it('when it is from a newer Plenum or a raft cluster, or is not a snapshot at all', async () => {
     const archive = await collect(save(await makeStore(3)))
     const withMeta = (text: string) => forged(archive, 'meta.json', () => Buffer.from(text))
     const meta = (fields: object) =>
@@ -241,17 +241,17 @@ describe('S46: an archive that is not whole is refused', () => {
     expect(await refusalOf(withMeta('null'))).toBe('snapshot-damaged')
     expect(await refusalOf(Buffer.from('{"key":"value"}'))).toBe('snapshot-damaged')
     expect(await refusalOf(gzipSync(randomBytes(5000)))).toBe('snapshot-damaged')
-    // The store's version before this one had the same entries.
+    // A snapshot of an earlier store version is accepted, because its entries have the same format.
     expect((await read(withMeta(meta({ store: { version: 1, id: '' } })))).manifest.storeVersion).toBe(1)
   })
 
-  it('that unpacks to more than it holds', async () => {
+  it('with extra data after its end', async () => {
     const plain = gunzipSync(await collect(save(await makeStore(3))))
     expect(await refusalOf(gzipSync(Buffer.concat([plain, Buffer.alloc(50_000_000)])))).toBe('snapshot-damaged')
     expect(await refusalOf(gzipSync(Buffer.concat([plain, Buffer.from('more')])))).toBe('snapshot-damaged')
   })
 
-  it('lets the errors of the upload and of the store through', async () => {
+  it('but errors from the upload and the store propagate unchanged', async () => {
     const archive = await collect(save(await makeStore()))
     const broken = async function* () {
       yield archive.subarray(0, 100)
@@ -263,7 +263,7 @@ describe('S46: an archive that is not whole is refused', () => {
 })
 
 describe('records', () => {
-  it('come out of any pieces as they went in', () => {
+  it('round-trip regardless of chunk size', () => {
     const entry = fc.record({ value: fc.uint8Array({ maxLength: 50 }) })
     fc.assert(
       fc.property(fc.array(entry, { maxLength: 20 }), fc.integer({ min: 1, max: 40 }), (values, size) => {
@@ -283,7 +283,7 @@ describe('records', () => {
 })
 
 describe('a header', () => {
-  it('is read back, up to the largest file, and is nothing with any bit of its name, size or sum turned', () => {
+  it('round-trips the largest file size, and is rejected if a name, size or checksum bit is flipped', () => {
     const header = fileHeader({ name: 'state.bin', size: 0o77777777777 }, 1_700_000_000_000)
     expect(header).toHaveLength(BLOCK)
     expect(parseHeader(header)).toEqual({ name: 'state.bin', size: 0o77777777777 })
@@ -296,7 +296,10 @@ describe('a header', () => {
   })
 })
 
-/** Of one of the first three headers, whose places follow from the sizes in them. */
+/**
+ * Returns whether offset `at` is inside one of the archive's file headers, which are located using the file sizes in
+ * them.
+ */
 function isHeaderByte(at: number, plain: Buffer): boolean {
   let start = 0
   for (let file = 0; file < 4; file += 1) {

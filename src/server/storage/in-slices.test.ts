@@ -34,7 +34,7 @@ describe('a list that is read in slices', () => {
     expect(await listInSlices(createMemoryStorage(), 'none/')).toEqual([])
   })
 
-  it('lets others have their turn, the more the longer it is, and none for a short one', async () => {
+  it('yields to the event loop in proportion to its length, and not at all when short', async () => {
     const names = Array.from({ length: 5000 }, (_, n) => `n${n}`)
     const storage = await filled(names)
     expect(await turnsDuring(() => listInSlices(storage, 'f/'))).toBeGreaterThanOrEqual(5000 / 250 - 1)
@@ -42,7 +42,7 @@ describe('a list that is read in slices', () => {
     expect(await turnsDuring(() => listInSlices(short, 'f/'))).toBe(0)
   })
 
-  it('has each name once, also one that goes and comes again meanwhile', async () => {
+  it('contains each name once, even one that is deleted and recreated meanwhile', async () => {
     const storage = await filled(Array.from({ length: 1000 }, (_, n) => `n${n}`))
     const list = listInSlices(storage, 'f/')
     await storage.commit([{ kind: 'delete', key: 'f/n0' }])
@@ -53,7 +53,7 @@ describe('a list that is read in slices', () => {
   })
 })
 
-it('keys are sorted by their bytes, with surrogates or without', () => {
+it('keys are sorted in byte order, with or without surrogate pairs', () => {
   const text = fc.oneof(fc.string(), fc.stringMatching(/^[a\ue000\uffee\u{1f600}]{0,4}$/u))
   fc.assert(
     fc.property(fc.array(text), (keys) => {
@@ -62,8 +62,8 @@ it('keys are sorted by their bytes, with surrogates or without', () => {
   )
 })
 
-describe('long lists are sorted in the same way', () => {
-  it('whatever is in them', async () => {
+describe('sorting a long list in slices', () => {
+  it('produces the same order as a plain sort for any keys', async () => {
     const text = fc.oneof(fc.string(), fc.stringMatching(/^[a\ue000\uffee\u{1f600}]{0,4}$/u))
     await fc.assert(
       fc.asyncProperty(fc.array(text, { minLength: 1, maxLength: 50 }), fc.nat(9000), async (few, length) => {
@@ -74,7 +74,7 @@ describe('long lists are sorted in the same way', () => {
     )
   })
 
-  it('with turns for others', async () => {
+  it('yields to the event loop', async () => {
     const keys = Array.from({ length: 20_000 }, (_, n) => `${(n * 7919) % 20_000}`)
     expect(await turnsDuring(() => sortInSlices(keys))).toBeGreaterThanOrEqual(10 + 4 * 10 - 5)
   })

@@ -1,4 +1,4 @@
-/** What takes the place of a store's content on disk: see `prepareReplacement`. */
+/** Tests replacing the whole content of an on-disk store with `prepareReplacement`. */
 import { cpSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,8 +18,8 @@ const put = (key: string): Write => ({ kind: 'put', key, value: Buffer.from(key)
 
 physicalSuite('LMDB', () => openLmdbStorage({ folder: newFolder() }))
 
-describe('another content', () => {
-  it('S14: that a crash left half ready goes when the store is opened, and was never open to others', async () => {
+describe('a replacement', () => {
+  it('S14: is private to its owner, and is removed on open if a crash left it incomplete', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     await storage.commit([put('old')])
@@ -37,7 +37,7 @@ describe('another content', () => {
     await storage.close()
   })
 
-  it('is the whole store when it is opened again, and agrees with its sum', async () => {
+  it('becomes the store’s whole content, and matches its checksum on reopening', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     await storage.commit([put('old')])
@@ -52,7 +52,7 @@ describe('another content', () => {
     await again.close()
   })
 
-  it('is over with the store: it goes into none that is closed, and leaves the next one alone', async () => {
+  it('is discarded when its store closes, and does not affect the reopened store', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     const next = storage.prepareReplacement()
@@ -72,7 +72,7 @@ describe('another content', () => {
     await again.close()
   })
 
-  it('is there as a whole or not at all when the store is closed meanwhile', async () => {
+  it('is installed completely or not at all when the store closes concurrently', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     await storage.commit([put('old')])

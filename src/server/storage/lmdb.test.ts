@@ -28,7 +28,10 @@ afterAll(() => rmSync(root, { recursive: true, force: true }))
 storageSuite({ name: 'LMDB', open: () => openLmdbStorage({ folder: newFolder() }), closes: true, runs: 8 })
 const put = (key: string, value: Uint8Array = Buffer.from(key)): Write => ({ kind: 'put', key, value })
 
-/** A closed store with enough in it to have a tree of some depth, values on pages of their own, and free pages. */
+/**
+ * Creates and closes a store that is large enough to have a multi-level tree, overflow pages and free pages. Returns
+ * its folder.
+ */
 async function makeStore(): Promise<string> {
   const folder = newFolder()
   const storage = openLmdbStorage({ folder })
@@ -71,7 +74,7 @@ async function readOrRefusal<T>(folder: string, read: (storage: Storage) => T): 
 }
 
 describe('a store on disk', () => {
-  it('holds its entries when it is opened again', async () => {
+  it('still has its entries after reopening', async () => {
     const folder = await makeStore()
     const again = openLmdbStorage({ folder })
     expect(again.list('data/')).toHaveLength(300)
@@ -79,7 +82,7 @@ describe('a store on disk', () => {
     await again.close()
   })
 
-  it('takes values of 20 MB and batches of ten thousand writes', async () => {
+  it('accepts 20 MB values and batches of ten thousand writes', async () => {
     const storage = openLmdbStorage({ folder: newFolder() })
     const large = Buffer.alloc(20_000_000, 'x')
     await storage.commit([put('large', large)])
@@ -89,7 +92,7 @@ describe('a store on disk', () => {
     await storage.close()
   })
 
-  it('does not read the keys below a folder to list its name', async () => {
+  it('does not read the keys under a folder to list its name', async () => {
     const storage = openLmdbStorage({ folder: newFolder() })
     await storage.commit(Array.from({ length: 30_000 }, (_, i) => put(`deep/${i}`, Buffer.alloc(1))))
     await storage.commit([put('deep0'), put('leaf')])
@@ -101,7 +104,7 @@ describe('a store on disk', () => {
     const above = millisecondsOf(() => {
       for (let i = 0; i < 100; i += 1) expect(storage.list('')).toEqual(['deep/', 'deep0', 'leaf'])
     })
-    // Would it read them, it were ten times as much, on any machine.
+    // If listing the parent read these keys, it would take ten times as long as this loop, on any machine.
     const below = millisecondsOf(() => {
       for (let i = 0; i < 10; i += 1) storage.list('deep/')
     })
@@ -109,7 +112,7 @@ describe('a store on disk', () => {
     await storage.close()
   })
 
-  it('leaves no reader behind, however often it is listed', async () => {
+  it('does not leak LMDB readers, however often it is listed', async () => {
     const storage = openLmdbStorage({ folder: newFolder() })
     await storage.commit([put('a/b'), put('c')])
     for (let i = 0; i < 2000; i += 1) expect(storage.list('')).toEqual(['a/', 'c'])
@@ -118,7 +121,7 @@ describe('a store on disk', () => {
     await storage.close()
   })
 
-  it('S14: keeps its files and its folder from others, also those it found open', async () => {
+  it('S14: restricts its files and folder to the owner, even if the folder was open to others', async () => {
     const folder = newFolder()
     mkdirSync(folder, { mode: 0o777 })
     const storage = openLmdbStorage({ folder })
@@ -131,7 +134,7 @@ describe('a store on disk', () => {
 })
 
 describe('a folder that is not a store', () => {
-  it('is refused and left alone', () => {
+  it('is rejected and left unchanged', () => {
     const folder = newFolder()
     mkdirSync(folder)
     writeFileSync(join(folder, 'notes.txt'), 'mine')
@@ -142,7 +145,7 @@ describe('a folder that is not a store', () => {
     expect(readdirSync(folder)).toEqual(['notes.txt'])
   })
 
-  it('is refused when it is a file', () => {
+  it('is rejected if it is a file', () => {
     const file = newFolder()
     writeFileSync(file, '')
     expect(refusal(file).code).toBe('store-unreadable')
@@ -150,7 +153,7 @@ describe('a folder that is not a store', () => {
 })
 
 describe('the format file', () => {
-  it('of a later version is refused with what to do', async () => {
+  it('of a newer version is rejected with an upgrade hint', async () => {
     const folder = await makeStore()
     const text = '{"format":"plenum-store","version":4,"data":"present"}'
     writeFileSync(join(folder, 'store.json'), text)
@@ -163,9 +166,9 @@ describe('the format file', () => {
     expect(readFileSync(join(folder, 'store.json'), 'utf8')).toBe(text)
   })
 
-  it.each([1, 2])('of version %i opens with all that it holds, and is of version 3 from then on', async (version) => {
+  it.each([1, 2])('of version %i opens with all its entries, and is upgraded to version 3', async (version) => {
     const folder = await makeStore()
-    // As it was before there was a sum over the content: an older Plenum would have left it as it is.
+    // Remove the content checksum, which stores written by older Plenum versions do not have.
     await withLmdb(folder, (database) => database.remove(Buffer.from([0])))
     writeFileSync(join(folder, 'store.json'), `{"format":"plenum-store","version":${version},"data":"present"}`)
     const storage = openLmdbStorage({ folder })
@@ -187,13 +190,13 @@ describe('the format file', () => {
     '{"format":"other","version":1}',
     '{"format":"plenum-store","version":0}',
     '{"format":"plenum-store","version":1.5}',
-  ])('that reads %j is damaged', async (text) => {
+  ])('is reported as corrupt if it contains %j', async (text) => {
     const folder = await makeStore()
     writeFileSync(join(folder, 'store.json'), text)
     expect(refusal(folder).code).toBe('store-corrupt')
   })
 
-  it('comes first: a crash before there was data leaves a folder that opens', async () => {
+  it('is written first, so the folder still opens after a crash before any data was written', async () => {
     const folder = newFolder()
     mkdirSync(folder)
     writeFileSync(join(folder, 'store.json'), '{"format":"plenum-store","version":1,"data":"new"}')
@@ -248,7 +251,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     expect(refusal(folder).code).toBe('store-corrupt')
   })
 
-  it('without one of its entries, or with one under another name', async () => {
+  it('with an entry missing or renamed', async () => {
     const folder = await makeStore()
     await withLmdb(folder, (database) => database.remove(Buffer.from('data/150/entry')))
     expect(refusal(folder)).toMatchObject({
@@ -266,7 +269,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     expect(refusal(folder).text).toContain('its contents do not match the stored checksum')
   })
 
-  it('with one entry as it was before: refused, until somebody accepts it', async () => {
+  it('with one entry rolled back: rejected until the content is explicitly accepted', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     await storage.commit([put('a', Buffer.from('old')), put('b')])
@@ -278,13 +281,13 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     )
     writeFileSync(join(folder, 'store.json'), '{"format":"plenum-store","version":3,"data":"damaged"}')
     expect(await valueOrRefusal(folder, 'a')).toEqual(Buffer.from('old'))
-    // Said once, it counts once.
+    // Accepting the content applies only once: later damage is rejected again.
     expect(await valueOrRefusal(folder, 'a')).toEqual(Buffer.from('old'))
     await withLmdb(folder, (database) => database.remove(Buffer.from('b')))
     expect(refusal(folder).code).toBe('store-corrupt')
   })
 
-  it('with one bit of any key changed: refused, never without that entry', async () => {
+  it('with one bit of any key flipped: rejected, never opened without that entry', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     await storage.commit(Array.from({ length: 20 }, (_, n) => put(`key-of-an-entry-${n}`, Buffer.alloc(10))))
@@ -293,7 +296,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     const data = readFileSync(path)
     let bits = 0
     for (let at = data.indexOf('key-of-'); at !== -1; at = data.indexOf('key-of-', at + 1)) {
-      // Pages that are free again hold keys as well.
+      // Skip all but the root page, because freed pages also contain old copies of keys.
       if (Math.floor(at / pageSize) * pageSize !== rootAt(data)) continue
       for (let bit = 0; bit < 16 * 8; bit += 5) {
         const changed = Buffer.from(data)
@@ -306,7 +309,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     expect(bits).toBeGreaterThan(400)
   })
 
-  it('with any used page zeroed: refused, or no entry is lost', async () => {
+  it('with any used page zeroed: rejected, or no entry is lost', async () => {
     const folder = await makeStore()
     const path = join(folder, 'data.mdb')
     const data = readFileSync(path)
@@ -320,7 +323,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     }
   })
 
-  it('whose free pages at the end were cut off opens', async () => {
+  it('with trailing free pages truncated: opens intact, or is rejected', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     await storage.commit(Array.from({ length: 50 }, (_, i) => put(`data/${i}`, Buffer.alloc(20_000))))
@@ -330,11 +333,11 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     const path = join(folder, 'data.mdb')
     const before = readFileSync(path)
     for (let bytes = before.length - pageSize; bytes > before.length / 2; bytes -= pageSize) truncateSync(path, bytes)
-    // Whether the cut hit a page in use depends on where LMDB put it; either way there is an answer.
+    // Whether the truncation hit a used page depends on LMDB's layout, so either result is acceptable.
     expect([['kept'], 'store-corrupt']).toContainEqual(await namesOrRefusal(folder, ''))
   })
 
-  it('with a large value cut off: refused, or the value is whole', async () => {
+  it('with a large value truncated: rejected, or the value is intact', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     const value = Buffer.alloc(300_000, 'large')
@@ -351,7 +354,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
     expect(found.filter((one) => one !== 'store-corrupt' && one !== 'true')).toEqual([])
   })
 
-  it('stays sound to the check through every kind of change', async () => {
+  it('but an intact file passes the check after every kind of change', async () => {
     const folder = newFolder()
     for (let round = 0; round < 12; round += 1) {
       const storage = openLmdbStorage({ folder })
@@ -371,7 +374,7 @@ describe('S46: a damaged data file is an error, never an empty store and never a
 })
 
 describe('one process at a time', () => {
-  it('refuses a store that is open, and says who has it', async () => {
+  it('rejects a store that is already open, and reports which process has it', async () => {
     const folder = newFolder()
     const storage = openLmdbStorage({ folder })
     expect(refusal(folder)).toMatchObject({
@@ -396,7 +399,7 @@ describe('one process at a time', () => {
     expect(existsSync(join(folder, 'server.lock'))).toBe(false)
   })
 
-  it('takes over from a process that died while it took over', async () => {
+  it('takes over the lock from a process that died during its own takeover', async () => {
     const folder = newFolder()
     const dead = JSON.stringify({ pid: 4_194_302, started: 'boot:2' })
     const storage = openLmdbStorage({ folder })
@@ -412,7 +415,7 @@ describe('one process at a time', () => {
     expect(readdirSync(folder).filter((name) => name.startsWith('server.lock'))).toEqual([])
   })
 
-  it('does not touch a lock file that it does not understand', async () => {
+  it('does not touch a lock file that it cannot parse', async () => {
     const folder = await makeStore()
     writeFileSync(join(folder, 'server.lock'), 'something else')
     expect(refusal(folder)).toMatchObject({ code: 'store-locked', text: expect.stringContaining('remove it') })
@@ -427,14 +430,14 @@ describe('one process at a time', () => {
   })
 })
 
-/** What LMDB itself can do to a store. */
+/** Changes a store directly through LMDB, bypassing the storage layer. */
 async function withLmdb(folder: string, change: (database: RootDatabase<Buffer, Buffer>) => unknown): Promise<void> {
   const database = open<Buffer, Buffer>({ path: folder, noSubdir: false, encoding: 'binary', keyEncoding: 'binary' })
   await change(database)
   await database.close()
 }
 
-/** Of the tree of all entries, by the newer of the two headers. */
+/** Returns the byte offset of the main tree's root page, according to the newer of the two headers. */
 function rootAt(data: Buffer): number {
   const newer = data.readBigUInt64LE(152) > data.readBigUInt64LE(4096 + 152) ? 0 : 4096
   return Number(data.readBigUInt64LE(newer + 136)) * 4096

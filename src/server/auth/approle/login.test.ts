@@ -4,7 +4,7 @@ import { bad, createAppRoleWorld, internal, MOUNT_POINT, type AppRoleWorld, wron
 
 const WRONG = wrongCredentials as object
 
-/** The token that the pipeline would make of a login. */
+/** Returns the token that the request pipeline would issue for a login response. */
 async function tokenOf(world: AppRoleWorld, response: LogicalResponse): Promise<string> {
   if (response.kind !== 'grant') throw new Error(`expected a grant, got ${response.kind}`)
   const ttl = { default: 3600, max: world.maxTtl }
@@ -27,7 +27,7 @@ async function ready(
 }
 
 describe('an approle login', () => {
-  it('S19: grants, and issues nothing itself', async () => {
+  it('S19: returns a grant and does not issue a token itself', async () => {
     const world = await ready(
       {
         token_policies: 'reader',
@@ -61,7 +61,7 @@ describe('an approle login', () => {
     })
   })
 
-  it('needs no token, and nothing else is open', async () => {
+  it('is the only path that needs no token', async () => {
     const { backend } = await createAppRoleWorld()
     expect(
       ['login', 'login/', 'role/login', 'role', 'tidy/secret-id'].filter((path) => backend.isUnauthenticated(path)),
@@ -69,14 +69,14 @@ describe('an approle login', () => {
     expect(backend.needsSudo('role/x')).toBe(false)
   })
 
-  it('without its parts says which is missing', async () => {
+  it('reports a missing role_id or secret_id', async () => {
     const world = await ready()
     await expect(world.login('')).rejects.toMatchObject(bad('missing role_id') as object)
     await expect(world.login('  ')).rejects.toMatchObject(bad('missing role_id') as object)
     await expect(world.login(world.roleId)).rejects.toMatchObject(bad('missing secret_id') as object)
   })
 
-  it('S10: has one text for every wrong credential', async () => {
+  it('S10: returns the same error for every wrong credential', async () => {
     const world = await ready({ secret_id_num_uses: 1 })
     const expired = await world.secretId('airflow', { ttl: 1 })
     const destroyed = await world.secretId('airflow')
@@ -98,13 +98,13 @@ describe('an approle login', () => {
     }
   })
 
-  it('takes its parts with blanks around them, and works after a restart', async () => {
+  it('trims whitespace around the credentials, and works after a restart', async () => {
     const world = await ready()
     world.restart()
     expect(await world.login(` ${world.roleId}\n`, ` ${world.secret}\n`)).toMatchObject({ kind: 'grant' })
   })
 
-  it('of a role without bind_secret_id needs none', async () => {
+  it('needs no secret ID when bind_secret_id is off', async () => {
     const world = await createAppRoleWorld()
     const roleId = await world.role('a', { bind_secret_id: false, secret_id_bound_cidrs: '10.0.0.0/8' })
     expect(await world.login(roleId, '', '10.1.1.1')).toMatchObject({
@@ -116,7 +116,7 @@ describe('an approle login', () => {
     )
   })
 
-  it('writes nothing for an unlimited secret-id', async () => {
+  it('writes nothing to storage for a secret ID with unlimited uses', async () => {
     const world = await ready()
     const before = world.shelf.commits
     const answer = world.backend.handle({
@@ -134,7 +134,7 @@ describe('an approle login', () => {
     expect(world.shelf.commits).toBe(before)
   })
 
-  it('and reads nothing once it knows the role and the secret-id', async () => {
+  it('reads nothing from storage once the role and secret ID are cached', async () => {
     const world = await ready()
     await world.login(world.roleId, world.secret)
     const before = world.shelf.reads
@@ -142,14 +142,14 @@ describe('an approle login', () => {
     expect(world.shelf.reads).toBe(before)
   })
 
-  it('S37: of 50 at once with a secret_id_num_uses=5 secret-id exactly 5 succeed, and it is gone', async () => {
+  it('S37: succeeds for exactly 5 of 50 concurrent logins with a 5-use secret ID, then deletes it', async () => {
     const world = await ready({ secret_id_num_uses: 5 })
     const logins = await Promise.allSettled(Array.from({ length: 50 }, () => world.login(world.roleId, world.secret)))
     expect(logins.filter(({ status }) => status === 'fulfilled')).toHaveLength(5)
     expect(world.shelf.keys().filter((key) => /^(?:secret-id|accessor)\//.test(key))).toEqual([])
   })
 
-  it('S37: counts uses in the store', async () => {
+  it('S37: persists the use count', async () => {
     const world = await ready({ secret_id_num_uses: 3 })
     world.pass(1000)
     await world.login(world.roleId, world.secret)
@@ -166,7 +166,7 @@ describe('an approle login', () => {
     })
   })
 
-  it('S51: looks at where it comes from, and spends no use when that is wrong', async () => {
+  it('S51: checks the source address, and consumes no use when it is rejected', async () => {
     const world = await ready({ secret_id_num_uses: 1 }, { cidr_list: '10.0.0.0/8' })
     await expect(world.login(world.roleId, world.secret, '11.0.0.1')).rejects.toMatchObject(
       bad('source address "11.0.0.1" unauthorized through CIDR restrictions on the secret ID') as object,
@@ -174,7 +174,7 @@ describe('an approle login', () => {
     expect(await world.login(world.roleId, world.secret, '::ffff:10.0.0.1')).toMatchObject({ kind: 'grant' })
   })
 
-  it('from outside the token’s networks is 403', async () => {
+  it('fails with 403 from outside token_bound_cidrs', async () => {
     const world = await ready({ token_bound_cidrs: '10.0.0.0/8' })
     await expect(world.login(world.roleId, world.secret, '11.0.0.1')).rejects.toMatchObject({
       code: 'permission-denied',
@@ -182,7 +182,7 @@ describe('an approle login', () => {
     })
   })
 
-  it('binds the token to the secret-id’s networks rather than the role’s', async () => {
+  it('binds the token to the secret ID’s CIDRs rather than the role’s', async () => {
     const world = await ready({ token_bound_cidrs: '10.0.0.0/8' }, { token_bound_cidrs: '10.1.0.0/16' })
     expect(await world.login(world.roleId, world.secret, '10.1.0.1')).toMatchObject({
       grant: { boundCidrs: ['10.1.0.0/16'] },
@@ -192,7 +192,7 @@ describe('an approle login', () => {
     })
   })
 
-  it('is refused when the role’s networks no longer hold the secret-id’s', async () => {
+  it('is rejected when the role’s CIDRs no longer contain the secret ID’s', async () => {
     const world = await ready({ secret_id_bound_cidrs: '10.0.0.0/8' }, { cidr_list: '10.1.0.0/16' })
     await world.ask('update', 'role/airflow', { secret_id_bound_cidrs: '10.1.1.0/24' })
     await expect(world.login(world.roleId, world.secret, '10.1.1.1')).rejects.toThrow(
@@ -200,7 +200,7 @@ describe('an approle login', () => {
     )
   })
 
-  it('S3: of a role with root is refused by the token store', async () => {
+  it('S3: is rejected by the token store if the role has the root policy', async () => {
     const world = await ready({ token_policies: ['Root '] })
     await expect(tokenOf(world, await world.login(world.roleId, world.secret))).rejects.toMatchObject(
       bad('auth methods cannot create root tokens') as object,
@@ -212,7 +212,7 @@ describe('an approle login', () => {
     ['service', /^hvs\./],
     ['batch', /^hvb\./],
     ['default-batch', /^hvb\./],
-  ])('of a %s role gives such a token', async (type, text) => {
+  ])('issues the matching token type for a %s role', async (type, text) => {
     const world = await ready({ token_type: type })
     const token = await tokenOf(world, await world.login(world.roleId, world.secret))
     expect(token).toMatch(text)
@@ -224,7 +224,7 @@ describe('an approle login', () => {
   })
 })
 
-describe('the renewal of an approle token', () => {
+describe('renewing an approle token', () => {
   async function loggedIn(role: JsonObject) {
     const world = await ready(role)
     const token = await tokenOf(world, await world.login(world.roleId, world.secret))
@@ -233,7 +233,7 @@ describe('the renewal of an approle token', () => {
     return { ...world, entry, tokens: world.tokens.tokens }
   }
 
-  it('goes by what the role says now', async () => {
+  it('uses the role’s current settings', async () => {
     const { tokens, entry, ask } = await loggedIn({ token_ttl: 60 })
     expect(await tokens.renew(entry, 0)).toMatchObject({ ttl: 60 })
     await ask('update', 'role/airflow', { token_ttl: 120, token_max_ttl: 200 })
@@ -243,7 +243,7 @@ describe('the renewal of an approle token', () => {
     expect(await tokens.renew(entry, 900)).toMatchObject({ ttl: 30, entry: { period: 30 } })
   })
 
-  it('fails when the role is gone; the token stays', async () => {
+  it('fails if the role was deleted, without revoking the token', async () => {
     const { tokens, entry, ask } = await loggedIn({})
     await ask('delete', 'role/airflow')
     await expect(tokens.renew(entry, 0)).rejects.toMatchObject(

@@ -39,21 +39,21 @@ const FULL: JsonObject = {
 }
 
 describe('approle roles', () => {
-  it('start with Vault’s defaults and a random role-id', async () => {
+  it('start with Vault’s defaults and a random role ID', async () => {
     const world = await createAppRoleWorld()
     expect(await world.ask('update', 'role/airflow')).toEqual({ kind: 'none', warnings: [] })
     expect(await world.data('read', 'role/airflow')).toEqual(FRESH)
     expect((await world.data('read', 'role/airflow/role-id'))['role_id']).toMatch(UUID)
   })
 
-  it('read back as written, also after a restart', async () => {
+  it('read back as written, even after a restart', async () => {
     const world = await createAppRoleWorld()
     await world.ask('update', 'role/airflow', FULL)
     world.restart()
     expect(await world.data('read', 'role/airflow')).toEqual(FULL)
   })
 
-  it('keep what an update does not name', async () => {
+  it('keep the fields that an update omits', async () => {
     const world = await createAppRoleWorld()
     const { local_secret_ids: _, ...rest } = FULL
     const roleId = await world.role('airflow', rest)
@@ -62,7 +62,7 @@ describe('approle roles', () => {
     expect(await world.role('airflow')).toBe(roleId)
   })
 
-  it('have names without case, listed in order', async () => {
+  it('have case-insensitive names and are listed in order', async () => {
     const world = await createAppRoleWorld()
     expect(await world.ask('list', 'role/')).toEqual({ kind: 'list', keys: [] })
     await world.role('Zeta')
@@ -76,7 +76,7 @@ describe('approle roles', () => {
     await world.role('x'.repeat(3000))
   })
 
-  it('that do not exist', async () => {
+  it('that do not exist read as empty, and their settings cannot be updated', async () => {
     const world = await createAppRoleWorld()
     await world.role('other')
     expect(await world.ask('read', 'role/none')).toEqual({ kind: 'none' })
@@ -92,7 +92,7 @@ describe('approle roles', () => {
     expect(await world.ask('delete', 'role/none/token-ttl')).toEqual({ kind: 'none' })
   })
 
-  it('S39: an update never creates and a creation never updates, whatever others did meanwhile', async () => {
+  it('S39: an update never creates and a create never updates, even with concurrent requests', async () => {
     const world = await createAppRoleWorld()
     expect(world.backend.exists('role/airflow')).toBe(false)
     const made = await Promise.allSettled([world.ask('create', 'role/airflow'), world.ask('create', 'role/airflow')])
@@ -135,7 +135,7 @@ describe('approle roles', () => {
       { bind_secret_id: 'planted' },
       bad('Field validation failed: error converting input for field "bind_secret_id": expected a boolean'),
     ],
-  ])('refuse %j and stay as they were', async (settings, error) => {
+  ])('reject %j and stay unchanged', async (settings, error) => {
     const world = await createAppRoleWorld()
     await expect(world.ask('update', 'role/airflow', settings)).rejects.toMatchObject(error as object)
     expect(await world.ask('read', 'role/airflow')).toEqual({ kind: 'none' })
@@ -144,7 +144,7 @@ describe('approle roles', () => {
     expect(await world.data('read', 'role/airflow')).toEqual(FRESH)
   })
 
-  it('local_secret_ids is for creation', async () => {
+  it('accept local_secret_ids only at creation', async () => {
     const world = await createAppRoleWorld()
     await world.role('airflow', { local_secret_ids: true })
     const error = bad('local_secret_ids can only be modified during role creation') as object
@@ -155,7 +155,7 @@ describe('approle roles', () => {
     expect(await world.data('read', 'role/airflow/local-secret-ids')).toEqual({ local_secret_ids: true })
   })
 
-  it('warn of what has no meaning or will be cut', async () => {
+  it('warn about settings that are meaningless or will be capped', async () => {
     const world = await createAppRoleWorld()
     expect(await world.ask('update', 'role/a', { token_type: 'default-service' })).toEqual({
       kind: 'none',
@@ -170,13 +170,13 @@ describe('approle roles', () => {
     })
   })
 
-  it('S3: policies have one spelling', async () => {
+  it('S3: normalize policy names', async () => {
     const world = await createAppRoleWorld()
     await world.role('a', { token_policies: ' Reader,WRITER,reader ' })
     expect(await world.data('read', 'role/a')).toMatchObject({ token_policies: ['reader', 'writer'] })
   })
 
-  it('show the old names only where they were used', async () => {
+  it('show deprecated field names only if they were used', async () => {
     const world = await createAppRoleWorld()
     await world.role('a', { policies: 'x', period: 60, bound_cidr_list: ['10.0.0.0/8'] })
     expect(await world.data('read', 'role/a')).toEqual({
@@ -195,8 +195,8 @@ describe('approle roles', () => {
   })
 })
 
-describe('role-ids', () => {
-  it('can be chosen and changed; the old one is forgotten', async () => {
+describe('role IDs', () => {
+  it('can be set and changed, which invalidates the old one', async () => {
     const world = await createAppRoleWorld()
     expect(await world.role('a', { role_id: 'mine' })).toBe('mine')
     const { secret } = await world.secretId('a')
@@ -206,7 +206,7 @@ describe('role-ids', () => {
     await expect(world.ask('update', 'role/a/role-id', {})).rejects.toMatchObject(bad('missing role_id') as object)
   })
 
-  it('belong to one role, also when two want it at once', async () => {
+  it('are unique, even with concurrent requests', async () => {
     const world = await createAppRoleWorld()
     await world.role('a', { role_id: 'taken' })
     const error = bad('role_id already in use') as object
@@ -221,7 +221,7 @@ describe('role-ids', () => {
   })
 })
 
-describe('single settings', () => {
+describe('paths for individual role settings', () => {
   it.each<[path: string, write: JsonObject, read: JsonObject, reset: JsonObject, missing: string]>([
     ['policies', { token_policies: 'b,A' }, { token_policies: ['a', 'b'] }, { token_policies: [] }, 'token_policies'],
     [
@@ -280,7 +280,7 @@ describe('single settings', () => {
     expect(await world.data('read', 'role/a')).toEqual(FRESH)
   })
 
-  it('bind-secret-id', async () => {
+  it('bind-secret-id can be set and reset, but the role must keep one constraint', async () => {
     const world = await createAppRoleWorld()
     await world.role('a', { token_bound_cidrs: '10.0.0.0/8' })
     await world.ask('update', 'role/a/bind-secret-id', { bind_secret_id: false })
@@ -292,7 +292,7 @@ describe('single settings', () => {
     expect(await world.data('read', 'role/a/bind-secret-id')).toEqual({ bind_secret_id: true })
   })
 
-  it('the old CIDR path says that it is old', async () => {
+  it('bound-cidr-list warns that it is deprecated', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     expect(await world.ask('read', 'role/a/bound-cidr-list')).toMatchObject({

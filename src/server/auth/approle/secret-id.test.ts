@@ -4,8 +4,8 @@ import { bad, createAppRoleWorld, internal, wrongCredentials } from './world.hel
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/
 
-describe('secret-ids', () => {
-  it('are made with what the role says', async () => {
+describe('secret IDs', () => {
+  it('are created with the role’s settings', async () => {
     const world = await createAppRoleWorld()
     await world.role('a', { secret_id_num_uses: 4, secret_id_ttl: 600 })
     expect(await world.data('update', 'role/A/secret-id')).toEqual({
@@ -16,7 +16,7 @@ describe('secret-ids', () => {
     })
   })
 
-  it('and what the request says, shown by a look-up', async () => {
+  it('store the request’s settings, which a lookup returns', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     const { secret, accessor } = await world.secretId('a', {
@@ -44,7 +44,7 @@ describe('secret-ids', () => {
     )
   })
 
-  it('without a limit say so', async () => {
+  it('report zero for uses and TTL when unlimited', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     const { secret } = await world.secretId('a')
@@ -58,13 +58,13 @@ describe('secret-ids', () => {
     })
   })
 
-  it('live no longer than the mount allows', async () => {
+  it('have their TTL capped at the mount’s maximum', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     expect(await world.data('update', 'role/a/secret-id', { ttl: '48h' })).toMatchObject({ secret_id_ttl: 86_400 })
   })
 
-  it('S27: are stored as HMAC only, accessors too as keys', async () => {
+  it('S27: are stored only as HMACs, and storage keys contain no plaintext accessor', async () => {
     const world = await createAppRoleWorld()
     const roleId = await world.role('a')
     const { secret, accessor } = await world.secretId('a')
@@ -76,7 +76,7 @@ describe('secret-ids', () => {
     ])
   })
 
-  it('can be chosen, once a role', async () => {
+  it('can have a custom value, which must be unique within the role', async () => {
     const world = await createAppRoleWorld()
     const roleId = await world.role('a')
     await world.role('b')
@@ -116,7 +116,7 @@ describe('secret-ids', () => {
     await expect(world.ask('update', 'role/a/secret-id', request)).rejects.toMatchObject(bad(text) as object)
   })
 
-  it('within the role’s bounds are allowed', async () => {
+  it('can be created within the role’s limits', async () => {
     const world = await createAppRoleWorld()
     await world.role('a', { secret_id_num_uses: 3, secret_id_ttl: 60, secret_id_bound_cidrs: '10.0.0.0/8' })
     expect(
@@ -124,7 +124,7 @@ describe('secret-ids', () => {
     ).toMatchObject({ secret_id_num_uses: 3 })
   })
 
-  it('S55: metadata keys are ordinary data, also in the old form', async () => {
+  it('S55: treat metadata keys as ordinary data, and accept the legacy key=value form', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     const odd = await world.secretId('a', { metadata: '{"__proto__":"p"}' })
@@ -148,7 +148,7 @@ describe('secret-ids', () => {
     )
   })
 
-  it('unknown: 204 by text, 404 with data by accessor, errors for an unknown role', async () => {
+  it('that are unknown return 204 by value and 404 with data by accessor; an unknown role is an error', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     expect(await world.ask('update', 'role/a/secret-id/lookup', { secret_id: 'x' })).toEqual({ kind: 'none' })
@@ -179,7 +179,7 @@ describe('secret-ids', () => {
     })
   })
 
-  it('are destroyed by text and by accessor, by POST and by DELETE', async () => {
+  it('are destroyed by value or by accessor, with POST or DELETE', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     const operations = ['update', 'delete'] as const
@@ -195,7 +195,7 @@ describe('secret-ids', () => {
     expect(world.shelf.keys().filter((key) => /^(?:secret-id|accessor)\//.test(key))).toEqual([])
   })
 
-  it('of another role are out of reach by accessor', async () => {
+  it('cannot be accessed by accessor through another role', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     await world.role('b')
@@ -213,7 +213,7 @@ describe('secret-ids', () => {
     expect(await world.ask('update', 'role/a/secret-id/lookup', { secret_id: secret })).toMatchObject({ kind: 'data' })
   })
 
-  it('go with their role; a new role of that name knows none of them', async () => {
+  it('are deleted with their role, and are invalid for a new role of the same name', async () => {
     const world = await createAppRoleWorld()
     await world.role('a', { role_id: 'mine' })
     await world.role('b')
@@ -229,7 +229,7 @@ describe('secret-ids', () => {
     })
   })
 
-  it('a role whose deletion was cut off does not come back, and tidying removes the rest', async () => {
+  it('stay invalid after an interrupted role deletion, and tidy removes the leftovers', async () => {
     const world = await createAppRoleWorld()
     const roleId = await world.role('a')
     const { secret } = await world.secretId('a')
@@ -242,7 +242,7 @@ describe('secret-ids', () => {
     expect(world.shelf.keys()).toEqual(['salt'])
   })
 
-  it('expired are as good as absent, and tidying removes them', async () => {
+  it('are treated as missing once expired, and tidy removes them', async () => {
     const world = await createAppRoleWorld()
     await world.role('a')
     const short = await world.secretId('a', { ttl: 60 })
@@ -258,7 +258,7 @@ describe('secret-ids', () => {
     expect(world.shelf.keys().filter((key) => /^(?:secret-id|accessor)\//.test(key))).toHaveLength(2)
   })
 
-  it('expired may be chosen anew', async () => {
+  it('can reuse the custom value of an expired secret ID', async () => {
     const world = await createAppRoleWorld()
     const roleId = await world.role('a')
     await world.data('update', 'role/a/custom-secret-id', { secret_id: 'custom', ttl: 1 })

@@ -1,4 +1,4 @@
-/** An approle mount with its storage, its clock and its token store, for the tests here. */
+/** Test fixture: an approle mount with its storage, clock and token store. */
 import type { Backend, JsonObject, LogicalRequest, LogicalResponse, Operation } from '../../logical/index.ts'
 import { createTokenWorld, createShelf, type Shelf, type TokenWorld } from '../../token/shelf.helper.ts'
 import { createAppRole } from './index.ts'
@@ -7,20 +7,20 @@ export interface AppRoleWorld {
   readonly tokens: TokenWorld
   readonly shelf: Shelf
   readonly backend: Backend
-  /** Effective maximum of the mount, in seconds. */
+  /** The mount's effective maximum TTL, in seconds. */
   maxTtl: number
   readonly pass: (milliseconds: number) => void
-  /** As the pipeline asks: an update of what does not exist is a create. */
+  /** Sends a request like the pipeline does: an update of something that does not exist becomes a create. */
   readonly ask: (operation: Operation, path: string, data?: JsonObject, from?: string) => Promise<LogicalResponse>
   readonly data: (operation: Operation, path: string, data?: JsonObject) => Promise<JsonObject>
-  /** A role of these settings; its role-id. */
+  /** Writes a role with these settings and returns its role ID. */
   readonly role: (name: string, settings?: JsonObject) => Promise<string>
   readonly secretId: (
     name: string,
     fields?: JsonObject,
   ) => Promise<{ readonly secret: string; readonly accessor: string }>
   readonly login: (roleId: string, secret?: string, from?: string) => Promise<LogicalResponse>
-  /** The same mount after a restart. */
+  /** Reopens the mount on the same storage, as a restart does. */
   readonly restart: () => void
 }
 

@@ -1,4 +1,4 @@
-/** Tokens that are made with a role: what the role adds, limits and overrides. */
+/** Tests what a role adds, limits and overrides when a token is created with it. */
 import { describe, expect, it } from 'vitest'
 import type { JsonObject, TokenEntry } from '../../logical/index.ts'
 import { type CreationRequest, planCreation, type PlannedCreation } from './create.ts'
@@ -46,19 +46,19 @@ function plan(
 }
 const sudo = { sudo: true }
 
-describe('a token made with a role', () => {
-  it('remembers it, in its path too', () => {
+describe('a token created with a role', () => {
+  it('records the role and includes it in its path', () => {
     expect(plan({}).token).toMatchObject({ role: 'ci', path: 'auth/token/create/ci', parent: CALLER })
     expect(plan({ pathSuffix: 'build' }).token.path).toBe('auth/token/create/ci/build')
   })
 
-  it('S39: a role without lists adds no policy', () => {
+  it('S39: gains no policy from a role without policy lists', () => {
     expect(() => plan({}, { policies: ['other'] })).toThrow('child policies must be subset of parent')
     expect(plan({}, { policies: ['reader'] }).token.policies).toEqual(['default', 'reader'])
     expect(plan({ noDefaultPolicy: true }, { policies: ['reader'] }).token.policies).toEqual(['reader'])
   })
 
-  it('holds what the role gives, not what the parent has', () => {
+  it('gets the role’s allowed policies, not the parent’s', () => {
     expect(plan({ allowedPolicies: ['other'] }).token.policies).toEqual(['default', 'other'])
     expect(plan({ allowedPolicies: ['other'] }, { no_default_policy: true }).token.policies).toEqual(['other'])
   })
@@ -67,7 +67,7 @@ describe('a token made with a role', () => {
     { allowedPolicies: ['root'] },
     { allowedPoliciesGlob: ['*'] },
     { disallowedPolicies: ['x'] },
-  ])('S3, S39: is no root token but of a root token: %j', (role) => {
+  ])('S3, S39: can be a root token only if its parent is one: %j', (role) => {
     for (const policies of [['root'], [' Root ']]) {
       expect(() => plan(role, { policies }, sudo)).toThrow(
         'root tokens may not be created without parent token being root',
@@ -76,19 +76,19 @@ describe('a token made with a role', () => {
     expect(plan(role, { policies: ['root'] }, { caller: ROOT, sudo: true }).token.policies).toEqual(['root'])
   })
 
-  it('S39: gets no policy that only the server gives out', () => {
+  it('S39: cannot get a policy that is reserved for the server', () => {
     expect(() => plan({ allowedPolicies: ['response-wrapping'] })).toThrow('cannot assign policy "response-wrapping"')
     expect(() => plan({ allowedPoliciesGlob: ['*'] }, { policies: ['response-wrapping'] }, sudo)).toThrow(
       'cannot assign policy "response-wrapping"',
     )
   })
 
-  it('is an orphan when the role says so, without sudo, and only then', () => {
+  it('is an orphan only if the role specifies it, which needs no sudo', () => {
     expect(plan({ orphan: true }).token).toMatchObject({ parent: undefined, entityId: '' })
     expect(plan({}, { no_parent: true }).token).toMatchObject({ parent: CALLER, entityId: 'e1' })
   })
 
-  it('S39: gives nobody a chosen id or a period of their own without sudo', () => {
+  it('S39: cannot have a custom ID or period without sudo', () => {
     expect(() => plan({ orphan: true }, { id: 'x' })).toThrow('root or sudo privileges required to specify token id')
     expect(() => plan({ period: 60 }, { period: 30 })).toThrow(
       'root or sudo privileges required to create periodic token',
@@ -102,16 +102,16 @@ describe('a token made with a role', () => {
     ['default-service', 'batch', 'batch'],
     ['default-batch', '', 'batch'],
     ['default-batch', 'service', 'service'],
-  ])('of a role of type %s, asked for %j, is %s', (type, wanted, made) =>
+  ])('of type %s, when %j is requested, has type %s', (type, wanted, made) =>
     expect(plan({ type }, { type: wanted }).token.type).toBe(made),
   )
 
-  it('of no known type is refused where the caller’s wish counts', () => {
+  it('is rejected for an unknown type, unless the role overrides the type', () => {
     expect(() => plan({}, { type: 'other' })).toThrow("invalid 'token_type' value")
     expect(plan({ type: 'service' }, { type: 'other' }).token.type).toBe('service')
   })
 
-  it('lives by the role’s period and limit', () => {
+  it('uses the role’s period and explicit max TTL', () => {
     expect(plan({ period: 600 }).token).toMatchObject({ ttl: 600, period: 600 })
     expect(plan({ explicitMaxTtl: 900 }).token).toMatchObject({ ttl: 900, explicitMaxTtl: 900, period: 0 })
     expect(plan({ explicitMaxTtl: 99_999 }, { ttl: 40_000 })).toMatchObject({
@@ -120,7 +120,7 @@ describe('a token made with a role', () => {
     })
   })
 
-  it('of two limits has the lesser, and says so', () => {
+  it('gets the lower of the role’s and the request’s limits, with a warning', () => {
     const warnings = (max: number, period: number): string[] => [
       `Explicit max TTL specified both during creation call and in role; using the lesser value of ${max} seconds`,
       `Period specified both during creation call and in role; using the lesser value of ${period} seconds`,
@@ -141,7 +141,7 @@ describe('a token made with a role', () => {
     expect(plan({ numUses: ofRole }, { num_uses: wanted }).token.numUses).toBe(left),
   )
 
-  it('as a batch token takes no limit from the role', () =>
+  it('ignores the role’s limits if it is a batch token', () =>
     expect(plan({ type: 'default-batch', numUses: 3, period: 600, explicitMaxTtl: 60 }).token).toMatchObject({
       type: 'batch',
       numUses: 0,
@@ -151,7 +151,7 @@ describe('a token made with a role', () => {
       role: 'ci',
     }))
 
-  it('is renewable when both want it', () => {
+  it('is renewable only if both the role and the request allow it', () => {
     const renewable = (ofRole: boolean, wanted?: boolean): boolean =>
       plan({ renewable: ofRole }, wanted === undefined ? {} : { renewable: wanted }).token.renewable
     expect([renewable(true), renewable(true, false), renewable(false), renewable(false, true)]).toEqual([
@@ -162,12 +162,12 @@ describe('a token made with a role', () => {
     ])
   })
 
-  it('is bound to the role’s networks, else to the parent’s', () => {
+  it('is bound to the role’s CIDRs, falling back to the parent’s', () => {
     expect(plan({ boundCidrs: ['192.168.0.0/16'] }).token.boundCidrs).toEqual(['192.168.0.0/16'])
     expect(plan({ orphan: true }).token.boundCidrs).toEqual(['10.0.0.0/8'])
   })
 
-  it('S39, S54: speaks for the entities that it may, in lower case', () => {
+  it('S39, S54: accepts only allowed entity aliases, and lower-cases them', () => {
     const role = { allowedEntityAliases: ['bob', 'team-*'] }
     expect(() => plan(role, { entity_alias: 'eve' })).toThrow(/^invalid 'entity_alias' value$/)
     expect(plan(role, { entity_alias: 'BOB' }).entityAlias).toBe('bob')

@@ -55,7 +55,7 @@ const refuse = (text: string, data: JsonObject, request: Partial<CreationRequest
     )
   })
 
-describe('refusals, with Vault’s texts', () => {
+describe('rejected requests, with Vault’s error messages', () => {
   refuse('batch tokens cannot create more tokens', {}, { caller: { ...CALLER, type: 'batch' } })
   refuse('restricted use token cannot generate child tokens', {}, { caller: { ...CALLER, numUses: 3 } })
   refuse('restricted use token cannot generate child tokens', {}, { caller: { ...CALLER, numUses: -1 } })
@@ -84,7 +84,7 @@ describe('refusals, with Vault’s texts', () => {
   refuse('unknown role absent', {}, { roleName: 'absent' })
   refuse("'entity_alias' is only allowed in combination with token role", { entity_alias: 'bob' })
 
-  it('the first failure in Vault’s order answers', () => {
+  it('reports the first failure, in the order that Vault checks', () => {
     const all = { type: 'other', num_uses: -1, id: 'x', policies: ['admin'], no_parent: true, period: '1h', ttl: -1 }
     const order: [keyof typeof all, string][] = [
       ['type', "invalid 'token_type' value"],
@@ -103,7 +103,7 @@ describe('refusals, with Vault’s texts', () => {
   })
 })
 
-describe('S39: without sudo nobody makes more than they are', () => {
+describe('S39: without sudo, a token cannot create a more privileged one', () => {
   refuse('child policies must be subset of parent', { policies: ['admin'] })
   refuse('child policies must be subset of parent', { policies: [' ADMIN '] })
   refuse('child policies must be subset of parent', { policies: 'reader,admin' })
@@ -118,20 +118,20 @@ describe('S39: without sudo nobody makes more than they are', () => {
   refuse('root or sudo privileges required to create orphan token', {}, { orphan: true })
   refuse('root or sudo privileges required to create periodic token', { period: '1h' })
 
-  it('a child does not gain default from a parent without it', () => {
+  it('a child does not gain the default policy if its parent lacks it', () => {
     const caller = { ...CALLER, policies: ['reader'] }
     expect(plan({ policies: ['reader'] }, { caller }).token.policies).toEqual(['reader'])
     expect(plan({}, { caller }).token.policies).toEqual(['reader'])
   })
 
-  it('bound networks come along', () => {
+  it('a new token inherits the caller’s bound CIDRs', () => {
     expect(plan({}).token.boundCidrs).toEqual(['10.0.0.0/8'])
     expect(plan({}, { sudo: true, orphan: true }).token.boundCidrs).toEqual(['10.0.0.0/8'])
   })
 })
 
-describe('what is made', () => {
-  it('by default is a child like its parent', () => {
+describe('the created token', () => {
+  it('is a child with its parent’s policies by default', () => {
     const { token, warnings } = plan({})
     expect(warnings).toEqual([])
     expect(token).toEqual({
@@ -152,7 +152,7 @@ describe('what is made', () => {
     })
   })
 
-  it('takes its fields', () => {
+  it('uses the fields of the request', () => {
     const { token } = byRoot({
       policies: ['b', 'A', 'b '],
       ttl: '1h',
@@ -176,12 +176,12 @@ describe('what is made', () => {
     expect({ ...token.meta }).toEqual({ team: 'x' })
   })
 
-  it('`lease` is an old name of `ttl`', () => {
+  it('accepts `lease` as a legacy name for `ttl`', () => {
     expect(byRoot({ lease: '1h' }).token.ttl).toBe(3600)
     expect(byRoot({ lease: '1h', ttl: '2h' }).token.ttl).toBe(7200)
   })
 
-  it('of a root token is a root token without end, or one with a TTL', () => {
+  it('is a root token if its parent is, and never expires unless a TTL is set', () => {
     expect(byRoot({}).token).toMatchObject({ policies: ['root'], ttl: 0, renewable: false })
     expect(byRoot({ policies: ['root', 'reader'] }).token.policies).toEqual(['root'])
     expect(byRoot({ ttl: '1h' }).token).toMatchObject({ policies: ['root'], ttl: 3600, renewable: true })
@@ -189,23 +189,23 @@ describe('what is made', () => {
     expect(plan({ ttl: 60 }, { caller: { ...ROOT, expireTime: 5 }, sudo: true }).token.ttl).toBe(60)
   })
 
-  it('without default, where that was asked for', () => {
+  it('omits the default policy on request', () => {
     expect(byRoot({ policies: ['a'], no_default_policy: true }).token).toMatchObject({
       policies: ['a'],
       noDefaultPolicy: true,
     })
   })
 
-  it('caps and warns', () => {
+  it('has its TTL capped, with a warning', () => {
     const { token, warnings } = byRoot({ policies: ['a'], ttl: '30m', explicit_max_ttl: '5m' })
     expect(token.ttl).toBe(300)
     expect(warnings).toEqual(['TTL of "30m" exceeded the effective max_ttl of "5m"; TTL value is capped accordingly'])
   })
 
-  it('is periodic for those who may', () =>
+  it('can be periodic if the caller has permission', () =>
     expect(byRoot({ period: '30m' }).token).toMatchObject({ ttl: 1800, period: 1800 }))
 
-  it('without default also where the parent has it, or it was named', () => {
+  it('omits the default policy on request, even if it is inherited or listed', () => {
     expect(plan({ no_default_policy: true }).token.policies).toEqual(['reader', 'writer'])
     expect(plan({ no_default_policy: true, policies: ['default', 'reader'] }).token.policies).toEqual(['reader'])
   })
@@ -220,24 +220,24 @@ describe('what is made', () => {
     expect(byRoot({ display_name: wanted }).token.displayName).toBe(stored),
   )
 
-  it('warnings come in Vault’s order: limits, id, policies', () =>
+  it('has its warnings in Vault’s order: limits, ID, policies', () =>
     expect(byRoot({ policies: ['ghost'], id: 'chosen', ttl: '30m', explicit_max_ttl: '5m' }).warnings).toEqual([
       'TTL of "30m" exceeded the effective max_ttl of "5m"; TTL value is capped accordingly',
       'a custom token ID is easier to guess than a generated one',
       'Policy "ghost" does not exist',
     ]))
 
-  it('warns of policies that do not exist, and of a chosen id', () => {
+  it('has warnings for unknown policies and a custom ID', () => {
     expect(byRoot({ policies: ['ghost', 'a'] }).warnings).toEqual(['Policy "ghost" does not exist'])
     const { token, warnings } = byRoot({ id: 'chosen' })
     expect(token.text).toBe('chosen')
     expect(warnings).toEqual(['a custom token ID is easier to guess than a generated one'])
   })
 
-  it('a batch token is not renewable', () => {
+  it('is not renewable if it is a batch token', () => {
     const batch = { type: 'batch', renewable: false, ttl: 60 }
     expect(plan({ type: 'batch', ttl: 60 }).token).toMatchObject(batch)
-    // Vault's CLI says so with every token.
+    // Vault's CLI sends `renewable: true` for every token.
     expect(plan({ type: 'batch', ttl: 60, renewable: true }).token).toMatchObject(batch)
   })
 })

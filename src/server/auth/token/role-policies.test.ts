@@ -6,8 +6,8 @@ const role = (fields: Partial<TokenRole>): TokenRole => ({ ...newTokenRole('ci')
 const through = (fields: Partial<TokenRole>, wanted: string[] = [], noDefaultPolicy = false): string[] =>
   policiesThroughRole(role(fields), { wanted, ofParent: ['default', 'parent'], noDefaultPolicy })
 
-describe('policies through a role', () => {
-  it('a role without lists has no word', () => {
+describe('policies granted through a role', () => {
+  it('a role without policy lists does not restrict policies', () => {
     expect(restrictsPolicies(role({ noDefaultPolicy: true, orphan: true }))).toBe(false)
     for (const list of ['allowedPolicies', 'allowedPoliciesGlob', 'disallowedPolicies', 'disallowedPoliciesGlob']) {
       expect(restrictsPolicies(role({ [list]: ['a'] }))).toBe(true)
@@ -26,9 +26,9 @@ describe('policies through a role', () => {
     ['no default when a glob disallows it', { disallowedPoliciesGlob: ['de*'] }, ['a'], ['a']],
     ['anything that is not disallowed', { disallowedPolicies: ['x'] }, ['anything'], ['anything', 'default']],
     ['the parent’s, when nothing is asked or allowed', { disallowedPolicies: ['x'] }, [], ['default', 'parent']],
-  ])('gives %s', (_, fields, wanted, given) => expect(through(fields, wanted)).toEqual(given))
+  ])('grants %s', (_, fields, wanted, given) => expect(through(fields, wanted)).toEqual(given))
 
-  it('no default where the caller wants none', () => {
+  it('omits the default policy when the caller opts out', () => {
     expect(through({ allowedPolicies: ['a'] }, ['a'], true)).toEqual(['a'])
     expect(() => through({ allowedPolicies: ['a'] }, ['a', 'default'], true)).toThrow('must be subset')
   })
@@ -42,9 +42,9 @@ describe('policies through a role', () => {
     ['token policy "x" is disallowed by this role', { disallowedPolicies: ['x'] }, ['a', 'x']],
     ['token policy "dev" is disallowed by this role', { disallowedPoliciesGlob: ['de*'] }, ['a', 'dev']],
     ['token policy "default" is disallowed by this role', { disallowedPolicies: ['default'] }, []],
-    // Also what the role allows by itself.
+    // A disallowed policy is rejected even if the role also allows it.
     ['token policy "a" is disallowed by this role', { allowedPolicies: ['a'], disallowedPolicies: ['a'] }, []],
-  ])('refuses: %s', (text, fields, wanted) =>
+  ])('rejects: %s', (text, fields, wanted) =>
     expect(() => through(fields, wanted)).toThrow(
       expect.objectContaining({ message: text, code: 'invalid-request' }) as Error,
     ),

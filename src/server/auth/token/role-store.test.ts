@@ -9,7 +9,7 @@ const added = (current: TokenRole | undefined): TokenRole => {
 }
 
 describe('stored token roles', () => {
-  it('are there after a restart, and gone when removed', async () => {
+  it('survive a restart, and can be removed', async () => {
     const shelf = createShelf()
     await new TokenRoleStore(shelf).change('ci', added)
     const again = new TokenRoleStore(shelf)
@@ -19,7 +19,7 @@ describe('stored token roles', () => {
     expect([again.get('ci'), again.names(), shelf.keys()]).toEqual([undefined, [], []])
   })
 
-  it('are not told of before they are stored', async () => {
+  it('do not show a change until it is stored', async () => {
     const shelf = createShelf()
     const roles = new TokenRoleStore(shelf)
     await roles.change('ci', added)
@@ -29,13 +29,13 @@ describe('stored token roles', () => {
     expect(roles.get('ci')).toMatchObject({ numUses: 1 })
   })
 
-  it('lose no change of several at once', async () => {
+  it('lose no update under concurrent changes', async () => {
     const roles = new TokenRoleStore(createShelf())
     await Promise.all(Array.from({ length: 10 }, () => roles.change('ci', added)))
     expect(roles.get('ci')).toMatchObject({ numUses: 10 })
   })
 
-  it('named like a member of every object are roles like any other', async () => {
+  it('can be named after an Object.prototype member', async () => {
     const roles = new TokenRoleStore(createShelf())
     expect(roles.get('__proto__')).toBeUndefined()
     await roles.change('__proto__', () => newTokenRole('__proto__'))
@@ -43,7 +43,7 @@ describe('stored token roles', () => {
     expect(roles.get('constructor')).toBeUndefined()
   })
 
-  it('that cannot be stored change nothing', async () => {
+  it('are not created if the change throws', async () => {
     const roles = new TokenRoleStore(createShelf())
     await expect(
       roles.change('ci', () => {

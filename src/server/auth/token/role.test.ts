@@ -51,7 +51,7 @@ describe('a token role', () => {
       token_type: 'default-service',
     }))
 
-  it('takes all its fields, shows them, and reads back from the store', () => {
+  it('accepts and shows all its fields, and round-trips through storage', () => {
     const { role, warnings } = change(FULL)
     expect(warnings).toEqual([])
     const shown = {
@@ -77,7 +77,7 @@ describe('a token role', () => {
     expect(decodeTokenRole(encodeTokenRole(role))).toEqual(role)
   })
 
-  it('keeps what a change does not name', () => {
+  it('keeps the fields that an update omits', () => {
     const { role } = change(FULL)
     expect(change({}, role).role).toEqual(role)
     expect(change({ orphan: false, path_suffix: '', token_num_uses: 0, allowed_policies: '' }, role).role).toEqual({
@@ -89,12 +89,12 @@ describe('a token role', () => {
     })
   })
 
-  it('S3: the policy root is one, however it is written', () => {
+  it('S3: recognizes the root policy regardless of case and whitespace', () => {
     expect(change({ allowed_policies: [' Root', 'a'] }).role.allowedPolicies).toEqual(['root'])
     expect(change({ disallowed_policies: 'ROOT ,a' }).role.disallowedPolicies).toEqual(['a', 'root'])
   })
 
-  it('knows three settings under their old names too', () => {
+  it('also accepts the deprecated names of three settings', () => {
     const { role, warnings } = change({ period: '10m', explicit_max_ttl: 900, bound_cidrs: '10.0.0.0/8' })
     expect(warnings).toEqual([])
     expect(showTokenRole(role)).toMatchObject({
@@ -110,7 +110,7 @@ describe('a token role', () => {
     expect(showTokenRole(later.role)).not.toHaveProperty('bound_cidrs')
   })
 
-  it('under both names the new one counts, and says so', () => {
+  it('prefers the new name, with a warning, when a setting is passed under both', () => {
     const { role, warnings } = change({
       period: 1,
       token_period: 2,
@@ -127,7 +127,7 @@ describe('a token role', () => {
     )
   })
 
-  it('warns of a limit that the mount does not allow', () =>
+  it('warns about an explicit max TTL above the mount’s maximum', () =>
     expect(change({ token_explicit_max_ttl: 9000 }).warnings).toEqual([
       'Given explicit max TTL of 9000 is greater than system/mount allowed value of 7200 seconds; tokens made with this role are capped accordingly',
     ]))
@@ -147,17 +147,17 @@ describe('a token role', () => {
     [String.raw`given role path suffix contains invalid characters; must match \w[\w-.]+\w`, { path_suffix: 'ab' }],
     ['error registering path suffix: path cannot contain parent references', { path_suffix: 'a..b' }],
     ['invalid CIDR blocks', { token_bound_cidrs: 'nowhere' }],
-  ])('refuses: %s', (text, data) =>
+  ])('rejects: %s', (text, data) =>
     expect(() => change(data)).toThrow(
       expect.objectContaining({ message: text, code: 'invalid-request', channel: 'bare' }) as Error,
     ),
   )
 
-  it.each(['token_period', 'token_explicit_max_ttl', 'period'])('refuses a negative %s', (field) =>
+  it.each(['token_period', 'token_explicit_max_ttl', 'period'])('rejects a negative %s', (field) =>
     expect(() => change({ [field]: -1 })).toThrow('expected a non-negative duration'),
   )
 
-  it('may be of every type', () => {
+  it('accepts every token type', () => {
     expect(change(batch).role.type).toBe('batch')
     const types = ['service', 'default-service', 'default-batch', ''].map(
       (type) => change({ token_type: type }, change(FULL).role).role.type,
@@ -165,7 +165,7 @@ describe('a token role', () => {
     expect(types).toEqual(['service', 'default-service', 'default-batch', 'default-service'])
   })
 
-  it('of another format is not guessed', () =>
+  it('fails to decode from an unknown record version', () =>
     expect(() => decodeTokenRole(Buffer.from('{"version":2}'))).toThrow(
       expect.objectContaining({ code: 'token-role-record', constructor: TokenRoleRecordError }) as Error,
     ))

@@ -20,7 +20,7 @@ interface World extends TokenWorld {
     as?: string,
     sudo?: boolean,
   ) => Promise<LogicalResponse>
-  /** Makes a token as root and gives its text. */
+  /** Creates a token as root and returns the token string. */
   readonly make: (data?: JsonObject) => Promise<string>
 }
 
@@ -58,7 +58,7 @@ async function createWorld(leaseTtl = { default: 2_764_800, max: 2_764_800 }): P
   return Object.assign(world, { backend, root, ask, make })
 }
 
-/** Data of an answer; an empty object when it has none. */
+/** Returns the response's data, or an empty object if it has none. */
 function dataOf(response: LogicalResponse): JsonObject {
   return response.kind === 'data' ? response.data : {}
 }
@@ -93,7 +93,7 @@ describe('auth/token', () => {
     expect(backend.exists('create')).toBeUndefined()
   })
 
-  it('knows no other paths and operations', async () => {
+  it('rejects unsupported paths and operations', async () => {
     const { ask } = await createWorld()
     for (const path of ['roles/x/y', 'roles/-x', 'create/x/y', 'lookup/x']) {
       await expect(ask('update', path)).rejects.toThrow(expect.objectContaining({ code: 'unsupported-path' }) as Error)
@@ -110,7 +110,7 @@ describe('auth/token', () => {
   })
 
   describe('create', () => {
-    it('answers with the auth block', async () => {
+    it('responds with the auth block', async () => {
       const { ask } = await createWorld()
       expect(
         await ask('update', 'create', { policies: ['a', 'ghost'], ttl: '1h', meta: { k: 'v' }, num_uses: 5 }),
@@ -134,7 +134,7 @@ describe('auth/token', () => {
       })
     })
 
-    it('a child dies with its parent, an orphan lives on', async () => {
+    it('a child is revoked with its parent, but an orphan is not', async () => {
       const { ask, make, tokens } = await createWorld()
       const parent = await make({ ttl: '1h', policies: ['a'] })
       const child = await ask('update', 'create', {}, parent, false)
@@ -147,7 +147,7 @@ describe('auth/token', () => {
       expect(orphan).toMatchObject({ auth: { orphan: true } })
     })
 
-    it('S38: a batch token makes nothing', async () => {
+    it('S38: a batch token cannot create tokens', async () => {
       const { ask, make } = await createWorld()
       const batch = await make({ type: 'batch', policies: ['a'] })
       await expect(ask('update', 'create', {}, batch, false)).rejects.toThrow(
@@ -155,7 +155,7 @@ describe('auth/token', () => {
       )
     })
 
-    it('a chosen id once', async () => {
+    it('accepts a custom ID and rejects a duplicate', async () => {
       const { ask, make } = await createWorld()
       expect(await make({ id: 'chosen' })).toBe('chosen')
       await expect(ask('update', 'create', { id: 'chosen' })).rejects.toThrow(
@@ -165,7 +165,7 @@ describe('auth/token', () => {
   })
 
   describe('lookup', () => {
-    it('of a root token', async () => {
+    it('describes a root token', async () => {
       const { ask, root } = await createWorld()
       const expected = {
         id: root.token,
@@ -193,7 +193,7 @@ describe('auth/token', () => {
       })
     })
 
-    it('of a token that ends: times, TTL left rounded down, what it was made with', async () => {
+    it('returns an expiring token’s timestamps, remaining TTL (rounded down) and settings', async () => {
       const world = await createWorld()
       const token = await world.make({
         policies: ['a'],
@@ -227,7 +227,7 @@ describe('auth/token', () => {
       })
     })
 
-    it('of a batch token', async () => {
+    it('describes a batch token', async () => {
       const { ask, make } = await createWorld()
       const token = await make({ type: 'batch', policies: ['a'], ttl: 60 })
       expect(dataOf(await ask('read', 'lookup-self', {}, token, false))).toMatchObject({
@@ -245,7 +245,7 @@ describe('auth/token', () => {
       expect(JSON.stringify(dataOf(await ask('update', 'lookup', { token }))['meta'])).toBe('{"__proto__":"x"}')
     })
 
-    it('refusals', async () => {
+    it('rejects a missing or unknown token or accessor', async () => {
       const { ask } = await createWorld()
       await expect(ask('update', 'lookup')).rejects.toThrow(bad('missing token ID'))
       await expect(ask('update', 'lookup', { token: 'nope' })).rejects.toThrow(bare('permission-denied', 'bad token'))
@@ -253,7 +253,7 @@ describe('auth/token', () => {
       await expect(ask('update', 'lookup-accessor', { accessor: 'nope' })).rejects.toThrow(wrapped('invalid accessor'))
     })
 
-    it('S10: a token of the wrong type is refused without repeating it', async () => {
+    it('S10: rejects a non-string token without echoing it', async () => {
       const { ask } = await createWorld()
       await expect(ask('update', 'lookup', { token: ['planted'] })).rejects.toThrow(
         bad('Field validation failed: error converting input for field "token": expected a string'),
@@ -262,7 +262,7 @@ describe('auth/token', () => {
   })
 
   describe('roles', () => {
-    it('are made, read, changed, listed and deleted', async () => {
+    it('can be created, read, updated, listed and deleted', async () => {
       const { ask, backend } = await createWorld()
       expect(await ask('list', 'roles/')).toEqual({ kind: 'list', keys: [] })
       expect(await ask('read', 'roles/ci')).toEqual({ kind: 'none' })
@@ -282,14 +282,14 @@ describe('auth/token', () => {
       expect(await ask('list', 'roles/')).toEqual({ kind: 'list', keys: ['Build.2'] })
     })
 
-    it('what the policy allowed as one of create and update does not become the other', async () => {
+    it('never turn an authorized create into an update, or the reverse', async () => {
       const { ask } = await createWorld()
       await expect(ask('update', 'roles/ci')).rejects.toThrow(bad('another request just deleted this role: try again'))
       const both = await Promise.allSettled([ask('create', 'roles/ci'), ask('create', 'roles/ci')])
       expect(both.map(({ status }) => status)).toEqual(['fulfilled', 'rejected'])
     })
 
-    it('make tokens, which remember them', async () => {
+    it('create tokens that record the role', async () => {
       const { ask } = await createWorld()
       await ask('create', 'roles/ci', { orphan: true, path_suffix: 'build', allowed_policies: ['a'] })
       const made = await ask('update', 'create/ci')
@@ -302,7 +302,7 @@ describe('auth/token', () => {
       await expect(ask('update', 'create/other')).rejects.toThrow(bad('unknown role other'))
     })
 
-    it('are asked again when a token is renewed', async () => {
+    it('are read again when a token is renewed', async () => {
       const world = await createWorld()
       await world.ask('create', 'roles/ci', { token_period: '1h', token_explicit_max_ttl: '3h' })
       const made = await world.ask('update', 'create/ci', { policies: ['a'] })
@@ -314,7 +314,7 @@ describe('auth/token', () => {
       world.now += 3_600_000 / 4
       expect(await world.ask('update', 'renew', { token })).toMatchObject({ auth: { leaseDuration: 7200 } })
       world.now += 6_300_000
-      // What was fixed when the token was made stays: three hours.
+      // The explicit max TTL of three hours was set at creation and still applies.
       expect(await world.ask('update', 'renew', { token })).toMatchObject({ auth: { leaseDuration: 3600 } })
       await world.ask('delete', 'roles/ci')
       await expect(world.ask('update', 'renew', { token })).rejects.toThrow(
@@ -327,7 +327,7 @@ describe('auth/token', () => {
     })
   })
 
-  it('the mount’s TTLs count as they are now', async () => {
+  it('uses the mount’s current TTLs', async () => {
     const ttl = { default: 600, max: 3600 }
     const { ask } = await createWorld(ttl)
     expect(await ask('update', 'create', { policies: ['a'] })).toMatchObject({ auth: { leaseDuration: 600 } })
@@ -343,7 +343,7 @@ describe('auth/token', () => {
   })
 
   describe('renew', () => {
-    it('by token, self and accessor', async () => {
+    it('works by token, self and accessor', async () => {
       const world = await createWorld()
       const token = await world.make({ policies: ['a'], ttl: '1h' })
       const accessor = world.tokens.lookup(token)?.accessor ?? ''
@@ -365,7 +365,7 @@ describe('auth/token', () => {
       })
     })
 
-    it('refusals', async () => {
+    it('rejects missing, unknown and non-renewable tokens', async () => {
       const { ask, make } = await createWorld()
       await expect(ask('update', 'renew')).rejects.toThrow(bad('missing token ID'))
       await expect(ask('update', 'renew', { token: 'nope' })).rejects.toThrow(bad('token not found'))
@@ -379,7 +379,7 @@ describe('auth/token', () => {
   })
 
   describe('revoke', () => {
-    it('S40: by token, self and accessor; gone when it answers', async () => {
+    it('S40: works by token, self and accessor, and takes effect before the response', async () => {
       const { ask, make, tokens } = await createWorld()
       const [a, b, c] = [await make(), await make(), await make()]
       expect(await ask('update', 'revoke', { token: a })).toEqual({ kind: 'none' })
@@ -390,7 +390,7 @@ describe('auth/token', () => {
       expect([a, b, c].map((token) => tokens.lookup(token))).toEqual([undefined, undefined, undefined])
     })
 
-    it('an unknown token is no error, an unknown accessor is', async () => {
+    it('ignores an unknown token but rejects an unknown accessor', async () => {
       const { ask } = await createWorld()
       expect(await ask('update', 'revoke', { token: 'nope' })).toEqual({ kind: 'none' })
       await expect(ask('update', 'revoke')).rejects.toThrow(bad('missing token ID'))
@@ -407,7 +407,7 @@ describe('auth/token', () => {
       )
     })
 
-    it('and its orphans', async () => {
+    it('revoke-orphan revokes the parent and orphans its children', async () => {
       const { ask, make, tokens } = await createWorld()
       const parent = await make()
       const child = await ask('update', 'create', {}, parent, false)
@@ -429,7 +429,7 @@ describe('auth/token', () => {
     expect(await ask('list', 'accessors/')).toEqual({ kind: 'list', keys: [accessor, root.entry.accessor].sort() })
   })
 
-  it('tidies once at a time', async () => {
+  it('runs only one tidy at a time', async () => {
     const world = await createWorld()
     await world.make({ ttl: 10, policies: ['a'] })
     world.now += 60_000

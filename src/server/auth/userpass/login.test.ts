@@ -5,7 +5,7 @@ import { COST, createUserpassWorld, MOUNT_POINT, PASSWORD, type UserpassWorld } 
 
 const WRONG = { code: 'invalid-credentials', message: 'invalid username or password', channel: 'bare' }
 
-/** The token that the pipeline would make of a login. */
+/** Returns the token that the request pipeline would issue for a login response. */
 async function tokenOf(world: UserpassWorld, response: LogicalResponse): Promise<string> {
   if (response.kind !== 'grant') throw new Error(`expected a grant, got ${response.kind}`)
   const { auth } = await world.tokens.tokens.login(response.grant, {
@@ -17,7 +17,7 @@ async function tokenOf(world: UserpassWorld, response: LogicalResponse): Promise
 }
 
 describe('a userpass login', () => {
-  it('S19: grants, and issues nothing itself', async () => {
+  it('S19: returns a grant and does not issue a token itself', async () => {
     const world = await createUserpassWorld()
     await world.user('Bob', {
       token_policies: 'reader',
@@ -48,7 +48,7 @@ describe('a userpass login', () => {
     })
   })
 
-  it('needs no token, and nothing else is open', async () => {
+  it('is the only path that needs no token', async () => {
     const { backend } = await createUserpassWorld()
     expect(
       ['login/bob', 'login', 'users', 'users/login', 'users/login/password'].filter((path) =>
@@ -58,7 +58,7 @@ describe('a userpass login', () => {
     expect(backend.needsSudo('users/x')).toBe(false)
   })
 
-  it('S1: an unknown user and a wrong password are one answer, wherever they come from', async () => {
+  it('S1: returns the same error for an unknown user and a wrong password, from any address', async () => {
     const world = await createUserpassWorld()
     await world.user('bob', { token_bound_cidrs: '10.0.0.0/8' })
     await expect(world.login('bob', 'wrong')).rejects.toMatchObject(WRONG)
@@ -71,7 +71,7 @@ describe('a userpass login', () => {
       })
   })
 
-  it('renews on the terms of the user, as long as the policies are the same', async () => {
+  it('renews with the user’s current settings, unless the policies have changed', async () => {
     const world = await createUserpassWorld()
     await world.user('bob', { token_policies: 'a,b', token_ttl: 60 })
     const { tokens } = world.tokens
@@ -85,7 +85,7 @@ describe('a userpass login', () => {
     await expect(renew()).rejects.toMatchObject({ code: 'invalid-request', message: 'lease is not renewable' })
   })
 
-  it('fails where the record is of another version', async () => {
+  it('fails if the user record has an unknown version', async () => {
     const world = await createUserpassWorld()
     await world.shelf.commit([{ kind: 'put', key: 'user/bob', value: Buffer.from('{"version":2}') }])
     await expect(world.login('bob', PASSWORD)).rejects.toMatchObject({ code: 'userpass-record' })
@@ -95,7 +95,7 @@ describe('a userpass login', () => {
 describe('a password', () => {
   const random = (bytes: number): Buffer => Buffer.alloc(bytes, 7)
 
-  it('is compared whole, at the cost that its hash was made at', async () => {
+  it('is compared in full, using the cost parameters of its stored hash', async () => {
     const stored = await hashPassword(PASSWORD, { n: 4, r: 2, p: 2 }, random)
     expect(stored).toMatchObject({ n: 4, r: 2, p: 2 })
     expect(await passwordMatches(PASSWORD, stored, COST)).toBe(true)
@@ -103,12 +103,12 @@ describe('a password', () => {
       expect(await passwordMatches(wrong, stored, COST)).toBe(false)
   })
 
-  it('is hashed at a cost that is worth it', async () => {
+  it('is hashed with a memory cost of 32 MiB', async () => {
     const { hash } = await hashPassword(PASSWORD, PASSWORD_COST, random)
     expect([PASSWORD_COST.n * PASSWORD_COST.r * 128, hash.length]).toEqual([32 * 1024 * 1024, 32])
   })
 
-  it('S1: of nobody costs one hash as well, and never matches', async () => {
+  it('S1: still costs one hash for an unknown user, and never matches', async () => {
     const work = vi.spyOn(
       await import('../../../base/concurrency/index.ts').then(({ KeyedMutex }) => KeyedMutex.prototype),
       'run',

@@ -28,7 +28,7 @@ const bad = (message: string): object => ({ code: 'invalid-request', message, ch
 const unknownUser: object = { code: 'internal', message: 'username does not exist', channel: 'wrapped' }
 
 describe('users', () => {
-  it('read back as written, without their password, also after a restart', async () => {
+  it('read back as written, without their password, even after a restart', async () => {
     const world = await createUserpassWorld()
     await world.user('ann')
     await world.user('bob', FULL)
@@ -38,7 +38,7 @@ describe('users', () => {
     expect(await world.ask('read', 'users/none')).toEqual({ kind: 'none' })
   })
 
-  it('keep what an update does not name, their password too', async () => {
+  it('keep the fields that an update omits, including the password', async () => {
     const world = await createUserpassWorld()
     await world.user('bob', FULL)
     await world.ask('update', 'users/bob', { token_ttl: '30m' })
@@ -46,7 +46,7 @@ describe('users', () => {
     expect(await world.login('bob', PASSWORD, '10.1.1.1')).toMatchObject({ kind: 'grant' })
   })
 
-  it('S2: have names without case, listed in order', async () => {
+  it('S2: have case-insensitive names and are listed in order', async () => {
     const world = await createUserpassWorld()
     expect(await world.ask('list', 'users/')).toEqual({ kind: 'list', keys: [] })
     await world.user('Zoe')
@@ -61,7 +61,7 @@ describe('users', () => {
       await expect(world.user(name)).rejects.toMatchObject({ code: 'unsupported-path' })
   })
 
-  it('are shown under the old names that they were written with', async () => {
+  it('show the deprecated field names that they were written with', async () => {
     const world = await createUserpassWorld()
     await world.user('bob', { policies: 'x,y', ttl: '1h', max_ttl: 7200, bound_cidrs: '127.0.0.1' })
     const old = { policies: ['x', 'y'], ttl: 3600, max_ttl: 7200, bound_cidrs: ['127.0.0.1'] }
@@ -85,7 +85,7 @@ describe('users', () => {
     })
   })
 
-  it('are told what is wrong with them', async () => {
+  it('are rejected with a specific error when a field is invalid', async () => {
     const world = await createUserpassWorld()
     await expect(world.ask('update', 'users/bob', { token_ttl: 1 })).rejects.toMatchObject(bad('missing password'))
     await expect(world.user('bob', { password: '' })).rejects.toMatchObject(bad('missing password'))
@@ -102,7 +102,7 @@ describe('users', () => {
     await world.user('bob', { password: 'ü'.repeat(36) })
   })
 
-  it('are gone when deleted', async () => {
+  it('cannot log in once deleted, and leave nothing in storage', async () => {
     const world = await createUserpassWorld()
     await world.user('bob')
     expect(await world.ask('delete', 'users/BOB')).toEqual({ kind: 'none' })
@@ -111,7 +111,7 @@ describe('users', () => {
     await expect(world.login('bob', PASSWORD)).rejects.toMatchObject({ code: 'invalid-credentials' })
   })
 
-  it('S39: an update never creates and a creation never updates, whatever others did meanwhile', async () => {
+  it('S39: an update never creates and a create never updates, even with concurrent requests', async () => {
     const world = await createUserpassWorld()
     expect(world.backend.exists('users/bob')).toBe(false)
     const made = await Promise.allSettled([world.user('bob'), world.user('Bob')])
@@ -126,7 +126,7 @@ describe('users', () => {
   })
 })
 
-describe('the paths of one setting', () => {
+describe('the paths for individual user settings', () => {
   it('change the password', async () => {
     const world = await createUserpassWorld()
     await world.user('bob', FULL)
@@ -154,7 +154,7 @@ describe('the paths of one setting', () => {
   })
 })
 
-it('no password is in the store, and two of the same are two hashes', async () => {
+it('passwords are not stored in plaintext, and equal passwords get different hashes', async () => {
   const world = await createUserpassWorld()
   await world.user('ann')
   await world.user('bob')

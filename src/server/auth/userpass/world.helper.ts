@@ -1,4 +1,4 @@
-/** A userpass mount with its storage, its clock and its token store, for the tests here. */
+/** Test fixture: a userpass mount with its storage, clock and token store. */
 import type { Backend, JsonObject, LogicalResponse, Operation } from '../../logical/index.ts'
 import { createShelf, createTokenWorld, type Shelf, type TokenWorld } from '../../token/shelf.helper.ts'
 import { createUserpass } from './index.ts'
@@ -7,18 +7,18 @@ export interface UserpassWorld {
   readonly tokens: TokenWorld
   readonly shelf: Shelf
   readonly backend: Backend
-  /** As the pipeline asks: an update of what does not exist is a create. */
+  /** Sends a request like the pipeline does: an update of something that does not exist becomes a create. */
   readonly ask: (operation: Operation, path: string, data?: JsonObject, from?: string) => Promise<LogicalResponse>
   readonly data: (operation: Operation, path: string) => Promise<JsonObject>
   readonly user: (name: string, settings?: JsonObject) => Promise<void>
   readonly login: (name: string, password: string, from?: string) => Promise<LogicalResponse>
-  /** The same mount after a restart. */
+  /** Reopens the mount on the same storage, as a restart does. */
   readonly restart: () => void
 }
 
 export const MOUNT_POINT = 'auth/people/here/'
 export const PASSWORD = 'correct horse'
-/** As cheap as it gets: what a hash costs is no matter of these tests. */
+/** The lowest password hashing cost, since these tests do not depend on it. */
 export const COST: { readonly n: number; readonly r: number; readonly p: number } = { n: 2, r: 1, p: 1 }
 
 export async function createUserpassWorld(): Promise<UserpassWorld> {

@@ -1,5 +1,5 @@
 /**
- * What the cubbyhole answers, one test for each rule. That a cubbyhole ends with its token is tested in
+ * Tests the cubbyhole's responses, one test per rule. Deleting a cubbyhole along with its token is tested in
  * `token/kept.test.ts`.
  */
 import { describe, expect, it } from 'vitest'
@@ -43,7 +43,7 @@ async function ask(
 }
 
 describe('the cubbyhole', () => {
-  it('keeps what its token writes, whole, and shows it to no other', async () => {
+  it('stores exactly what a token writes, and hides it from other tokens', async () => {
     const storage = createMemoryStorage()
     const backend = open(storage)
     const written = '{"a":1.10,"n":12345678901234567890}'
@@ -60,7 +60,7 @@ describe('the cubbyhole', () => {
     expect(await ask(backend, ALICE, 'read', 'dir/a')).toBe('none')
   })
 
-  it('has no path by which one token names another’s', async () => {
+  it('has no path that reaches another token’s data', async () => {
     const backend = open()
     await ask(backend, ALICE, 'update', 'a', '{"x":1}')
     for (const path of ['h1/secret/a', 'secret/a', '../h1/secret/a', '/h1/secret/a']) {
@@ -69,7 +69,7 @@ describe('the cubbyhole', () => {
     }
   })
 
-  it('tells a create from an update, token by token', async () => {
+  it('distinguishes a create from an update, per token', async () => {
     const backend = open()
     await ask(backend, ALICE, 'create', 'a', '{"x":1}')
     expect([backend.exists('a', ALICE), backend.exists('a', BOB), backend.exists('b', ALICE)]).toEqual([
@@ -81,7 +81,7 @@ describe('the cubbyhole', () => {
     expect([backend.exists('a', BATCH), backend.exists('a')]).toEqual([undefined, undefined])
   })
 
-  it('refuses a write without fields, without a path, and to a folder', async () => {
+  it('rejects a write without fields, without a path, or to a folder', async () => {
     const backend = open()
     expect(await ask(backend, ALICE, 'update', 'a')).toBe('400 missing data fields')
     expect(await ask(backend, ALICE, 'update', '', '{"x":1}')).toBe('400 missing path')
@@ -92,7 +92,7 @@ describe('the cubbyhole', () => {
     expect(await ask(backend, ALICE, 'delete', '')).toBe('none')
   })
 
-  it('S38: is nothing for batch tokens, and for nobody', async () => {
+  it('S38: rejects batch tokens and unauthenticated requests', async () => {
     const backend = open()
     for (const operation of ['read', 'create', 'update', 'list', 'delete'] as const) {
       expect(await ask(backend, BATCH, operation, 'a', '{"x":1}')).toBe(
@@ -102,7 +102,7 @@ describe('the cubbyhole', () => {
     }
   })
 
-  it('S46: refuses what was rolled back', async () => {
+  it('S46: rejects an entry that was rolled back', async () => {
     const storage = createMemoryStorage()
     const backend = open(storage)
     await ask(backend, ALICE, 'update', 'a', '{"x":1}')

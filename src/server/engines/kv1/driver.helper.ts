@@ -13,9 +13,9 @@ import { createKv1 } from './index.ts'
 export interface Driver {
   readonly backend: Backend
   ask(operation: Operation, path: string, data?: string): Promise<LogicalResponse>
-  /** The text of the answer's data, the keys of a list, or the kind of an answer without data. */
+  /** Returns the response data as JSON text, the keys of a list, or the `kind` of a response without data. */
   get(operation: Operation, path: string, data?: string): Promise<unknown>
-  /** Status and text of the refusal. */
+  /** Returns the status and message of a rejected request. */
   refused(operation: Operation, path: string, data?: string): Promise<string>
 }
 

@@ -1,4 +1,4 @@
-/** What KV version 1 answers, one test for each rule, on every storage. */
+/** Tests the responses of KV version 1 on every storage backend, one test per rule. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -31,7 +31,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     await Promise.all(storages.map((storage) => storage.close()))
   })
 
-  it('gives back what was written, number by number, also after a restart', async () => {
+  it('returns what was written, with numbers preserved exactly, even after a restart', async () => {
     const storage = create()
     const kv = openDriver(storage)
     const written = '{"a":1.10,"n":12345678901234567890,"deep":{"x":[null,true,"é"]},"data":{"k":"v"}}'
@@ -52,7 +52,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     expect(await kv.get('delete', '')).toBe('none')
   })
 
-  it('lists what is directly below, sorted; a key and a folder of one name both', async () => {
+  it('lists direct children in order, including a key and a folder with the same name', async () => {
     const kv = openDriver(create())
     for (const path of ['b', 'a/c/d', 'a', 'a-b', 'Z']) await kv.ask('update', path, '{"k":1}')
     expect(await kv.get('list', '')).toEqual(['Z', 'a', 'a-b', 'a/', 'b'])
@@ -62,7 +62,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     expect(await kv.get('list', '')).toEqual(['Z', 'a', 'a-b', 'b'])
   })
 
-  it('lists in pieces, and scans the whole tree', async () => {
+  it('paginates lists, and scans the whole tree', async () => {
     const kv = openDriver(create())
     for (const path of ['b', 'a/c/d', 'a', 'a-b', 'a/e']) await kv.ask('update', path, '{"k":1}')
     expect(await kv.get('list', '', '{"limit":2}')).toEqual(['a', 'a-b'])
@@ -73,7 +73,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     expect(await kv.get('scan', 'none/')).toEqual([])
   })
 
-  it('refuses a write without fields, without a path, and to a folder', async () => {
+  it('rejects a write without fields, without a path, or to a folder', async () => {
     const kv = openDriver(create())
     expect(await kv.refused('update', 'a', '{}')).toBe('400 missing data fields')
     expect(await kv.refused('update', '', '{"k":1}')).toBe('400 missing path')
@@ -84,7 +84,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     expect(await kv.get('list', '')).toEqual([])
   })
 
-  it('takes the lease duration from ttl, else from lease, else from the mount', async () => {
+  it('takes the lease duration from ttl, then lease, then the mount', async () => {
     const kv = openDriver(create())
     for (const [fields, expected] of [
       ['"ttl":"1h"', 3600],
@@ -104,7 +104,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     }
   })
 
-  it('knows whether a secret is there', async () => {
+  it('reports whether a secret exists', async () => {
     const kv = openDriver(create())
     expect(kv.backend.exists('a')).toBe(false)
     await kv.ask('update', 'a', '{"k":1}')
@@ -114,7 +114,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     for (const path of ['', 'a/', 'a//b', 'x'.repeat(3000)]) expect(kv.backend.exists(path)).toBeUndefined()
   })
 
-  it('of writers at once keeps one write whole', async () => {
+  it('stores one complete write when several are concurrent', async () => {
     const storage = create()
     const kv = openDriver(storage)
     const writes = Array.from({ length: 20 }, (__, k) => `{"a":${k},"b":${k}}`)
@@ -124,7 +124,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     expect(await openDriver(storage).get('read', 'a')).toBe(read)
   })
 
-  it('S55: takes __proto__, constructor and toString as names of secrets and fields', async () => {
+  it('S55: accepts __proto__, constructor and toString as secret and field names', async () => {
     const storage = create()
     const kv = openDriver(storage)
     for (const key of ['__proto__', 'constructor', 'toString']) {
@@ -136,7 +136,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     expect(Object.hasOwn(Object.prototype, 'x')).toBe(false)
   })
 
-  it('S46: refuses a secret of which one entry was rolled back; a write or a deletion mends it', async () => {
+  it('S46: rejects a partly rolled-back secret until it is rewritten or deleted', async () => {
     const storage = create()
     const kv = openDriver(storage)
     await kv.ask('update', 'a', '{"k":"old"}')

@@ -1,14 +1,17 @@
-/** Drives the engine as the pipeline does: existence check, then the operation, the answer in plain JSON. */
+/**
+ * Drives the engine as the pipeline does: an existence check, then the operation. Responses are converted to plain
+ * JSON.
+ */
 import { type JsonObject, parseJson, stringifyJson } from '../../../base/json/index.ts'
 import { type Backend, LogicalError, type LogicalResponse, type Operation } from '../../logical/index.ts'
 import { createMemoryStorage, type Storage } from '../../storage/index.ts'
 import { createKv2 } from './index.ts'
 
-/** Where a driver's clock stands until a test moves it. */
+/** The initial time of a driver's clock. */
 export const START = 1_767_225_600_000
 export const TIME = '2026-01-01T00:00:00.000Z'
 
-/** The version object of a version that was written at `START`. */
+/** Returns the expected metadata of a version written at `START`. */
 export function version(number: number, more: Record<string, unknown> = {}): Record<string, unknown> {
   return { version: number, created_time: TIME, deletion_time: '', destroyed: false, custom_metadata: null, ...more }
 }
@@ -16,15 +19,15 @@ export function version(number: number, more: Record<string, unknown> = {}): Rec
 export interface Driver {
   readonly backend: Backend
   readonly storage: Storage
-  /** Unix milliseconds; stands still unless a test moves it. */
+  /** The current time in Unix milliseconds. It only changes when a test sets it. */
   time: number
-  /** The engine's answer as it is. `data` is JSON text or a plain value. */
+  /** Returns the engine's raw response. `data` is JSON text or a plain value. */
   ask(operation: Operation, path: string, data?: unknown): Promise<LogicalResponse>
-  /** The data of the answer as plain JSON; the kind of an answer without data. */
+  /** Returns the response data as plain JSON, or the `kind` of a response without data. */
   get(operation: Operation, path: string, data?: unknown): Promise<unknown>
-  /** The text of the refusal. */
+  /** Returns the status and message of a rejected request. */
   refused(operation: Operation, path: string, data?: unknown): Promise<string>
-  /** Another engine on the same storage, with nothing cached. */
+  /** Opens a new engine on the same storage, with an empty cache. */
   restart(): Driver
 }
 

@@ -5,14 +5,14 @@ import { createMemoryStorage, type Storage } from '../../storage/index.ts'
 import { KvStorageError } from './codec.ts'
 import { openDriver } from './driver.helper.ts'
 
-/** Every entry of the key `a`, to put single ones back later. */
+/** The storage entries of the key `a`, which the tests roll back one at a time. */
 const KEYS = ['meta/a', 'mark/a', 'data/a/1', 'data/a/2'] as const
 
 async function put(storage: Storage, key: string, value: Uint8Array | undefined): Promise<void> {
   await storage.commit([value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value }])
 }
 
-describe('the store of one key', () => {
+describe('the stored entries of a key', () => {
   it.each([
     ['a write', 'update', 'data/a', { data: { k: 'new' } }],
     ['a deletion', 'delete', 'data/a', {}],
@@ -20,7 +20,7 @@ describe('the store of one key', () => {
     ['a destruction', 'update', 'destroy/a', { versions: [1] }],
     ['a change of settings', 'update', 'metadata/a', { cas_required: true }],
     ['its end', 'delete', 'metadata/a', {}],
-  ] as const)('S46: finds any single entry rolled back to before %s', async (_, operation, path, data) => {
+  ] as const)('S46: detects any single entry rolled back to before %s', async (_, operation, path, data) => {
     const kv = openDriver()
     await kv.ask('update', 'data/a', { data: { k: 'old' } })
     await kv.ask('update', 'delete/a', { versions: operation === 'update' && path === 'undelete/a' ? [1] : [9] })
@@ -37,7 +37,7 @@ describe('the store of one key', () => {
     await kv.restart().ask('read', 'data/a')
   })
 
-  it('S46: finds a value that was lost, or comes from another version or an earlier life of the key', async () => {
+  it('S46: detects a value that is missing, from another version, or from a deleted key of that name', async () => {
     const kv = openDriver()
     await kv.ask('update', 'data/a', { data: { k: 'first life' } })
     const earlier = kv.storage.get('data/a/1')
@@ -53,7 +53,7 @@ describe('the store of one key', () => {
     expect(await kv.restart().get('read', 'data/a')).toMatchObject({ data: { k: 2 } })
   })
 
-  it('S46: does not guess at a format it does not know', async () => {
+  it('S46: rejects an unknown format', async () => {
     const kv = openDriver()
     await kv.ask('update', 'data/a', { data: {} })
     await kv.ask('update', 'config', { max_versions: 1 })
@@ -74,7 +74,7 @@ describe('the store of one key', () => {
     await expect(kv.restart().ask('read', 'config')).rejects.toThrow(KvStorageError)
   })
 
-  it('writes nothing when the commit fails, and goes on with the next', async () => {
+  it('writes nothing when a commit fails, and continues with the next write', async () => {
     const storage = createMemoryStorage()
     let full = false
     const kv = openDriver({
@@ -94,8 +94,8 @@ describe('the store of one key', () => {
   })
 })
 
-describe('a reader beside a writer', () => {
-  /** A commit is visible at once and promised when the test says so. */
+describe('a read concurrent with a write', () => {
+  /** Returns a storage whose commits are visible immediately, but resolve only when the test releases them. */
   function heldStorage() {
     const storage = createMemoryStorage()
     const held: (() => void)[] = []
@@ -111,7 +111,7 @@ describe('a reader beside a writer', () => {
     return { storage: { ...storage, commit }, setHold }
   }
 
-  it('gets an answer of before or after, also for a version that is being pruned', async () => {
+  it('sees the state before or after the write, even for a version that is being pruned', async () => {
     const { storage, setHold } = heldStorage()
     const writer = openDriver(storage)
     await writer.ask('update', 'metadata/a', { max_versions: 1 })
@@ -120,7 +120,7 @@ describe('a reader beside a writer', () => {
     await kv.ask('read', 'metadata/a')
     setHold(true)
     const write = kv.ask('update', 'data/a', { data: { k: 2 } })
-    // The engine still has the old metadata; the value of version 1 is gone.
+    // The engine still has the old metadata, but the value of version 1 is already deleted.
     expect(storage.get('data/a/1')).toBeUndefined()
     expect(await kv.get('read', 'data/a', { version: 1 })).toBe('none')
     expect(await kv.get('read', 'data/a')).toMatchObject({ data: { k: 2 } })
@@ -129,7 +129,7 @@ describe('a reader beside a writer', () => {
     expect(await kv.get('read', 'data/a')).toMatchObject({ data: { k: 2 }, metadata: { version: 2 } })
   })
 
-  it('gets nothing for a key that is being removed', async () => {
+  it('finds nothing for a key that is being removed', async () => {
     const { storage, setHold } = heldStorage()
     const writer = openDriver(storage)
     await writer.ask('update', 'data/a', { data: { k: 1 } })
@@ -143,7 +143,7 @@ describe('a reader beside a writer', () => {
     expect(await kv.get('read', 'metadata/a')).toBe('none')
   })
 
-  it('reads once more when a commit lands between metadata and mark', async () => {
+  it('retries when a commit lands between reading the metadata and the mark', async () => {
     const storage = createMemoryStorage()
     const kv = openDriver(storage)
     await kv.ask('update', 'data/a', { data: { k: 1 } })
@@ -162,10 +162,10 @@ describe('a reader beside a writer', () => {
   })
 })
 
-describe('a warm read', () => {
+describe('a cached read', () => {
   const documentOf = (answer: LogicalResponse) => (answer.kind === 'data' ? answer.data['data'] : undefined)
 
-  it('touches no storage and hands out the same answer', async () => {
+  it('does not access storage, and returns the same response', async () => {
     const storage = createMemoryStorage()
     let reads = 0
     const get: Storage['get'] = (key) => {
@@ -183,7 +183,7 @@ describe('a warm read', () => {
     expect(documentOf(first)).toBeInstanceOf(RawJson)
   })
 
-  it('keeps the document when only metadata changes, and not the answer', async () => {
+  it('reuses the document but rebuilds the response when only metadata changes', async () => {
     const kv = openDriver()
     await kv.ask('update', 'data/a', { data: { k: 'v' } })
     const first = await kv.ask('read', 'data/a')
@@ -193,7 +193,7 @@ describe('a warm read', () => {
     expect(await kv.get('read', 'data/a')).toMatchObject({ metadata: { custom_metadata: { a: 'b' } } })
   })
 
-  it('never changes a document that it has handed out', async () => {
+  it('never mutates a document that it has returned', async () => {
     const kv = openDriver()
     await kv.ask('update', 'data/a', { data: { k: { x: 1 } } })
     const first = documentOf(await kv.ask('read', 'data/a')) as RawJson
@@ -205,7 +205,7 @@ describe('a warm read', () => {
 })
 
 describe('a path', () => {
-  it('S7: that no storage takes is refused as the client’s fault', async () => {
+  it('S7: that is not a valid storage key is rejected as a client error', async () => {
     const kv = openDriver()
     for (const path of ['x'.repeat(3000), 'a/../b', 'a//b', '..', 'a\0b']) {
       expect(await kv.refused('update', `data/${path}`, { data: {} })).toMatch(/^400 invalid secret path: /)

@@ -1,4 +1,7 @@
-/** What KV version 2 answers about versions, keys and settings, one test for each rule. Runs on every storage. */
+/**
+ * Tests the responses of KV version 2 for versions, keys and settings, one test per rule. Runs on every storage
+ * backend.
+ */
 import { afterAll, describe, expect, it } from 'vitest'
 import { stringifyJson } from '../../../base/json/index.ts'
 import type { Storage } from '../../storage/index.ts'
@@ -17,7 +20,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
 
   describe(`keys and settings on ${name}`, () => {
     describe('delete/, undelete/ and destroy/', () => {
-      it('take versions as numbers, texts, one number or a text with commas', async () => {
+      it('accept versions as numbers, strings, a single number or a comma-separated string', async () => {
         for (const versions of [[1, 2], ['1', '2'], '1, 2', [1, '2', 7]]) {
           const kv = open()
           for (const k of [1, 2, 3]) await kv.ask('update', 'data/a', { data: { k } })
@@ -30,7 +33,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         }
       })
 
-      it('destroy for good, and keep the metadata', async () => {
+      it('destroy a version permanently, and keep its metadata', async () => {
         const kv = open()
         for (const k of [1, 2]) await kv.ask('update', 'data/a', { data: { k } })
         expect(await kv.get('update', 'destroy/a', { versions: [2] })).toBe('none')
@@ -41,7 +44,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         expect(kv.storage.list('data/a/')).toEqual(['1'])
       })
 
-      it('refuse a request without versions, each in its own words', async () => {
+      it('reject a request without versions, each with its own message', async () => {
         const kv = open()
         for (const body of [{}, { versions: [] }, { versions: '' }, { versions: null }]) {
           expect(await kv.refused('update', 'delete/a', body)).toBe('400 No version number provided')
@@ -53,7 +56,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         expect(text).not.toContain('planted')
       })
 
-      it('have nothing against a key that is not there', async () => {
+      it('succeed for a key that does not exist', async () => {
         const kv = open()
         for (const prefix of ['delete', 'undelete', 'destroy']) {
           expect(await kv.get('update', `${prefix}/a`, { versions: [1] })).toBe('none')
@@ -63,7 +66,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
     })
 
     describe('metadata/', () => {
-      it('lists what is directly below, sorted; a key and a folder of one name both', async () => {
+      it('lists direct children in order, including a key and a folder with the same name', async () => {
         const kv = open()
         for (const path of ['b', 'a/c/d', 'a', 'a-b']) await kv.ask('update', `data/${path}`, { data: {} })
         expect(await kv.get('list', 'metadata/')).toEqual({ keys: ['a', 'a-b', 'a/', 'b'] })
@@ -73,7 +76,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('list', 'metadata/')).toMatchObject({ keys: ['a', 'a-b', 'a/', 'b'] })
       })
 
-      it('lists in pieces, and scans the whole tree', async () => {
+      it('paginates lists, and scans the whole tree', async () => {
         const kv = open()
         for (const path of ['b', 'a/c/d', 'a', 'a-b', 'a/e']) await kv.ask('update', `data/${path}`, { data: {} })
         expect(await kv.get('list', 'metadata/', { limit: 2 })).toEqual({ keys: ['a', 'a-b'] })
@@ -86,7 +89,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.refused('scan', 'data/')).toMatch(/^405 /)
       })
 
-      it('lists and scans with the metadata of each key, which folders do not have', async () => {
+      it('includes metadata for keys, but not for folders, in lists and scans', async () => {
         const kv = open()
         for (const path of ['a', 'a/c', '__proto__']) await kv.ask('update', `data/${path}`, { data: {} })
         await kv.ask('update', 'metadata/a', { max_versions: 3 })
@@ -111,7 +114,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.refused('read', 'detailed-metadata/a')).toMatch(/^405 /)
       })
 
-      it('shows a key', async () => {
+      it('returns the metadata of a key', async () => {
         const kv = open()
         expect(await kv.get('read', 'metadata/a')).toBe('none')
         await kv.ask('update', 'data/a', { data: {} })
@@ -135,7 +138,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         })
       })
 
-      it('changes what is given, and makes the key when there is none', async () => {
+      it('updates the specified fields, and creates the key if it does not exist', async () => {
         const kv = open()
         const first = {
           max_versions: 3,
@@ -162,7 +165,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         })
       })
 
-      it('makes no key for a request that sets nothing', async () => {
+      it('creates no key for a request that sets nothing', async () => {
         const kv = open()
         expect(await kv.get('update', 'metadata/a', {})).toBe('none')
         expect(await kv.get('list', 'metadata/')).toEqual({ keys: [] })
@@ -178,7 +181,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         })
       })
 
-      it('patches: custom metadata by key, null goes back to the default', async () => {
+      it('patches custom metadata by key, and resets null settings to their defaults', async () => {
         const kv = open()
         expect(await kv.get('patch', 'metadata/a', { max_versions: 1 })).toEqual({ gone: null })
         await kv.ask('update', 'metadata/a', {
@@ -199,7 +202,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('patch', 'metadata/a', {})).toBe('none')
       })
 
-      it('deletes a key with all its versions, for good', async () => {
+      it('permanently deletes a key with all its versions', async () => {
         const kv = open()
         for (const k of [1, 2]) await kv.ask('update', 'data/a', { data: { k } })
         await kv.ask('update', 'data/a/b', { data: {} })
@@ -249,7 +252,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         })
       })
 
-      it('tells a client that takes it for version 1, in the verb it used', async () => {
+      it('warns a client that uses version 1 paths, naming the verb that it used', async () => {
         const kv = open()
         const verbs = { read: 'get', update: 'put', create: 'put', delete: 'delete', list: 'list' } as const
         for (const [operation, verb] of Object.entries(verbs)) {
@@ -268,7 +271,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         })
       })
 
-      it('has no other operations', async () => {
+      it('rejects unsupported operations', async () => {
         const kv = open()
         const unsupported = '405 1 error occurred:\n\t* unsupported operation\n\n'
         for (const [operation, path] of [
@@ -285,7 +288,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
       })
     })
 
-    it('knows whether a key has metadata, also when all its versions are deleted', async () => {
+    it('reports that a key exists while it has metadata, even if all its versions are deleted', async () => {
       const kv = open()
       const exists = () => ['data/a', 'metadata/a'].map((path) => kv.backend.exists(path))
       expect(exists()).toEqual([false, false])
@@ -299,7 +302,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
       }
     })
 
-    it('S55: takes __proto__, constructor and toString as names of keys, fields and metadata', async () => {
+    it('S55: accepts __proto__, constructor and toString as key, field and metadata names', async () => {
       const kv = open()
       for (const key of ['__proto__', 'constructor', 'toString']) {
         expect(await kv.get('read', `data/${key}`)).toBe('none')

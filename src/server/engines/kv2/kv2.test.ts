@@ -13,7 +13,7 @@ function kv2Suite(name: string, createStorage: () => Storage): void {
 
 kv2Suite('memory', createMemoryStorage)
 
-/** As a disk does it: a commit takes time, is visible first and promised later. */
+/** Returns a storage that behaves like a disk: a commit takes time, and becomes visible before it resolves. */
 function slowStorage(): Storage {
   const storage = createMemoryStorage()
   const turn = () => new Promise<void>((resolve) => void setImmediate(resolve))

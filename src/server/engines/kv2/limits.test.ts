@@ -21,7 +21,7 @@ describe('custom_metadata', () => {
       .map((problem) => `\t* custom_metadata validation failed: ${problem}\n`)
       .join('')}\n`
 
-  it('is taken up to its limits', () => {
+  it('is accepted up to its limits', () => {
     expect(refusal(many(64))).toBe('taken')
     expect(refusal({ ['k'.repeat(128)]: 'v'.repeat(512) })).toBe('taken')
     expect(refusal({ 'ключ é 日本 !': 'значение ✓' })).toBe('taken')
@@ -50,7 +50,7 @@ describe('custom_metadata', () => {
     ['a value with a lone surrogate', '{"k":"\\ud800"}', text('value for key "k" contains unprintable characters')],
     ['a list', { k: ['planted'] }, text('value for key "k" must be a string')],
     ['an object', { k: { planted: 1 } }, text('value for key "k" must be a string')],
-  ])('S10: %s is refused without a word of its value', (_, custom, expected) => {
+  ])('S10: %s is rejected without echoing the value', (_, custom, expected) => {
     expect(refusal(custom)).toBe(expected)
     expect(refusal(custom)).not.toContain('planted')
   })
@@ -64,14 +64,14 @@ describe('custom_metadata', () => {
     ])
   })
 
-  it('is bounded after a patch too', () => {
+  it('has its limits enforced after a patch too', () => {
     const present = new Map(Object.entries(many(64)))
     expect(() => patchCustomMetadata(present, fieldsOf(many(1, 64)))).toThrow('provided 65')
     expect(patchCustomMetadata(present, fieldsOf({ k0: null, k64: 'v' })).size).toBe(64)
     expect(present.has('k0')).toBe(true)
   })
 
-  it('is refused as 400 and changes nothing', async () => {
+  it('is rejected with 400 when invalid, and nothing is changed', async () => {
     const kv = openDriver()
     expect(await kv.refused('update', 'metadata/a', { max_versions: 1, custom_metadata: { k: '' } })).toMatch(
       /^400 1 error/,
@@ -86,7 +86,7 @@ describe('custom_metadata', () => {
 })
 
 describe('a patch', () => {
-  it('cannot grow a secret past what can be read again', async () => {
+  it('cannot make a secret too large to read back', async () => {
     const kv = openDriver()
     const fields = (from: number) => Object.fromEntries(Array.from({ length: 9999 }, (_, k) => [`k${from + k}`, 1]))
     await kv.ask('update', 'data/a', { data: fields(0) })

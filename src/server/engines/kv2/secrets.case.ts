@@ -1,4 +1,6 @@
-/** What KV version 2 answers about secrets and their versions, one test for each rule. Runs on every storage. */
+/**
+ * Tests the responses of KV version 2 for secrets and their versions, one test per rule. Runs on every storage backend.
+ */
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Storage } from '../../storage/index.ts'
 import { type Driver, openDriver, START, TIME, version } from './driver.helper.ts'
@@ -16,7 +18,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
 
   describe(`secrets on ${name}`, () => {
     describe('data/', () => {
-      it('writes a version and reads it, also after a restart', async () => {
+      it('writes a version and reads it back, even after a restart', async () => {
         const kv = open()
         expect(await kv.get('update', 'data/a/b', { data: { k: 'v' } })).toEqual(version(1))
         const read = { data: { k: 'v' }, metadata: version(1) }
@@ -24,7 +26,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.restart().get('read', 'data/a/b')).toEqual(read)
       })
 
-      it('reads an older version by number or text, and the newest for 0 and below', async () => {
+      it('reads an older version by number or string, and the latest for 0 or less', async () => {
         const kv = open()
         for (const k of ['one', 'two']) await kv.ask('update', 'data/a', { data: { k } })
         expect(await kv.get('read', 'data/a', { version: '1' })).toMatchObject({ data: { k: 'one' } })
@@ -35,13 +37,13 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('read', 'data/a', { version: '3' })).toBe('none')
       })
 
-      it('has nothing for a key that is not there, a folder, and the root', async () => {
+      it('returns nothing for a missing key, a folder or the root', async () => {
         const kv = open()
         await kv.ask('update', 'data/a/b', { data: {} })
         for (const path of ['data/x', 'data/a', 'data/a/', 'data/']) expect(await kv.get('read', path)).toBe('none')
       })
 
-      it('keeps a key apart from the folder of the same name, and from a key named like a version', async () => {
+      it('distinguishes a key from a folder of the same name, and from a key named like a version', async () => {
         const kv = open()
         for (const path of ['a', 'a/1', 'a/1/1']) await kv.ask('update', `data/${path}`, { data: { path } })
         for (const path of ['a', 'a/1', 'a/1/1']) {
@@ -49,7 +51,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         }
       })
 
-      it('keeps the exact text of numbers, and any key', async () => {
+      it('preserves the exact text of numbers, and any field name', async () => {
         const kv = open()
         const text =
           '{"data":{"n":[12345678901234567890,1.10,1e400,-0.0],"__proto__":{"constructor":1},"ключ":"é\\u0000"}}'
@@ -63,7 +65,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         }
       })
 
-      it('refuses a write without data, and takes one with empty data', async () => {
+      it('rejects a write without data, but accepts empty data', async () => {
         const kv = open()
         for (const body of [{}, { data: null }, { k: 'v' }]) {
           expect(await kv.refused('update', 'data/a', body)).toBe('400 no data provided')
@@ -72,7 +74,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('read', 'data/a')).toEqual({ data: {}, metadata: version(1) })
       })
 
-      it('S10: names the field and not the value when data is no object', async () => {
+      it('S10: reports the field name but not the value when data is not an object', async () => {
         const kv = open()
         for (const data of ['planted', ['planted'], 5]) {
           const text = await kv.refused('update', 'data/a', { data })
@@ -83,7 +85,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.refused('read', 'data/a', { version: 'planted' })).not.toContain('planted')
       })
 
-      it('checks and sets', async () => {
+      it('enforces check-and-set', async () => {
         const kv = open()
         const write = (cas: unknown) => ({ data: {}, options: { cas } })
         const mismatch = '400 check-and-set parameter did not match the current version'
@@ -118,7 +120,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         })
       })
 
-      it('deletes the latest version softly, and only once', async () => {
+      it('soft-deletes the latest version, and ignores a repeated delete', async () => {
         const kv = open()
         for (const k of [1, 2]) await kv.ask('update', 'data/a', { data: { k } })
         expect(await kv.get('delete', 'data/a')).toBe('none')
@@ -131,7 +133,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('delete', 'data/no-such')).toBe('none')
       })
 
-      it('patches: null removes, objects merge, all else replaces', async () => {
+      it('applies a merge patch: null removes, objects merge, other values replace', async () => {
         const kv = open()
         await kv.ask('update', 'data/a', '{"data":{"keep":1.10,"gone":1,"nest":{"x":1,"y":[1]},"list":[1,2]}}')
         const patch =
@@ -143,7 +145,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('read', 'data/a', { version: 1 })).toMatchObject({ data: { gone: 1, list: [1, 2] } })
       })
 
-      it('does not patch what is not there, is deleted, destroyed, or has another version', async () => {
+      it('does not patch a missing, deleted or destroyed secret, or on a check-and-set mismatch', async () => {
         const kv = open()
         const patch = { data: { k: 'v' } }
         expect(await kv.refused('patch', 'data/a', {})).toBe('400 no data provided')
@@ -161,7 +163,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.refused('patch', 'data/a', patch)).toContain('check-and-set parameter required')
       })
 
-      it('refuses to write to a folder', async () => {
+      it('rejects a write to a folder', async () => {
         const kv = open()
         const text = "400 cannot write to a path ending in '/'"
         for (const path of ['data/a/', 'data/', 'metadata/a/']) {
@@ -172,7 +174,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('delete', 'data/a/')).toBe('none')
       })
 
-      it('says which body fields it did not use', async () => {
+      it('warns about unused body fields', async () => {
         const kv = open()
         const answer = await kv.ask('update', 'data/a', { data: {}, z: 1, b: 2, path: 'x' })
         expect(answer.kind === 'data' && answer.warnings).toEqual([
@@ -184,8 +186,8 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
       })
     })
 
-    describe('versions kept and their time', () => {
-      it('prunes what the larger of the two limits does not keep, from storage too', async () => {
+    describe('version retention and expiry', () => {
+      it('prunes versions beyond the larger of the mount and key limits, and deletes them from storage', async () => {
         const kv = open()
         await kv.ask('update', 'config', { max_versions: 2 })
         await kv.ask('update', 'metadata/a', { max_versions: 1 })
@@ -196,7 +198,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('read', 'metadata/a')).toMatchObject({ oldest_version: 2, current_version: 3 })
       })
 
-      it('keeps ten when nobody says how many', async () => {
+      it('keeps ten versions by default', async () => {
         const kv = open()
         for (let k = 1; k <= 12; k += 1) await kv.ask('update', 'data/a', { data: { k } })
         expect(kv.storage.list('data/a/')).toHaveLength(10)
@@ -204,7 +206,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.get('read', 'data/a', { version: 2 })).toBe('none')
       })
 
-      it('deletes a version when its time comes, also one that was read just before', async () => {
+      it('deletes a version when it expires, even if it was just read', async () => {
         const kv = open()
         await kv.ask('update', 'metadata/a', { delete_version_after: '10s' })
         const later = '2026-01-01T00:00:10.000Z'
@@ -219,7 +221,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
       })
     })
 
-    it('lets exactly one of many writers with the same check-and-set number win', async () => {
+    it('lets exactly one of many concurrent writes with the same check-and-set version succeed', async () => {
       const kv = open()
       for (const round of [0, 1, 2]) {
         const writes = Array.from({ length: 20 }, (_, k) =>
@@ -233,7 +235,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
       }
     })
 
-    it('counts every one of many writers without check-and-set', async () => {
+    it('creates a version for every concurrent write without check-and-set', async () => {
       const kv = open()
       await kv.ask('update', 'config', { max_versions: 50 })
       const writes = Array.from({ length: 30 }, (_, k) => kv.get('update', 'data/a', { data: { k } }))

@@ -52,13 +52,13 @@ describe('addVersion', () => {
     [0, 4, 4],
     [3, 5, 5],
     [5, 3, 5],
-  ])('of key %i and mount %i keeps the larger, or ten: %i', (ofKey, ofMount, kept) => {
+  ])('with key limit %i and mount limit %i, keeps %i versions (the larger limit, or ten)', (ofKey, ofMount, kept) => {
     const meta = withVersions(15, config({ maxVersions: ofMount }), { maxVersions: ofKey })
     expect([...meta.versions.keys()]).toEqual(Array.from({ length: kept }, (_, index) => 16 - kept + index))
     expect([meta.currentVersion, meta.oldestVersion]).toEqual([15, 16 - kept])
   })
 
-  it('says which values go, all at once when the limit was lowered', () => {
+  it('returns the versions to prune, all at once after the limit was lowered', () => {
     const many = destroy(withVersions(8), [2], 50).next
     const { next, prune } = addVersion(many, config({ maxVersions: 3 }), 60)
     expect(prune).toEqual([1, 3, 4, 5, 6])
@@ -66,7 +66,7 @@ describe('addVersion', () => {
     expect(many.versions.size).toBe(8)
   })
 
-  it('has oldest_version 0 until the window is full', () => {
+  it('leaves oldest_version at 0 until the version limit is reached', () => {
     expect(withVersions(9).oldestVersion).toBe(0)
     expect(withVersions(10).oldestVersion).toBe(1)
     expect(withVersions(11).oldestVersion).toBe(2)
@@ -80,14 +80,14 @@ describe('addVersion', () => {
     [30, 60, 30_000],
     [-1, 30, undefined],
     [30, -1, undefined],
-  ])('of a time to live of %i in the mount and %i in the key takes the shorter', (ofMount, ofKey, after) => {
+  ])('uses the shorter of a mount TTL of %i and a key TTL of %i', (ofMount, ofKey, after) => {
     const meta = withVersions(1, config({ deleteVersionAfter: ofMount }), { deleteVersionAfter: ofKey })
     expect(meta.versions.get(1)?.deletionTime).toBe(after === undefined ? undefined : 10 + after)
   })
 })
 
 describe('versionState', () => {
-  it('is deleted from the very millisecond on', () => {
+  it('is deleted from the exact millisecond of the deletion time', () => {
     const meta = withVersions(1, config({ deleteVersionAfter: 1 }))
     expect([1009, 1010, 1011].map((now) => versionState(meta, 1, now))).toEqual(['live', 'deleted', 'deleted'])
     expect(versionState(meta, 2, 0)).toBe('absent')
@@ -96,7 +96,7 @@ describe('versionState', () => {
 })
 
 describe('delete, undelete and destroy', () => {
-  it('pass over what is not there, and change nothing when nothing changes', () => {
+  it('skip missing versions, and return the same metadata when nothing changes', () => {
     const meta = withVersions(2)
     expect(softDelete(meta, [7, 0, -1], 50)).toEqual({ next: meta, prune: [] })
     const deleted = softDelete(meta, [1, 1, 9], 50).next
@@ -105,12 +105,12 @@ describe('delete, undelete and destroy', () => {
     expect(deleted.updatedTime).toBe(meta.updatedTime)
   })
 
-  it('bring a deletion that is ahead forward', () => {
+  it('delete a version immediately even if its deletion is scheduled for later', () => {
     const meta = withVersions(1, config({ deleteVersionAfter: 60 }))
     expect(softDelete(meta, [1], 50).next.versions.get(1)?.deletionTime).toBe(50)
   })
 
-  it('give what comes back a new time to live, and leave what is destroyed', () => {
+  it('give an undeleted version a new TTL, and leave destroyed versions unchanged', () => {
     const meta = destroy(softDelete(withVersions(2), [1, 2], 50).next, [2], 51).next
     const back = undelete(meta, [1, 2], config({ deleteVersionAfter: 1 }), 100).next
     expect(back.versions.get(1)?.deletionTime).toBe(1100)
@@ -118,7 +118,7 @@ describe('delete, undelete and destroy', () => {
     expect(undelete(meta, [1], config(), 100).next.versions.get(1)?.deletionTime).toBeUndefined()
   })
 
-  it('take the value of what is destroyed, once', () => {
+  it('prune the value of a destroyed version only once', () => {
     const first = destroy(withVersions(3), [1, 3, 8], 50)
     expect(first.prune).toEqual([1, 3])
     expect(destroy(first.next, [1, 2], 60).prune).toEqual([2])
@@ -154,7 +154,7 @@ describe('every transition', () => {
     versions.map((wanted) => existing((meta, now) => destroy(meta, wanted, now).next)),
   )
 
-  it('keeps metadata whole: growing revisions, versions in the window, nothing changed in place', () => {
+  it('keeps metadata consistent: increasing revisions, versions within the limit, no mutation', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(step, fc.nat(2000)), { maxLength: 20 }), (steps) => {
         let meta: KeyMetadata | undefined

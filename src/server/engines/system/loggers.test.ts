@@ -24,7 +24,7 @@ function plant() {
 }
 
 describe('sys/loggers', () => {
-  it('shows and sets all parts, and gives them back what they had', async () => {
+  it('reads, sets and resets the levels of all loggers', async () => {
     const ask = plant()
     expect(await ask('read', 'loggers')).toEqual({ core: 'info', audit: 'info' })
     expect(await ask('update', 'loggers', { level: 'Warning' })).toBe('none')
@@ -33,7 +33,7 @@ describe('sys/loggers', () => {
     expect(await ask('read', 'loggers')).toEqual({ core: 'info', audit: 'info' })
   })
 
-  it('shows and sets one part', async () => {
+  it('reads and sets the level of one logger', async () => {
     const ask = plant()
     expect(await ask('update', 'loggers/audit', { level: 'trace' })).toBe('none')
     expect(await ask('read', 'loggers')).toEqual({ core: 'info', audit: 'trace' })
@@ -42,7 +42,7 @@ describe('sys/loggers', () => {
     expect(await ask('read', 'loggers/audit')).toEqual({ audit: 'info' })
   })
 
-  it('S10, S55: refuses what it does not know, without its value; names of a prototype are no parts', async () => {
+  it('S10, S55: rejects unknown levels without echoing them, and prototype members as logger names', async () => {
     const ask = plant()
     expect(await ask('update', 'loggers')).toBe('400 level is required')
     expect(await ask('update', 'loggers', { level: '' })).toBe('400 level is empty')

@@ -16,7 +16,7 @@ const metric = (name: string, value: number, labels = {}, kind: 'counter' | 'gau
   labels,
 })
 
-it('writes the text that Prometheus reads, with one head for a name, and labels that cannot break out', () => {
+it('writes the Prometheus text format, with one header per metric and escaped labels', () => {
   const text = inPrometheus([
     metric('vault.a', 1, { device: 'x"\\\n/' }),
     metric('vault.a', 2, { device: 'y', other: 'z' }),
@@ -37,7 +37,7 @@ it('writes Vault’s JSON', () => {
   })
 })
 
-it('writes a summary with its quantiles, and as a sample', () => {
+it('writes a summary with quantiles for Prometheus, and as a sample in JSON', () => {
   const lines = inPrometheus([summary([2, 2, 2])])
     .trimEnd()
     .split('\n')

@@ -10,7 +10,7 @@ const made = (data: Parameters<typeof newMount>[1], family: 'secret' | 'auth' = 
 })
 
 describe('a new mount', () => {
-  it('has every setting as asked for', () => {
+  it('has all the requested settings', () => {
     const view = made({
       type: 'kv-v2',
       description: 'd',
@@ -48,7 +48,7 @@ describe('a new mount', () => {
     })
   })
 
-  it('shows nothing of what is not set', () => {
+  it('omits optional settings that are not set', () => {
     expect(mountObject(made({ type: 'kv' }))['config']).toEqual({
       default_lease_ttl: 0,
       max_lease_ttl: 0,
@@ -56,7 +56,7 @@ describe('a new mount', () => {
     })
   })
 
-  it('of an auth method gives service tokens unless told otherwise', () => {
+  it('of an auth method issues service tokens by default', () => {
     expect(made({ type: 'approle' }, 'auth').config.tokenType).toBe('default-service')
     expect(made({ type: 'approle', config: { token_type: 'batch' } }, 'auth').config.tokenType).toBe('batch')
   })
@@ -69,7 +69,7 @@ describe('a new mount', () => {
       { type: 'kv', config: { default_lease_ttl: 2001 } },
       'backend max lease TTL of 2000 would be less than backend default lease TTL of 2001',
     ],
-  ])('is refused: %j', (data, text) => {
+  ])('is rejected: %j', (data, text) => {
     expect(() => made(data)).toThrow(text)
   })
 })
@@ -78,7 +78,7 @@ describe('tuning', () => {
   const view = made({ type: 'kv-v2', description: 'before', config: { max_lease_ttl: 1500, default_lease_ttl: 60 } })
   const after = (data: Parameters<typeof tuned>[1]): MountView => ({ ...view, ...tuned(view, data, 'secret', SYSTEM) })
 
-  it('changes what is named and nothing else', () => {
+  it('changes only the specified settings', () => {
     expect(after({})).toEqual(view)
     expect(after({ description: '' })).toEqual({ ...view, description: '' })
     expect(after({ passthrough_request_headers: 'X-A' }).config).toEqual({
@@ -87,7 +87,7 @@ describe('tuning', () => {
     })
   })
 
-  it('gives TTLs back to the system, and shows those that take effect', () => {
+  it('resets TTLs to the system defaults, and shows the effective values', () => {
     const back = after({ default_lease_ttl: 'system', max_lease_ttl: 0 })
     expect(back.config).toMatchObject({ defaultLeaseTtl: 0, maxLeaseTtl: 0 })
     expect(tuningObject(back, SYSTEM)).toMatchObject({ default_lease_ttl: 1000, max_lease_ttl: 2000 })
@@ -97,21 +97,21 @@ describe('tuning', () => {
     })
   })
 
-  it('empties a list by an empty text', () => {
+  it('clears a list when passed an empty string', () => {
     const named = after({ audit_non_hmac_request_keys: ['a'] })
     expect(tuned(named, { audit_non_hmac_request_keys: '' }, 'secret', SYSTEM).config.auditNonHmacRequestKeys).toEqual(
       [],
     )
   })
 
-  it('merges options, and never takes a version back', () => {
+  it('merges options, and never downgrades the version', () => {
     expect(after({ options: { more: 1 } }).options).toEqual({ version: '2', more: '1' })
     expect(after({ options: { version: 2 } }).options).toEqual({ version: '2' })
     expect(() => after({ options: { version: 1 } })).toThrow('cannot downgrade mount from version 2')
     expect(() => after({ options: { version: 3 } })).toThrow('invalid version provided')
   })
 
-  it('S10: never repeats a value that it refuses', () => {
+  it('S10: never echoes a rejected value', () => {
     const secret = 'planted-value'
     for (const name of ['default_lease_ttl', 'force_no_cache', 'listing_visibility', 'options']) {
       try {
@@ -123,7 +123,7 @@ describe('tuning', () => {
     }
   })
 
-  it('refuses a token type that does not exist, and any for tokens themselves', () => {
+  it('rejects an unknown token type, and any token type on the token mount', () => {
     const auth = made({ type: 'approle' }, 'auth')
     expect(() => tuned(auth, { token_type: 'half' }, 'auth', SYSTEM)).toThrow("invalid value for 'token_type'")
     expect(tuned(auth, { token_type: 'default-batch' }, 'auth', SYSTEM).config.tokenType).toBe('default-batch')
