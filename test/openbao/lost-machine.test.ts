@@ -1,4 +1,4 @@
-/** Runs the commands of docs/emergency.md for an operator's lost machine, on a node that Plenum configured. */
+/** Runs the commands of docs/reference/backups.md for an operator's lost machine, on a node that Plenum configured. */
 import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
@@ -87,7 +87,7 @@ it('invalidates all credentials on the lost machine while Airflow stays logged i
     rmSync(c.at(path), { recursive: true })
 
   const said: Record<string, string> = {}
-  for (const call of callsIn(LOST_MACHINE.split('### The embedded server')[0])) {
+  for (const call of callsIn(LOST_MACHINE.split('### Replace an embedded store')[0])) {
     if (call.startsWith('revoke admin')) {
       await invite('add erin --right edit --all-projects')
       cpSync(c.at('cluster/prod/bao-1/logs'), c.at('node-logs'), { recursive: true })

@@ -1,5 +1,6 @@
 /**
- * Runs the commands in docs/emergency.md in order, on the embedded server. `--yes` replaces the confirmation prompts.
+ * Runs the commands in docs/operate/incidents.md in order, on the embedded server.
+ * `--yes` replaces the confirmation prompts.
  */
 import { appendFileSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -39,7 +40,7 @@ it('runs every command on the page, and ends with a working hub', async () => {
   expect((await plenum(place, ['revoke', 'broker'])).status).toBe(2)
 
   const said: Record<string, string> = {}
-  for (const call of callsIn(page.replace(LOST_MACHINE, ''))) {
+  for (const call of callsIn(page)) {
     if (call === 'revoke broker --lift') {
       await run(['down'])
       expect((await plenum(place, ['up', '--detach', '--port', '0'])).stderr).toContain(
@@ -79,7 +80,7 @@ it('does not restore a leaked password when a pipeline that still has it runs ag
   for (let tries = 0; tries < 6; tries += 1) await fetch(`${address}/v1/auth/approle/login`, { method: 'POST', body })
   expect(await airflowReads()).toBe(LEAKED)
 
-  const calls = callsIn(page.split('\n## ').find((section) => section.startsWith('A key was pasted')))
+  const calls = callsIn(page.split('\n## ').find((section) => section.startsWith('Revoke a leaked secret')))
   expect(calls.map((call) => call.split(' ')[0])).toEqual(['revoke', 'set', 'revoke'])
   const said = []
   for (const call of calls) {
@@ -121,7 +122,8 @@ it('moves the values of a lost machine to a store that its keys and credentials 
   const file = join(own.hub, 'plenum.yaml')
   writeFileSync(file, readFileSync(file, 'utf8').replace('environments:\n', '$&  fresh: { vault: embedded }\n'))
 
-  const calls = callsIn(LOST_MACHINE.split('### The embedded server')[1]).map((call) => call.replaceAll('/media/', ''))
+  const section = LOST_MACHINE.split('### Replace an embedded store')[1]
+  const calls = callsIn(section).map((call) => call.replaceAll('/media/', ''))
   expect(calls).toHaveLength(3)
   let printed = ''
   for (const call of calls) printed = await run(`${call} ${call.startsWith('up') ? '--port 0 --json' : '--yes'}`)
