@@ -150,7 +150,7 @@ async function expiriesOf(
 }
 
 const OPERATOR_CAUTION =
-  'anyone with this policy can edit it, and can therefore administer the WHOLE Vault\non a shared Vault, consider  confined: true  (docs/your-own-vault.md)'
+  'anyone with this policy can edit it, and can therefore administer the WHOLE Vault\non a shared Vault, consider  confined: true  (docs/operate/existing-vault.md)'
 
 function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
   if (target.kind === 'embedded') return plan

@@ -17,7 +17,7 @@ export type OperationEvent =
       readonly kind: 'warning'
       readonly text: string
       readonly hint: string | undefined
-      /** The code in docs/errors.md, if there is one. */
+      /** The code in docs/reference/errors.md, if there is one. */
       readonly code: string | undefined
       /** The file position that the warning refers to, if any. The text also includes it. */
       readonly at?: FilePosition | undefined

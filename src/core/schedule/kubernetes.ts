@@ -53,7 +53,10 @@ export interface PlannedFiles {
 export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Observer): Promise<PlannedFiles> {
   const { name, image, namespace, login, pod = {} } = job
   if (!image)
-    throw usageError('a CronJob requires --image', "build an image from Plenum's Dockerfile (see docs/image.md)")
+    throw usageError(
+      'a CronJob requires --image',
+      "build an image from Plenum's Dockerfile (see docs/reference/kubernetes.md#the-container-image)",
+    )
   const output = pod.output === undefined ? undefined : ownVolumeAt(pod.output)
   const account = accountOf(hub, job, observer)
   // `--trust` writes to the configuration folder, which is read-only in the pod.

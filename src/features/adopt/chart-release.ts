@@ -91,7 +91,7 @@ export function validateChartOptions(
   if (teams !== undefined && hub.teams === undefined)
     throw usageError(
       `--teams can only be used when creating a new ${HUB_FILE}`,
-      'see docs/teams.md to migrate an existing hub',
+      'see docs/guides/team-isolation.md to migrate an existing hub',
     )
   if (login === 'approle' && target.kind === 'remote' && target.airflowAuth !== undefined)
     throw usageError(

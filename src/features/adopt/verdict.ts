@@ -236,7 +236,7 @@ function* values(
     yield [
       'left',
       'value',
-      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. If an .env from before the adoption has the values, restore it and run adopt again. In a shallow clone, fetch the full history and run adopt again. Otherwise use \`plenum backup restore\` (docs/backup.md), or add the values`,
+      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. If an .env from before the adoption has the values, restore it and run adopt again. In a shallow clone, fetch the full history and run adopt again. Otherwise use \`plenum backup restore\` (docs/operate/backup.md), or add the values`,
       ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
     ]
 }

@@ -13,7 +13,7 @@ const MAX_LINES = 12
 const COPIES = ' (copied from ordinary environment variables; programs still read them from the files)'
 
 const IN_WORK_TREE =
-  'The only copy of the values is in .plenum, which `git clean -fdx` deletes. To move the store, add `store: NAME` to plenum.yaml and run `plenum init` (docs/store.md). To save a copy, run `plenum backup`.'
+  'The only copy of the values is in .plenum, which `git clean -fdx` deletes. To move the store, add `store: NAME` to plenum.yaml and run `plenum init` (docs/reference/cli.md#the-embedded-store). To save a copy, run `plenum backup`.'
 
 function capped(lines: readonly string[], all: boolean, most = MAX_LINES): string[] {
   if (all || lines.length <= most + 1) return [...lines]

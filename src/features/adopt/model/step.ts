@@ -3,7 +3,7 @@ import { NotEditable } from '../../../hub/index.ts'
 import { abridged } from '../../../base/text/plural.ts'
 
 export interface Step {
-  /** The category of the step. See docs/adopt.md for each one. */
+  /** The category of the step. See docs/start/migrate.md for each one. */
   readonly kind:
     | 'wiring'
     | 'database'
