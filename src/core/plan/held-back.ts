@@ -1,6 +1,6 @@
 /**
- * Reports a write that would revert a field to an earlier value as drift, and blocks a write that takes a secret from a
- * sample file. Pure.
+ * Holds back two kinds of write. A write that would revert a field to an earlier value is reported as drift. A write
+ * that takes a secret from a sample file is blocked. Pure.
  */
 import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, RevertedField, Verdict } from './plan.ts'
@@ -26,7 +26,7 @@ export function heldBack(
   return { kind: 'drift', drift: { kind, address, reason: 'goes-back', version: cas, changedAt, fields, returns } }
 }
 
-/** Blocks the deletion of an entry while the write of the entry that replaces it is held back. */
+/** Blocks the deletion of an entry for as long as its replacement is held back and cannot be written. */
 export function heldDeletions(deletions: readonly Change[], drifted: readonly Drift[]): Blocked[] {
   const successors = new Map(
     drifted.flatMap(({ address, returns = [] }) => returns.map(({ of }) => [of, address] as const)),

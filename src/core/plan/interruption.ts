@@ -1,6 +1,6 @@
 /**
- * Detects plans that would unexpectedly remove secrets from tasks that still need them, because the tasks belong to
- * other teams or still use old settings. Pure.
+ * Detects plans that would unexpectedly take secrets away from running tasks. This can happen to tasks of other teams,
+ * and to tasks that still use old settings. Pure.
  */
 import {
   folderOfPolicy,
@@ -77,8 +77,8 @@ function listNeeded(
   gone: readonly string[],
   updatedPolicies: readonly string[],
 ): Interruption | undefined {
-  // The owner's policy lists its copies. If that policy is unchanged, the entry is not a real copy, and a team only
-  // marked its own entry as one.
+  // The owning team's policy lists the copies of its entries. If the plan does not change that policy, the owner had no
+  // copies, and some other team has only marked its own entry as a copy.
   const hadCopies = (project: string): boolean =>
     hub.teams !== 'apart' || updatedPolicies.includes(teamCiName(hub, vaultNameOf(hub, project)))
   const forAll = new Set(

@@ -173,8 +173,8 @@ function isRemovable(one: ActualEntry | ActualSettings): boolean {
 }
 
 /**
- * Returns the roles that are moving to another auth method where the new role does not exist yet. They are kept so that
- * running clients retain access until they get the new settings. The next plan deletes them.
+ * Returns the roles that are moving to another auth method but do not exist there yet. The old roles are kept, so that
+ * running clients retain access until they get the new settings. The next plan deletes the old roles.
  */
 function rolesInUse(
   desired: readonly Desired[],

@@ -1,10 +1,9 @@
 /**
- * Plans the moves, copies and deletions that put an entry's original at one path and identical copies at the others.
- * Pure. The rest of the plan sees only the original, as if it were already at its path, so a generated password is
- * preserved when its entry moves.
- *
- * Invariant: this module overwrites or deletes only data that equals the original, or a copy that is unchanged since
- * Plenum wrote it.
+ * Plans the moves, copies and deletions that put an entry's original at one path and identical copies at its other
+ * paths. Pure. The rest of the plan sees only the original, and treats it as if it had already been moved. A generated
+ * password is therefore preserved when its entry moves.
+ * Invariant: this module overwrites or deletes data in only two cases: the data equals the original, or it is a copy
+ * that has not changed since Plenum wrote it.
  */
 import { type EntryPaths, isCopy, isMarked, MOVED, writtenVersion, isUnchangedCopy } from '../../hub/index.ts'
 import type { ActualEntry, Change, ChangePlace, Drift } from './plan.ts'

@@ -63,8 +63,8 @@ export interface ActualSettings {
   readonly address: Address
   readonly settings: Settings
   /**
-   * Whether Plenum created it for this hub. A policy has a marker in its text, and a role counts if all of its policies
-   * do.
+   * Whether Plenum created the resource for this hub. A managed policy has a marker in its text. A role is managed if
+   * all of its policies have that marker.
    */
   readonly managed: boolean
 }
@@ -106,8 +106,8 @@ export interface ActualEntry {
   /** With `teams: apart`, the Vault name of the team that owns the entry, based on its path. */
   readonly team?: string | undefined
   /**
-   * Set if the operator transfers the entry from its team with `--hand-over`. It then takes precedence over the new
-   * owner's entry.
+   * Set if the operator uses `--hand-over` to transfer this entry to another team. This entry then takes precedence
+   * over any entry that the new owner already has with the same ID.
    */
   readonly isHandedOver?: boolean | undefined
   /**
@@ -123,8 +123,8 @@ export interface ActualEntry {
 }
 
 /**
- * The current values that a declared entry's `same` fields would copy, in the format in which that entry would store
- * them. They are used only for comparison, and no changes are planned for them.
+ * The current values that a declared entry's `same` fields would copy, converted to that entry's stored format. These
+ * values are used only for comparison, and the plan never changes them.
  */
 export interface ActualSource {
   readonly kind: 'source'
@@ -235,7 +235,10 @@ export type Change =
   | ChangeOf<'mark', EntryKind>
   | ChangeOf<'delete', ResourceKind>
 
-/** A declared resource whose state in Vault should not be lost by accident. It is overwritten only on request. */
+/**
+ * A declared resource that has different contents or another owner in Vault. To prevent accidental loss, it is
+ * overwritten only on request.
+ */
 export interface Drift {
   readonly kind: ResourceKind
   readonly address: Address
@@ -288,8 +291,8 @@ export interface Plan {
   readonly drifted: readonly Drift[]
   readonly blocked: readonly Blocked[]
   /**
-   * Undeclared resources that are not deleted, because Plenum did not create them for this hub, an import or sync
-   * created them, or a client still logs in with them.
+   * Undeclared resources that the plan keeps. A resource is kept if Plenum did not create it for this hub, if an import
+   * or sync created it, or if a client still logs in with it.
    */
   readonly unmanaged: readonly Address[]
   /** The entries in `unmanaged` that were created in the web UI. Default: none. */
@@ -304,15 +307,18 @@ export interface Plan {
   /** The projects that were skipped because of a broken reference, which is reported in `blocked`. Default: none. */
   readonly leftOut?: readonly string[]
   /**
-   * The teams that have stopped declaring an entry that cannot be moved yet. Their applied catalogs are not updated.
-   * Not displayed.
+   * The teams that no longer declare an entry, while that entry cannot be moved to its new owner yet. The applied
+   * catalogs of these teams are not updated. Not displayed.
    */
   readonly handingOver?: readonly string[]
-  /** The entries whose pending `set` change has now reached these files. Not displayed, because only a mark changes. */
+  /**
+   * The entries whose pending `plenum set` change is now present in the files being applied. Not displayed, because
+   * only a mark changes.
+   */
   readonly arrivals?: readonly Pick<ActualEntry, 'address' | 'path' | 'version'>[]
   /**
-   * The paths of declared copies where another team has its own entry. No policy may grant access to them as copies.
-   * Not displayed.
+   * The paths where a declared copy belongs, but where another team already has its own entry. Policies must not treat
+   * these paths as copies and grant access to them. Not displayed.
    */
   readonly occupied?: readonly string[]
   /**
@@ -331,8 +337,8 @@ export interface PlanOptions {
   readonly overwrite: boolean
   readonly shadowing: readonly Shadow[]
   /**
-   * For a single-project plan: maps each path that another project copies a value from to one entry that copies it.
-   * Entries at these paths are not deleted. Default: none.
+   * For a single-project plan: the paths that other projects copy values from, each mapped to one of the entries that
+   * copy from it. The entries at these paths are not deleted. Default: none.
    */
   readonly usedByOthers?: ReadonlyMap<string, Address> | undefined
   /** The reasons for not writing an entry, by address. Default: none. */

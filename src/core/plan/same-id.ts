@@ -1,9 +1,8 @@
 /**
  * Separates entries of different teams that have the same ID. Pure.
- *
- * The rest of the plan treats everything with one address as a single entry and its copies, and moves, overwrites or
- * deletes accordingly. Another team's entries are therefore removed from the input first, and planned as undeclared
- * entries of that team.
+ * The rest of the plan assumes that all entries with one address are an original and its copies, and may move,
+ * overwrite or delete them on that basis. This module therefore removes another team's entries from the input first.
+ * They are planned separately, as undeclared entries of that team.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { append } from '../../base/collections/groups.ts'
@@ -20,7 +19,7 @@ export interface Separation {
   readonly blocked: readonly Blocked[]
   /** The paths where a declared copy cannot be created, because a team has its own entry there. */
   readonly occupied: readonly string[]
-  /** The teams that have stopped declaring an entry that cannot be moved yet. */
+  /** The teams that no longer declare an entry, while that entry cannot be moved to its new owner yet. */
   readonly handingOver: readonly string[]
 }
 
@@ -79,8 +78,8 @@ function isOutsider({ keptBy }: ActualEntry): boolean {
 }
 
 /**
- * Checks whether an entry belongs to another team. An unmarked entry with the original's value counts as a copy,
- * because a user's token writes a copy before marking it.
+ * Checks whether an entry belongs to another team. An unmarked entry with the same value as the original counts as a
+ * copy, because a write with a user's token stores the data first and adds the marks afterwards.
  */
 function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly ActualEntry[]): boolean {
   if (one.keptBy === undefined) return false
@@ -89,8 +88,8 @@ function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly 
 }
 
 /**
- * Returns the entry that its former team stopped declaring, if the new owner's pipeline ran before the move and created
- * a different value.
+ * Returns the former team's entry if a move came too late: the new owner's pipeline ran first and created its own entry
+ * with a different value.
  */
 function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly ActualEntry[]): ActualEntry | undefined {
   const originals = all.filter(({ deleted, metadata, keptBy }) => !deleted && !isCopy(metadata) && keptBy === undefined)
@@ -112,16 +111,16 @@ function originalsOfOtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
 }
 
 /**
- * Checks whether the declaration may be intended to take over the other team's entry, in which case creating a new
- * value would be unexpected.
+ * Checks whether the declaration may be meant to take over the other team's entry. If so, the user would not expect
+ * Plenum to create a new value.
  */
 function wantsValueOf({ external, fields }: DesiredEntry, { keptBy }: ActualEntry): boolean {
   return external || (keptBy?.mayBeGivenUp === true && [...fields.values()].some(({ kind }) => kind === 'keep'))
 }
 
 /**
- * Blocks the team's entries that reference the shared entry. A `vault` reference to a copy is resolved to the original,
- * but the team may have meant its own entry.
+ * Blocks a team's entries that copy from a shared entry, if the team also has its own entry with that ID. Such a
+ * `vault` reference resolves to the shared original, but the team may have meant its own entry.
  */
 function borrowersOf(declared: ReadonlyMap<Address, DesiredEntry>, shared: DesiredEntry, own: ActualEntry): Blocked[] {
   return [...declared.values()]

@@ -52,8 +52,8 @@ export interface ComparisonOptions extends ExecuteOptions, Pick<ConfinedOptions,
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const plan = await compareSafely(hub, options)
   await requireCatalogsFit(options.client, hub.hub, options.resolved, options.signal)
-  // A policy change could give a team read access to the source of a new `vault` reference, so check those references
-  // first.
+  // A policy change could give a team read access to the source of a new `vault` reference, so check the new references
+  // before any policy changes.
   if (options.partial === true && (plan.administrator ?? plan).changes.some(({ kind }) => kind === 'policy'))
     await refuseNewReferences(hub, ({ reference }) => reference.kind === 'vault', options)
   warnOfMalformedValues(plan, options.resolved, options.observer)
@@ -162,8 +162,8 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
 }
 
 /**
- * Returns the occupied copy paths of the entries that an import does not compare. They matter because an import also
- * writes the team policies, which list those paths.
+ * Returns the occupied copy paths (see `Plan.occupied`) of the entries that are not part of an import. The import needs
+ * them because it also writes the team policies, which cover the copies of all entries.
  */
 async function occupiedPathsOfOtherEntries(
   { hub }: OpenHub,

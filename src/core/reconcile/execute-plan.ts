@@ -50,9 +50,9 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
 }
 
 /**
- * Records the secrets in the older versions of each entry that is about to move. The new path does not get those
- * versions, so their secrets would otherwise no longer count as replaced. If the token cannot write the record, the
- * user still gets the warning about the lost history.
+ * Records the secrets from the older versions of each entry that is about to move. A move leaves those versions behind,
+ * so without this record Plenum would forget that their secrets had been replaced. If the token cannot write the
+ * record, the user still gets the warning about the lost history.
  */
 async function recordHistoryOfMovedEntries(
   { hub }: OpenHub,

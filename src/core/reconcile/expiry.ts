@@ -65,9 +65,9 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
 }
 
 /**
- * Warns if entries that were just written will expire. Every command that writes entries calls this. The hub's roles
- * cannot read the mount's settings, so it reads back the first path, and the remaining paths only if the first one
- * expires. A failed read only causes a warning, because the write succeeded.
+ * Warns if entries that were just written will expire. Every command that writes entries calls this function. The hub's
+ * roles cannot read the mount's settings, so the function reads the first entry back to see whether it expires. It
+ * reads the other entries only if the first one does. A failed read only causes a warning, because the write succeeded.
  */
 export async function warnOfWrittenExpiry(
   hub: Hub,

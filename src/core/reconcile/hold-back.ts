@@ -1,7 +1,7 @@
 /**
- * Finds the entries that a plan must not write: those that revert to an old value, replace an expired value, are too
- * large, or take a secret from a sample file. The plan is then rebuilt with these holds, so that entries that copy from
- * a held entry also stay unchanged.
+ * Finds the entries that a plan must not write. A write is held back if it would revert to an old value, replace an
+ * expired value, exceed the size limit, or take a secret from a sample file. The plan is then rebuilt with these holds,
+ * so that an entry also stays unchanged if it copies from a held entry.
  */
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -174,8 +174,8 @@ async function check(
 }
 
 /**
- * Returns the fields that the entry will have after the apply. Generated and prompted fields keep their stored value.
- * So do copied fields, which are checked as part of their source entry.
+ * Returns the fields that the entry will have after the apply. Generated, prompted and copied fields keep their stored
+ * value here. A copied field is checked as part of the entry that it copies from.
  */
 function fieldsAfter(resolved: ResolvedEntry, present: Fields | undefined): Fields {
   const { entry, fields } = resolved

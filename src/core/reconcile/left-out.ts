@@ -37,8 +37,9 @@ export function resolveIncluded(open: OpenHub): ResolvedEntry[] {
 }
 
 /**
- * Adds the broken references that can only be detected by querying Vault. In the returned hub, these references and any
- * new copies are removed from each skipped project, so that no policy grants access to their paths.
+ * Finds the broken references that can only be detected by querying Vault, and returns the hub with their projects
+ * skipped too. Each skipped project loses its broken references and any new copies, so that no policy grants access to
+ * those paths.
  * @throws {ProblemsError | VaultError}
  */
 export async function withoutBrokenReferences(

@@ -1,8 +1,8 @@
 /**
  * Rejects a project's new reference to a source that another project uses. A reference is not new if it was part of an
  * earlier apply of the whole hub, or if the project already has the value.
- *
- * Invariant: a team's marks and catalog are never sufficient evidence, because the team's own role can write them.
+ * Invariant: a team's marks and catalog are never enough to show that a reference is old, because the team's own role
+ * can write them.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
@@ -52,8 +52,8 @@ export async function refuseNewReferences(
   const { hub } = open
   const uses = unlistedUses(hub).filter(isChecked)
   if (uses.length === 0 || (hub.onlyFor === undefined && contestsOf(open, uses).length === 0)) return
-  // A team's login cannot read the record of applied references. Skipping the check is safe in that case, because the
-  // command runs where the team supplies the values itself.
+  // A team's login cannot read the record of applied references. The check can safely be skipped for such a login,
+  // because the command then runs in the team's own environment, where the team supplies the values itself.
   const record = catalogPath(hub.name, appliedCatalogName(vaultNameOf(hub, uses[0]?.entry.project ?? '')))
   if ((await unreadablePaths(reading.client, hub, [record], reading.signal)).size > 0) return
   const refused = await findNewReferences(open, uses, reading)
@@ -122,8 +122,8 @@ async function isEstablished(contest: Contest, history: History): Promise<boolea
   if (stored === undefined) return false
   if (isSame(await history.current(contest), stored)) return true
   if ([own, ...others].some((one) => one !== undefined)) return false
-  // This is the first run after an upgrade and the value has changed. Decide by which catalog listed the source first:
-  // a team can add to its catalog but cannot backdate it.
+  // This is the first run after an upgrade, and the source's value has changed. Give the source to the project whose
+  // catalog listed it first. A team can add a reference to its catalog, but cannot backdate it.
   const first = await history.firstClaim([contest, ...rivals])
   if (first === undefined) return false
   return first.entry.project === entry.project ? !isIndirect : isSame(await history.stored(first), stored)

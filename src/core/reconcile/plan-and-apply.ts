@@ -75,8 +75,8 @@ export function resolvedOf(open: OpenHub, project: string | undefined): Resolved
 type Wanted = Omit<ComparisonOptions, 'overwrite'>
 
 /**
- * Returns the hub, entries and access rules to compare and apply, after checking in Vault which references must be
- * rejected.
+ * Returns the hub, entries and access rules to compare and apply. Queries Vault first, to find the references that must
+ * be rejected.
  * @throws {ProblemsError | VaultError}
  */
 export async function wantedOf(

@@ -1,6 +1,7 @@
 /**
- * Updates the catalogs and the user policies after an apply. Missing permissions are not an error, so the CI job of a
- * hub that predates the web UI keeps working and only warns about what the operator must apply.
+ * Updates the catalogs and the user policies after an apply. Missing permissions are not an error, because the CI role
+ * of a hub that predates the web UI lacks them. Such a CI job keeps working, and warns about what the operator must
+ * apply.
  */
 import { publishCatalogs, publishPolicies, capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import {
@@ -81,9 +82,10 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
 }
 
 /**
- * Removes a policy change from the plan if this token cannot write the policy and the change only adds rules from a
- * newer release. These are: additional rules for the CI and operator roles, rules for revoked values, the index or the
- * `read` role, and rules for shared entries that a team copies from.
+ * Removes policy changes that must be left to the operator. A change is removed if this token cannot write the policy,
+ * and the change only adds rules that a newer Plenum release introduced. Those are the additional rules for the CI and
+ * operator roles, and the rules for revoked values, the index, the `read` role, and shared entries that a team copies
+ * from.
  */
 export async function withoutOperatorsPart(
   hub: Hub,

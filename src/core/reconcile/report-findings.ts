@@ -1,6 +1,6 @@
 /**
- * Converts the problems in a plan, a verification or an error to `Finding`s, the format that import and sync also use,
- * so that a program can display them all the same way. A finding about an entry points to the entry's declaration.
+ * Converts the problems in a plan, a verification or an error to `Finding`s. Import and sync use the same format, so a
+ * program can display all problems in the same way. A finding about an entry points to the entry's declaration.
  */
 import type { Finding, FindingCode } from '../../base/findings/index.ts'
 import type { Hub } from '../../hub/index.ts'

@@ -76,8 +76,8 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
 }
 
 /**
- * Returns a function that reads an Airflow option from Vault as Airflow would. Options are read on demand, which is
- * only needed when a setting overrides the stored value.
+ * Returns a function that reads an Airflow option from Vault as Airflow would. Options are read on demand, because the
+ * stored value is needed only when a setting overrides it.
  */
 function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOption {
   const { kubectl, endpoint, roles, signal } = options
@@ -169,7 +169,7 @@ async function logIn(
 
 /**
  * Reports Kubernetes permissions that let DAG code bypass team isolation. These are only warnings, because a DAG author
- * can also choose another team's queue unless a cluster policy forbids it.
+ * can bypass isolation anyway by choosing another team's queue, unless a cluster policy forbids that.
  */
 async function permissionFindings(facts: ReleaseFacts, kubectl: Kubectl): Promise<ReleaseFinding[]> {
   const accounts = accountsOfDagCode(facts)

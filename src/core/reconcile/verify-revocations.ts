@@ -10,9 +10,9 @@ import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
- * Throws if a revocation is pending. Client roles cannot read the record of pending revocations and `verify` does not
- * require a token, so this tries the operator's login, then the local credentials of the `ci` role, and warns if
- * neither works. If `project` is set, revocations of other projects are ignored.
+ * Throws if a revocation is pending. Client roles cannot read the record of pending revocations, and `verify` does not
+ * require a token. This function therefore tries the operator's login, then the local credentials of the `ci` role, and
+ * warns if neither works. If `project` is set, revocations of other projects are ignored.
  * @throws {ProblemsError | VaultError}
  */
 export async function requireNonePending(

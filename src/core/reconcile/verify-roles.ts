@@ -32,8 +32,8 @@ export interface VerificationOptions extends OperationOptions {
 const NO_RESPONSE_CODES: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeout', 'vault-tls'])
 
 /**
- * Throws if the server does not respond, so that the user gets one error instead of one per role. An error response
- * counts as a response: the per-role checks deal with it.
+ * Throws if the server does not respond, so that the user gets one error instead of one per role. If the server
+ * responds with an error, this function does not throw, and leaves the error to the checks of each role.
  */
 export async function requireVaultReachable(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
   try {
@@ -120,9 +120,9 @@ export async function rolesWithOutdatedCa(
 }
 
 /**
- * Returns where a role can be verified if its token or credentials are not on this machine. Applies only to
- * environments where Airflow logs in with a platform identity, because no single machine needs all credentials in that
- * setup.
+ * If a role's token or credentials are not on this machine, returns where the role can be verified instead. This
+ * applies only to environments where Airflow logs in with a platform identity, because no single machine needs all
+ * credentials in that setup.
  */
 export function elsewhereOf(
   hub: OpenHub,

@@ -9,8 +9,8 @@ import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 
 /**
- * Returns a function that finds the secrets of a new entry that had already been replaced in one of the `deleted`
- * entries.
+ * Returns a function that checks a new entry against the history of the `deleted` entries. It finds the new entry's
+ * secrets that one of those entries once had and later replaced.
  * @throws {VaultError}
  */
 export async function readPredecessors(

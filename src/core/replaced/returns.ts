@@ -37,9 +37,9 @@ export function guardedFields({ entry, present, after, isPending }: Write): stri
 }
 
 /**
- * Returns the fields that a write would revert. `earlier` lists the readable versions before the newest, newest first.
- * `revoked` and `leftBehind` name the fields of `write.after` whose value was revoked, or was replaced before the entry
- * moved.
+ * Returns the fields that a write would revert. `earlier` lists the readable versions before the newest one, from newer
+ * to older. `revoked` names the fields of `write.after` whose value was revoked. `leftBehind` names those whose value
+ * was replaced before the entry moved.
  */
 export function findReturns(
   write: Write,
@@ -66,9 +66,10 @@ export function findReturns(
 }
 
 /**
- * Decides whether recreating a deleted entry would revert a secret. The deleted version cannot be read, and declaring
- * the entry again with its last values is allowed. So it counts as a revert only if the last readable version has a
- * different secret, or if all new values match a version before the deleted one.
+ * Decides whether recreating a deleted entry would revert a secret. Declaring the entry again with its last values is
+ * allowed, but the deleted version cannot be read to confirm them. The write therefore counts as a revert in only two
+ * cases: the last readable version has a different secret, or all of the new values match one version before the
+ * deleted one.
  */
 function wasReplacedBeforeDeletion(
   after: Fields,

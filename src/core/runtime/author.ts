@@ -42,8 +42,8 @@ function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
 }
 
 /**
- * Looks up the client's token. Returns undefined on failure, because a failed lookup must not block a write. Of the
- * failures, only a permission denial is cached.
+ * Looks up the client's token. Returns undefined on failure, because a failed lookup must not block a write. A
+ * permission denial is cached, but other failures are not.
  */
 function tokenOf(client: VaultClient): Promise<TokenInfo | undefined> {
   const token =

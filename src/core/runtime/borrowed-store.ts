@@ -74,7 +74,8 @@ export class BorrowedStore {
       await waitUntil({ waitMs: Infinity, intervalMs: POLL_MS }, () => (loan.isEnding = this.#shouldEnd(loan)))
     }).finally(() => (this.#loan = undefined))
     const server = Promise.race([started, served.then(() => undefined)])
-    // Callers see a startup failure through `server`. A shutdown failure has no caller left, so it becomes a warning.
+    // Callers see a startup failure through `server`. By the time of the shutdown no caller is waiting, so a shutdown
+    // failure is reported as a warning.
     const ended = served.catch((error: unknown) => {
       if (loan.isEnding)
         warn(this.#observer, `the store was not closed cleanly: ${describeFailure(error).problems[0]?.message}`)

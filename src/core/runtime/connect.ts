@@ -106,8 +106,8 @@ export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.Proces
 }
 
 /**
- * Returns whether the operator logs in with a machine's AppRole, which issues a new token each time, rather than with a
- * personal token.
+ * Returns whether the operator logs in with a machine's AppRole rather than with a personal token. An AppRole issues a
+ * new token at each login.
  */
 export function usesAppRole(hub: OpenHub, endpoint: Endpoint): boolean {
   const source = loginSource(hub, endpoint)
@@ -185,9 +185,9 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
 }
 
 /**
- * Returns the folder in which to record a rejected login. Only `sync` and `monitor` need one, because they are
- * restarted or repeated within minutes. Timers run at most hourly, and Vault resets its count of failed logins sooner
- * than that.
+ * Returns the folder in which to record a rejected login. Only `sync` and `monitor` need such a folder, because they
+ * run again within minutes and their failed logins would add up. Timers run at most hourly, and Vault resets its count
+ * of failed logins in less than an hour.
  */
 function refusalFolderFor({ env }: OpenHub, as: 'operator' | Job): string | undefined {
   return as === 'sync' || as === 'monitor' ? refusalFolderOf(env.all()) : undefined
@@ -235,7 +235,10 @@ function guarded(hub: OpenHub, endpoint: Endpoint, tokens: TokenProvider, check:
   return afterCheck(() => requireOwnServer(hub, endpoint, { acceptUnknown: true, ...check }), tokens)
 }
 
-/** Adds a hint to a rejected login that says where the credentials are stored and how to replace them. */
+/**
+ * Adds a hint to the error for a rejected login. The hint says where the credentials are stored and how to replace
+ * them.
+ */
 function fromFiles(
   hub: OpenHub,
   { folder }: CredentialFiles,

@@ -1,6 +1,6 @@
 /**
- * Writes the folder that Airflow's containers mount, at the same path in every container and on every machine.
- *
+ * Writes the folder that Airflow's containers mount. The mount path is the same in every container and on every
+ * machine.
  * Invariant: the folder is world-readable but is inside a private parent folder. Other users of this machine cannot get
  * past the parent, while a container mounts the folder directly and can read it as any user.
  */

@@ -1,7 +1,7 @@
 /**
  * Makes an environment's embedded server reachable from containers through a second listener, in addition to the one on
- * loopback. It uses TLS, because other users of the container network could read the traffic.
- *
+ * loopback. The second listener uses TLS, because other users of the container network could otherwise read the
+ * traffic.
  * Invariant: the private keys of the listener and of its CA are never written to disk. Both are generated at each
  * start, and the CA certificate is written next to the clients' credentials.
  */

@@ -165,7 +165,7 @@ export async function serveInMemoryCopy(
 
 /**
  * Returns a snapshot of the environment's store, even while its server is running. The snapshot is taken from an
- * in-memory copy with a single-use token, so that it contains no valid root token.
+ * in-memory copy of the store. The request uses a single-use token, so that the snapshot contains no valid root token.
  */
 export async function snapshotOfStore(hub: OpenHub, observer: Observer): Promise<Buffer> {
   const copy = await openInMemory(hub, { content: await readStored(hub.run.vault), audit: hub.run, observer, port: 0 })
@@ -233,8 +233,8 @@ async function settingsOf(
   { home }: RunFolder,
   { report }: ServerErrors,
 ): Promise<Pick<ServerOptions, 'auditFolders' | 'userLockout' | 'userLockoutSettings' | 'report' | 'version'>> {
-  // Disable lockout for AppRole: a secret ID cannot be guessed, and logins with a retired one would also lock out its
-  // replacement.
+  // Disable lockout for AppRole. A secret ID cannot be guessed, so lockout adds no protection, and failed logins with a
+  // retired secret ID would also lock out clients that use the new one.
   const approle = { disabled: true, threshold: undefined, duration: undefined, counterReset: undefined }
   return {
     auditFolders: [home],
@@ -267,9 +267,9 @@ function rootOf(server: EmbeddedServer, { serverErrors, auditLog, newToken }: Ro
 }
 
 /**
- * Initialises the store and returns its first root token. An environment that used to share another environment's store
- * starts with a copy of it. The copy is written in the commit that initialises the store, so a crash cannot leave a
- * partial copy.
+ * Initialises the store and returns its first root token. If this environment used to share another environment's
+ * store, the new store starts as a copy of the shared one. The copy is written in the same commit as the
+ * initialisation, so a crash cannot leave a partial copy.
  */
 async function initialize(hub: OpenHub, core: Core, observer: Observer): Promise<Sensitive<string>> {
   const content = sharesFirst(hub) ? await readStored(firstRun(hub).vault) : []

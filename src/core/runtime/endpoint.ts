@@ -73,7 +73,8 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.
   if (storeId !== undefined && existsSync(hub.config.unsealKey(storeId))) return endpoint
   const request = vaultRequest(hub, [address, ...otherAddresses])
   if (source === 'VAULT_ADDR') {
-    // The user chose this address but not the other nodes, which would receive the token on failover.
+    // The user chose this address, but did not choose the other nodes in plenum.yaml. Those nodes would receive the
+    // token on failover, so they still need consent.
     if (otherAddresses.length === 0 || readSession(hub, endpoint) !== undefined) return endpoint
     if (hub.consent?.isWithheld(request) === true)
       return { ...endpoint, connection: { ...connection, otherAddresses: [] } }
@@ -133,8 +134,8 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
 }
 
 /**
- * Returns false if VAULT_ADDR is an address that plenum.yaml does not list. It may still be the same Vault: see
- * own-server.ts.
+ * Returns false if plenum.yaml does not list the address in VAULT_ADDR. That address may still lead to the same Vault:
+ * see own-server.ts.
  */
 export function isDeclared({ target }: Pick<OpenHub, 'target'>, { kind, address }: Endpoint): boolean {
   if (target.kind === 'embedded') return kind === 'embedded'
@@ -150,7 +151,7 @@ type Addresses = Pick<RemoteTarget, 'address'> & Partial<Pick<RemoteTarget, 'oth
 
 /**
  * Returns the addresses to use. `given` is VAULT_ADDR and takes precedence over the declared `address`. If plenum.yaml
- * does not list it, it is treated as a different Vault and the declared nodes are not used.
+ * does not list `given`, Plenum treats it as a different Vault and does not use the declared nodes.
  */
 export function addressesOf(given: string | undefined, declared: RemoteTarget | undefined): Addresses {
   if (given === undefined || declared === undefined) return declared ?? { address: given ?? DEFAULT_ADDRESS }

@@ -1,9 +1,8 @@
 /**
  * Guards against a server that ignores the namespace. HashiCorp Vault's community edition always serves the root
  * namespace, regardless of the namespace in the request.
- *
- * Invariant: no new hub is set up on such a server, and two environments never end up sharing entries because of it. An
- * existing hub keeps working, with a warning.
+ * Invariant: no new hub is set up on such a server, and an ignored namespace never causes two environments to share
+ * entries. An existing hub keeps working, with a warning.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'

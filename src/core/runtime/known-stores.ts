@@ -1,7 +1,7 @@
 /**
- * Records a hub's embedded stores in the user's configuration folder, so that Plenum can detect a missing store. There
- * is one record per hub folder and one per named store, which several folders may share. The records contain no
- * secrets.
+ * Keeps a record of a hub's embedded stores, so that Plenum can detect a missing store. The records are in the user's
+ * configuration folder and contain no secrets. There is one record per hub folder, and one per named store. Several hub
+ * folders may share a named store.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'

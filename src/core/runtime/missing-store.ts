@@ -1,8 +1,7 @@
 /**
  * Reports an embedded store that used to exist on this machine and is now missing, before an empty store replaces it.
- *
- * This is an error if the store still exists elsewhere, or if it was a named store with values that are not in any
- * file. Otherwise it is a warning, because scripts delete `.plenum` to start over.
+ * A missing store is an error if it still exists elsewhere, or if it was a named store with values that are not in any
+ * file. Otherwise it only causes a warning, because scripts delete `.plenum` to start over.
  */
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'

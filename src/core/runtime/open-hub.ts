@@ -136,8 +136,9 @@ export function openHubText(
 }
 
 /**
- * Adds the `dev` environment to a hub that has a `dev` store but does not declare it. `dev` is implicit until
- * plenum.yaml has an `environments` key, and a hub that already used it must not lose it.
+ * Adds the `dev` environment to a hub that has a `dev` store but does not declare that environment. `dev` is implicit
+ * only while plenum.yaml has no `environments` key. A hub that has already used `dev` must not lose it when the key is
+ * added.
  */
 function withDev(hub: Hub, observer: Observer): Hub {
   if (hub.environments.has('dev')) return hub
@@ -184,8 +185,8 @@ export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | 
 
 /**
  * Finds the folder of an environment's embedded server. Works even if plenum.yaml has errors, so that a server can be
- * stopped without fixing them first. `-e` defaults to `dev`, so in a hub without `dev` that name selects the first
- * environment.
+ * stopped without fixing them first. In a hub without a `dev` environment, the name `dev` selects the first
+ * environment, because `dev` is the default of `-e`.
  * @throws {CommandError} if the environment does not exist, or this folder is not allowed to use its store
  */
 export function findRun(options: HubOptions): RunFolder {
@@ -195,7 +196,7 @@ export function findRun(options: HubOptions): RunFolder {
   const hub = peekHub(found, options)
   const config = configFolder({ env: envSourceOf(options).all() })
   const declared = locateStores({ hub: hub ?? found, config }).folder
-  // A server may still be running in the last known folder if `store` has since changed or cannot be read.
+  // If the `store` setting has changed or cannot be read, a server may still be running in the last known folder.
   const last = readKnownStores(config, { folder })?.folder
   const isStranded = last !== undefined && (hub === undefined || !homesIn(declared).some(hasStore))
   const store = last?.startsWith(config.namedStores) === true ? basename(last) : undefined

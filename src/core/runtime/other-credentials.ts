@@ -1,7 +1,7 @@
 /**
- * Destroys the secret IDs that Plenum issued for other environments when an environment gets its own copy of a shared
- * store. Otherwise a secret ID for `dev` could read the secrets of `staging`. Manually issued secret IDs are kept,
- * because they do not record which environment they belong to.
+ * When an environment gets its own copy of a shared store, this module destroys the secret IDs in that copy that Plenum
+ * issued for other environments. Otherwise a secret ID for `dev` could read the secrets of `staging`. Manually issued
+ * secret IDs are kept, because they do not record which environment they belong to.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, namePrefix } from '../../hub/index.ts'

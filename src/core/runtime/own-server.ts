@@ -34,8 +34,8 @@ export interface ServerCheck {
    */
   readonly role?: RoleFolder | undefined
   /**
-   * Accepts the server if there is nothing to check it against. For pipelines and containers that log in with only
-   * VAULT_ADDR, from a network that cannot reach the declared address.
+   * Accepts the server if there is nothing to check it against. This is for pipelines and containers that cannot reach
+   * the declared address and know the server only through VAULT_ADDR.
    */
   readonly acceptUnknown?: boolean
 }
@@ -74,8 +74,9 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
 }
 
 /**
- * Throws if the endpoint is the Vault of another environment, so that a shell set up for dev cannot write the values of
- * `-e prod` to dev. Used for personal tokens, which may be sent to any other server.
+ * Throws if the endpoint is the Vault of another environment. Otherwise, in a shell that is set up for dev, a command
+ * with `-e prod` would write prod's values to dev. This check is used for personal tokens, which may be sent to any
+ * server except another environment's Vault.
  * @throws the same errors as `requireOwnServer`
  */
 export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {
@@ -94,8 +95,8 @@ export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): 
 }
 
 /**
- * Returns whether the server reports the cluster ID of one of the `others`. They are contacted only if the ID differs
- * from this environment's own.
+ * Returns whether the server reports the cluster ID of one of the `others`. The other environments are contacted only
+ * if the reported ID differs from this environment's cluster ID.
  */
 async function reportsIdOf(others: readonly OpenHub[], hub: OpenHub, endpoint: Endpoint): Promise<boolean> {
   const idsOf = async (one: OpenHub) => [...(await declaredIds(one, endpoint)), ...recordedIds(roleFolders(one))]
@@ -127,8 +128,9 @@ function roleFolders({ hub, target, run, environment }: OpenHub): RoleFolder[] {
 }
 
 /**
- * Returns whether the server has the same role ID as this machine. Role IDs are random, so only the issuing server can
- * know one. Returns undefined if there is no token for the request or no local role ID to compare.
+ * Returns whether the server reports the role ID that is stored on this machine. Role IDs are random, so only the
+ * server that issued a role ID can know it. Returns undefined if there is no token for the request or no local role ID
+ * to compare.
  */
 async function showsRoleId(
   { env }: OpenHub,

@@ -1,6 +1,6 @@
 /**
- * The environment variables of an operation. Callers pass them in; `processEnvOf` is the only place in `core` and
- * `features` that falls back to those of the process.
+ * The environment variables of an operation. Callers pass them in. In `core` and `features`, only `processEnvOf` falls
+ * back to the variables of the current process.
  */
 import { homedir } from 'node:os'
 import type { EnvSource } from '../../hub/index.ts'
@@ -10,7 +10,7 @@ export interface ProcessEnvOptions {
   readonly processEnv?: NodeJS.ProcessEnv | undefined
 }
 
-/** Exposes only methods, so that printing or serialising an object that contains it does not reveal any values. */
+/** Exposes only methods, so that no values are revealed if a containing object is printed or serialised. */
 export interface ProcessEnvSource extends EnvSource {
   all(): NodeJS.ProcessEnv
 }

@@ -1,9 +1,9 @@
 /**
  * Stores the token from `plenum login` in the user's configuration folder for later commands.
- *
- * Invariant: the token is sent only to the addresses that it was created for. The file name is derived from all of
- * them, so no session is found if any address in plenum.yaml or VAULT_ADDR differs. Embedded servers share and change
- * ports, so their file name is derived from the server's folder.
+ * Invariant: the token is sent only to the addresses that it was created for. The session's file name is derived from
+ * all of those addresses, so no session is found if any address in plenum.yaml or VAULT_ADDR differs. A port does not
+ * identify an embedded server, because ports are reused and can change. For an embedded server, the file name is
+ * therefore derived from the server's folder.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
@@ -49,9 +49,10 @@ export interface SavedSession {
 export const NEVER: number = Number.MAX_SAFE_INTEGER
 
 /**
- * Reads the saved session. An expired session is returned too, so that commands report it instead of falling back to
- * another login. An expired administrator session is ignored, because `cluster harden` and `cluster login` leave one on
- * machines whose scripts rely on `auth`.
+ * Reads the saved session. An expired session is returned too, so that commands report the expiry instead of falling
+ * back to another login. The exception is an expired administrator session, which is ignored. `cluster harden` and
+ * `cluster login` leave such a session behind, and scripts on the same machine must still be able to log in through
+ * `auth`.
  * @throws {CommandError}
  */
 export function readSession(user: User, place: SessionLocation): SavedSession | undefined {

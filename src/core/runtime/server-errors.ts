@@ -1,6 +1,6 @@
 /**
  * Captures the first internal error of an embedded server that runs during an operation. The client only sees status
- * 500, and this error explains why the operation failed.
+ * 500, so the captured error is needed to explain why the operation failed.
  */
 import type { Report, ServerEvent } from '../../server/index.ts'
 import type { Observer } from './observer.ts'

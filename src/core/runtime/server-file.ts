@@ -1,7 +1,9 @@
 /**
  * Reads and writes `server.json`, which records the process and address of an environment's embedded server. The file
- * is ignored if the process has exited, if it was copied from another folder (it then describes that folder's server),
- * or if its address is not on this machine (as could happen with a file committed to a repository).
+ * is ignored in three cases:
+ * - The process has exited.
+ * - The file was copied from another folder, so it describes that folder's server.
+ * - The address is not on this machine, which could happen if the file was committed to a repository.
  */
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import type { ContainerEndpoint } from './container-listener.ts'

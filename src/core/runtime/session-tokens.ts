@@ -1,8 +1,7 @@
 /**
  * Provides the token of a saved session and renews it while it is in use.
- *
- * Invariant: only Vault decides whether a session has expired. After that, every request fails with 'login-expired', so
- * callers cannot mistake it for a permission error.
+ * Invariant: only Vault decides whether a session has expired. Once it has, every request fails with 'login-expired',
+ * so callers cannot mistake the expiry for a permission error.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { lookupSelf, staticToken, type TokenProvider, type VaultClient, VaultError } from '../../vault/index.ts'
@@ -49,8 +48,8 @@ export function sessionTokens(hub: OpenHub, endpoint: Endpoint, saved: SavedSess
       // Do not overwrite a logout or a new login that happened in the meantime.
       if (isStored()) saveSession(hub, endpoint, session)
     } catch (error) {
-      // Ignore a failed renewal or a read-only home folder: the token may still work, and if not, the caller's request
-      // reports why.
+      // Ignore a failed renewal or a read-only home folder, because the token may still work. If it does not, the
+      // caller's request reports why.
       if (!(error instanceof VaultError || (error instanceof Error && 'syscall' in error))) throw error
       isSuspect ||= error instanceof VaultError && error.code === 'vault-denied'
       session = { ...session, renewAt: Date.now() + CONFIRMED_MS }

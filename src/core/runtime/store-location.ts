@@ -1,10 +1,10 @@
 /**
  * Decides where a hub's embedded stores are located: in `.plenum`, or in the user's data folder if `store: NAME` is
  * set.
- *
- * Invariant: a folder can use an existing named store only if the user's configuration folder records consent for that
- * folder. The folder that creates the store gets consent automatically. Any other folder could have an untrusted
- * plenum.yaml, so it gets the paths of its own `.plenum` and an error when it tries to use them.
+ * Invariant: a hub folder can use an existing named store only if the user has given consent for that hub folder.
+ * Consent is recorded in the user's configuration folder, and the hub folder that creates the store gets it
+ * automatically. Any other hub folder could contain an untrusted plenum.yaml. Without consent, its paths point to its
+ * own `.plenum`, and any attempt to use the store fails.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -100,8 +100,8 @@ export function allowStore({ hub, config }: StoreOwner, name: string): void {
 }
 
 /**
- * Grants this folder consent for a new named store, and removes other folders' consent for an earlier store with the
- * same name. Call this before creating the store's folder.
+ * Grants this folder consent for a new named store. If an earlier store had the same name, the consent that other
+ * folders had for it is removed. Call this before creating the store's folder.
  */
 export function claimStore(owner: StoreOwner, name: string): void {
   for (const [file, folder] of consentsFor(owner.config, name))

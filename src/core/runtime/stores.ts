@@ -40,7 +40,8 @@ export function decideStores(embedded: readonly string[], isShared: boolean): St
  * @throws {CommandError}
  */
 export function findStores(runPath: string, embedded: readonly string[]): Stores {
-  // Check for the store before reading `stores.json` to avoid a race: a concurrent process creates `stores.json` first.
+  // Check for the store before reading `stores.json`. A concurrent process creates `stores.json` before the store, so
+  // in this order its new store is never mistaken for one from an older release.
   const isShared = existsSync(join(runPath, 'vault', 'store.json'))
   return readStores(runPath) ?? decideStores(embedded, isShared)
 }

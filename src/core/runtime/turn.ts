@@ -60,8 +60,8 @@ export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Prom
 }
 
 /**
- * Waits for the lock while holding `waiting.lock`, which tells `plenum ui` to release the store. Only one waiting
- * command holds that file at a time.
+ * Waits for the store's lock. While waiting, it holds a second lock, `waiting.lock`, which tells `plenum ui` to release
+ * the store. Only one waiting command holds `waiting.lock` at a time.
  */
 async function waitMarked(hub: OpenHub, waiting: Waiting): Promise<Lock> {
   let mark: Lock | undefined

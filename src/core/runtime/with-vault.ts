@@ -28,8 +28,8 @@ export interface VaultWork<T> {
   /** Cancels waiting for another command that is using a stopped server's store. */
   readonly signal?: AbortSignal | undefined
   /**
-   * Fails instead of starting with an empty store. `unless-new` allows an empty store in a hub that was created by
-   * `init` and has no other Vault, because this may be one of its first commands.
+   * Fails instead of starting with an empty store. `unless-new` makes an exception for a hub that was created by `init`
+   * and has no other Vault, because such a hub may be too new to have a store.
    */
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
@@ -54,7 +54,7 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   if (isServed) return onRunning(options)
   if (!isOthersTurn(hub)) requireStore(options)
   if (readOnly) return onStarted(options)
-  // Check for a missing store now, because taking the lock creates new folders in its place.
+  // Check for a missing store now, because taking the lock creates new folders where the store used to be.
   if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
   return inTurn(hub, options, async () => ((await mustStart(options)) ? onStarted(options) : onRunning(options)))
 }
@@ -116,8 +116,8 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
 }
 
 /**
- * Throws if the embedded server is stopped, or warns if it only runs on demand. Without this, checks of Airflow's
- * lookups would pass against a server that Airflow cannot reach.
+ * Throws if the embedded server is stopped. If the server is meant to run only on demand, warns instead. Without this
+ * function, checks of Airflow's lookups would pass against a server that Airflow cannot reach.
  * @throws {CommandError}
  */
 export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {

@@ -14,8 +14,8 @@ import { locate, entryFoldersOf } from '../apply/locate.ts'
 import { type Observer, warn } from './observer.ts'
 
 /**
- * Kept short, because the command may have failed due to an unavailable Vault and its error report should not be
- * delayed.
+ * Kept short, because the command may have failed due to an unavailable Vault. A long timeout would then delay the
+ * error report.
  */
 const TIMEOUT_MS = 5000
 

@@ -99,8 +99,8 @@ function podOf({ name, image, args, env, hub, account, output }: CronJob): Json 
     restartPolicy: 'Never',
     ...(account && { serviceAccountName: name }),
     automountServiceAccountToken: false,
-    // Set `fsGroup` only if the hub's claim is not mounted, because it would give the group access to that claim's
-    // private files.
+    // Set `fsGroup` only if the hub's volume claim is not mounted. Otherwise `fsGroup` would give the group access to
+    // the private files on that volume.
     ...(output && hub && { securityContext: { fsGroup: GROUP, fsGroupChangePolicy: 'OnRootMismatch' } }),
     containers: [container],
     volumes: volumes.map((one) => ({ name: one.name, ...one.source })),

@@ -1,9 +1,8 @@
 /**
  * Decides how a CronJob gets the hub's files, how it logs in, and where it writes.
- *
- * Without a namespace, the job mounts the hub's whole folder from a volume claim and logs in with the credentials in
- * it. With a namespace, a role can be bound to the job's service account, and the job gets a ConfigMap unless it needs
- * the real folder.
+ * If no Kubernetes namespace is given, the job mounts the hub's whole folder from a volume claim and logs in with the
+ * credentials in that folder. If a namespace is given, a Vault role can be bound to the job's service account. The job
+ * then gets the hub's files from a ConfigMap, unless it needs the real folder.
  */
 import { posix, relative, resolve, sep } from 'node:path'
 import { POD_FILES, shellQuote } from '../../airflow/index.ts'

@@ -19,8 +19,9 @@ export interface TimerLogin {
   /** A hint on how to get credentials for the role. */
   readonly fix: string
   /**
-   * Runs before the timer is written. `account` is the login of a CronJob that has its own service account. With
-   * `preview`, it must change nothing, and returns true if a real run would leave credentials on this machine.
+   * Runs before the timer is written. `account` is the login of a CronJob that has its own service account. If
+   * `preview` is set, the function must change nothing, and must return true if a real run would leave credentials on
+   * this machine.
    */
   readonly setUp?: (account: PlatformLogin | undefined, preview: Preview | undefined) => Promise<boolean>
 }
@@ -54,7 +55,10 @@ export function requireTimerLogin(
   )
 }
 
-/** Returns true unless the file definitely does not exist. Its folder may be readable only by root. */
+/**
+ * Returns true unless the file definitely does not exist. Plenum cannot always tell, because the file's folder may be
+ * readable only by root.
+ */
 function mayExist(file: string): boolean {
   try {
     accessSync(file)

@@ -2,7 +2,9 @@
 export const SCHEDULERS = ['systemd', 'cron', 'kubernetes'] as const
 export type Scheduler = (typeof SCHEDULERS)[number]
 
-/** The schedule for each period. Runs are at 04:17, after the hour that is skipped when daylight saving time starts. */
+/**
+ * The schedule for each period. Jobs run at 04:17, to avoid the hour that is skipped when daylight saving time starts.
+ */
 export const PERIODS = {
   hour: { calendar: '*-*-* *:17:00', cron: '17 * * * *' },
   day: { calendar: '*-*-* 04:17:00', cron: '17 4 * * *' },

@@ -29,8 +29,8 @@ export interface WrittenSchedule {
 }
 
 /**
- * Environment variables that specify paths and addresses. They are passed to the timer, so that it uses the same ones
- * as this command.
+ * Environment variables that specify paths and addresses. They are passed to the timer, so that the timer uses the same
+ * paths and addresses as this command.
  */
 const INHERITED_VARIABLES = [
   'XDG_CONFIG_HOME',

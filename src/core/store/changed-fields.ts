@@ -1,7 +1,6 @@
 /**
  * Lists the fields that a write changes. Pure.
- *
- * Invariant: every field name is a key of the stored JSON, which Vault's `subkeys` endpoint also shows without the
+ * Invariant: every field name is a key of the stored JSON. Vault's `subkeys` endpoint shows the same keys without their
  * values. Names are never parsed out of a string, such as a URI or an `extra` that is stored as text.
  */
 import { isJsonObject, type JsonObject } from '../../airflow/connection.ts'

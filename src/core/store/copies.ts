@@ -1,9 +1,10 @@
 /**
- * Keeps the copies that teams read in sync with their original. Only values are copied, not older versions or settings.
- *
+ * Keeps each team's copy of an entry in sync with the original. Only the current value is copied, not older versions or
+ * settings.
  * Invariant: a copy that was changed outside Plenum is never overwritten. A path is marked as a copy before data is
- * written to it, so that an interruption cannot leave a second original. A user's token cannot mark an empty path. In
- * that case the data is written first, and the next apply recognises the copy by its value.
+ * written to it, so that an interruption cannot leave a second original. A user's token cannot mark an empty path, so
+ * with such a token the data is written first. If that write is interrupted, the next apply recognises the copy by its
+ * value.
  */
 import {
   copyMarks,
@@ -37,7 +38,7 @@ export async function syncCopies(
 ): Promise<string[]> {
   if (copies.length === 0) return []
   const [source, targets] = await Promise.all([kv.readValue(path), Promise.all(copies.map((one) => kv.readValue(one)))])
-  // A misplaced original or copy means that the entry has moved or is about to. Leave that to an apply.
+  // If an original or a copy is at the wrong path, the entry has moved or is about to move. Leave the move to an apply.
   const misplaced = [source, ...targets].filter((one) => one.isLive && (one === source) === isCopy(one.marks))
   if (misplaced.length > 0 && !(source.isLive && !isCopy(source.marks))) return misplaced.map((one) => one.path)
   const original = { hub, path }
@@ -65,8 +66,9 @@ export async function syncCopies(
 }
 
 /**
- * Returns a function that applies a change of the original to one copy, without reading any value. The function
- * resolves to false if the copy was changed outside Plenum. After a failure, calling it again resumes where it stopped.
+ * Returns a function that repeats a change of the original on one copy, without reading any value. The function
+ * resolves to false if the copy was changed outside Plenum. If the function fails, a second call resumes where the
+ * first one stopped.
  */
 export function copyUpdate(kv: KvMount, original: Original, path: string, change: CopyChange): () => Promise<boolean> {
   let written: KvVersion | undefined
@@ -123,7 +125,7 @@ export function isUnfinished(marks: CustomMetadata): boolean {
 }
 
 /**
- * Returns whether a command wrote an earlier value of the original to this copy but was interrupted before marking it.
+ * Returns whether this copy was left unmarked by an interrupted command, and contains an earlier value of the original.
  */
 async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: string): Promise<boolean> {
   if (!isAsWritten({ ...copy, version: copy.version - 1 }, hub)) return false
@@ -133,7 +135,10 @@ async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: stri
   return false
 }
 
-/** Returns whether a deleted entry left older versions at this path, which the owner of a copy here could read. */
+/**
+ * Returns whether a deleted entry left older versions at this path. If a copy were written here, the team that reads
+ * the copy could also read those versions.
+ */
 function hasOwnVersions({ isLive, marks, version }: KvVersion): boolean {
   return !isLive && !isCopy(marks) && version > 1
 }

@@ -1,11 +1,10 @@
 /**
  * Copies the history of an entry: its readable versions and the settings `max_versions`, `cas_required` and
  * `delete_version_after`.
- *
  * Invariant: the settings are written first, because Vault applies them as each version is written. The exception is a
- * `delete_version_after` that was set after the value was written. It is written last, so that the copy does not expire
- * when its source does not. Anything that could not be copied is returned as a loss. Deleted and destroyed versions
- * cannot be read and are not copied.
+ * `delete_version_after` that was set on the source after its value was written. That value does not expire in the
+ * source, so the setting is written last and the copied value does not expire either. Anything that could not be copied
+ * is returned as a loss. Deleted and destroyed versions cannot be read and are not copied.
  */
 import { plural } from '../../base/text/plural.ts'
 import { type Origin, originOf } from '../../hub/change-records.ts'
@@ -52,16 +51,16 @@ interface HistoryWrite extends History {
    */
   readonly room?: number
   /**
-   * Set if the caller writes the newest version itself. It must then call `writeHistory` again to apply a deferred
-   * `delete_version_after`.
+   * Set if the caller writes the newest version itself. The caller must then call `writeHistory` again to apply a
+   * deferred `delete_version_after`.
    */
   readonly isPartial?: boolean
   /** Returns the marks to set while the versions are being written, so that a later run can detect an interruption. */
   readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
   /**
    * Called if the token cannot write the settings, which is the case for user and pipeline tokens. Throw to abort
-   * before anything is written. `isNeeded` is false if skipping the settings loses nothing on a mount with the default
-   * limit.
+   * before anything is written. `isNeeded` is false if nothing would be lost without the settings, assuming that the
+   * mount keeps the default number of versions.
    */
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
   /**
@@ -102,7 +101,8 @@ export function inheritedSettings(target: KvVersion, { settings, isUntimed }: Kv
 }
 
 /**
- * Returns a warning if the target's own settings will make a copied value expire although it never expires in `source`.
+ * Returns a warning if a value that never expires in `source` would expire in `target` because of the target's own
+ * settings.
  */
 export function expiryWarning(target: KvState, source: KvState): string | undefined {
   const after = target.settings.deleteVersionAfter
@@ -169,8 +169,8 @@ function settingsBeforeVersions({ settings, isUntimed }: History): SecretSetting
 }
 
 /**
- * Describes which of the expected `count` readable versions and `settings` are missing at `path`. Returns undefined if
- * nothing is missing.
+ * Checks that `path` has `count` readable versions and the given `settings`. Returns a description of what is missing,
+ * or undefined if nothing is.
  */
 export async function historyLoss(
   kv: KvMount,
@@ -185,7 +185,10 @@ export async function historyLoss(
   return lost.length === 0 ? undefined : `not copied to ${path}: ${lost.join(', ')}`
 }
 
-/** Writes the target's settings if they need to change. Returns the settings that it should inherit from its source. */
+/**
+ * Writes the target's settings if they need to change. Returns the settings that the target should inherit from the
+ * source.
+ */
 async function writeSettings(kv: KvMount, target: KvState, history: HistoryWrite): Promise<SecretSettings> {
   const { versions, room = versions.length, mountKeeps = 1, onDenied } = history
   // Reset settings that a deleted entry left at this path, such as an expiry, so that they do not apply to the new

@@ -1,11 +1,9 @@
 /**
  * Writes, marks, deletes and undeletes one version of an entry.
- *
  * Invariant: each function takes the version that the caller last read, and throws `kv.conflict` if the entry has
  * changed since. Marks are written only for a version that exists, so pass the result of `writeVersion` to
- * `writeMarks`. In the opposite order, a crash in between would leave a mark that claims the next version, no matter
- * who writes it.
- *
+ * `writeMarks`. If the marks were written first, a crash before the data write would leave a mark that attributes the
+ * next version to Plenum, no matter who writes that version.
  * A version's change record is stored together with its marks, which saves a request. A caller that writes no marks
  * must call `saveRecords`.
  */
@@ -31,7 +29,8 @@ export interface DataChange {
 type Expected = Pick<KvVersion, 'path' | 'version'> & { readonly isLive?: boolean }
 
 /**
- * The version that the caller last read. `summary` is the connection's summary, for a version that has none recorded.
+ * The version that the caller last read. `summary` supplies the connection's summary if none is recorded for that
+ * version.
  */
 type Seen = Omit<KvVersion, 'isLive'> &
   Partial<Pick<KvState, 'writes'>> & { readonly summary?: ConnectionSummary | undefined }
@@ -95,13 +94,13 @@ export async function saveRecords(
   if (Object.keys(patch).length === 0) return
   await unlessFailed(kv, async () => {
     if (kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch)))) return
-    // `putMarks` replaces all marks and the caller's copy may be minutes old, so read them again.
+    // `putMarks` replaces all marks, and the caller may have read them minutes ago, so read them again.
     const present = isFresh ? marks : (await requireUnchanged(kv, { path, version })).marks
     await kv.putMarks(path, withRecordsOf(present, { ...present, ...unsaved }))
   })
 }
 
-/** Returns the merge patch that adds as many of the change records as fit. */
+/** Returns a merge patch that adds as many of the change records as fit in the entry's custom metadata. */
 export function recordsPatch(present: CustomMetadata, records: CustomMetadata): Record<string, string | null> {
   if (Object.keys(records).length === 0) return {}
   return patchBetween(present, withRecordsOf(present, { ...present, ...records }))

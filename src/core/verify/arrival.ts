@@ -41,8 +41,8 @@ export type ArrivalOutcome =
 export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
   readonly outcome: ArrivalOutcome
   /**
-   * The role that should have read the entry. Set if it cannot log in from this machine, so that the user's own login
-   * was used instead.
+   * Set if the role that should read the entry cannot log in from this machine. It names that role. The entry was read
+   * with the user's own login instead.
    */
   readonly untriedRole?: string
 }

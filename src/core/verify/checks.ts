@@ -1,6 +1,6 @@
 /**
- * Defines the checks of what each role can and cannot access in Vault as pure data, and runs a single check.
- *
+ * Defines checks of what each role can and cannot access in Vault. The checks are plain data, and `tryCheck` runs one
+ * of them.
  * Only reads and lists are checked, because a write that is wrongly allowed would change data.
  */
 import {
@@ -46,15 +46,16 @@ export interface Check {
   /** The service secret that should be found. */
   readonly secret: { readonly mount: string; readonly entry: DeclaredEntry } | undefined
   /**
-   * Set if the path is in the role's own folder, where its team may have an unrelated entry with the same ID as another
-   * team's.
+   * Set if the path is in the folder of the role's own team. The team may have its own entry there, unrelated to
+   * another team's entry with the same ID.
    */
   readonly own?: { readonly mount: string; readonly path: string }
 }
 
 /**
- * Returns the checks for each role. A role's first check also logs it in. If `only` names a project, returns only the
- * checks of that project's roles and the check that a role shared by all tasks cannot read its secrets.
+ * Returns the checks for each role. A role's first check also logs it in. If `only` names a project, the result is
+ * limited to the checks of that project's roles, plus one more: a role shared by all tasks must not be able to read the
+ * project's secrets.
  */
 export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMap<HubRole, readonly Check[]> {
   const checks = new Map<HubRole, readonly Check[]>()
@@ -110,8 +111,8 @@ function isolationChecks(hub: Hub, role: HubRole): Check[] {
 }
 
 /**
- * Returns the checks for a team's pipeline role. They include a check that the policy of the former all-teams role is
- * gone, because a pipeline is allowed to read it.
+ * Returns the checks for a team's pipeline role. One of them checks that the policy of the former role for all teams
+ * has been deleted. It runs with this role because a pipeline is allowed to read that policy.
  */
 function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const check = checkOf(role)

@@ -9,8 +9,8 @@ export function missingHint(external: boolean): string {
 }
 
 /**
- * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. Anything without
- * Plenum's marks is only overwritten with `--overwrite`.
+ * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. If the policy or
+ * role is no longer marked as Plenum's, an apply overwrites it only with `--overwrite`.
  */
 export function deniedHint(role: string): string {
   return `policy or role ${role} does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`

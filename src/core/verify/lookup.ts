@@ -1,7 +1,8 @@
 /**
  * Performs one lookup the way Airflow does: sends the VaultBackend's request with Airflow's role, and parses the
- * response as the provider would. Success depends on the declared provider version. If the other generation of
- * providers could not read the entry, the lookup succeeds with a warning, because the hub may upgrade later.
+ * response as the provider would. The declared provider version decides whether the lookup succeeds. If that version
+ * can read the entry but the other generation of providers cannot, the lookup succeeds with a warning, because the hub
+ * may upgrade later.
  */
 import {
   type AirflowReading,

@@ -71,7 +71,7 @@ export interface RealBackendRequest {
   readonly kwargs: Sensitive<Readonly<Record<string, Json>>>
   /** If true, the backend uses `kwargs` instead of the keyword arguments that the settings contain or refer to. */
   readonly replacesKwargs?: boolean
-  /** A token that the backend receives when it opens `path`. The file is never written to disk. */
+  /** A token that the backend receives when it opens the file at `path`. The token is never written to disk. */
   readonly token?: { readonly path: string; readonly jwt: Sensitive<string> } | undefined
 }
 

@@ -165,8 +165,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
 }
 
 /**
- * Marks a lookup as failed if its result differs from the original entry, which means that the copy is outdated or
- * another entry shadows it.
+ * Marks a lookup as failed if its result differs from the original entry. A difference means that the copy is outdated,
+ * or that another entry shadows the copy.
  */
 function comparedWithOriginals(
   lookups: readonly LookupFinding[],

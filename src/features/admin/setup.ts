@@ -76,8 +76,8 @@ function firstSetup(open: OpenHub, parts: readonly OptionalPart[]): AdminSetup {
 }
 
 /**
- * Builds the setup from a plan. Deletions are postponed while entries are moving, because plans find a team's folders
- * through its policy, and the team's role may still be reading those entries.
+ * Builds the setup from a plan. Policies and roles are not deleted while entries are moving. Plans need a team's policy
+ * to find the team's folders, and the team's role may still be reading the entries.
  */
 function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   const { changes: all = [], desired = [], stored = [] } = plan.administrator ?? {}

@@ -107,7 +107,8 @@ resource "vault_generic_endpoint" "approle_tuning" {
 }
 
 /**
- * The policy resources. A revocation is stored only in the policy itself, so every Terraform run checks for one first.
+ * The policy resources. A revocation is stored only in the policy itself, so every Terraform run checks for revocations
+ * before it writes the policies.
  */
 const POLICIES = `data "vault_kv_secrets_list" "policies" {
   path = "sys/policies/acl"

@@ -95,8 +95,8 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   // remove them.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
-  // Skip verification for a chart with nothing to change. A colleague's clone has no credentials and needs none,
-  // because `verify --kubectl` checks the release.
+  // Skip verification if the project uses a chart and nothing needs to change. This may be a colleague's clone, which
+  // has no credentials. It needs none, because `verify --kubectl` checks the release.
   const proves = options.skip?.includes('proof') !== true && !(isIdle && planned.survey.release !== undefined)
   // There is no confirmation prompt when nothing changes, so in that case load the DAGs only if --airflow was passed.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
@@ -208,8 +208,8 @@ async function changeFiles(
       await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
       prepareFiles(edits.filter((edit) => !isIgnoreFile(edit)))
       connection?.write()
-      // plenum.yaml gets a separate undo record, which is undone last, because the other record cannot be found without
-      // that file.
+      // plenum.yaml gets a separate undo record, which is undone last. The undo record for the other files cannot be
+      // found without plenum.yaml.
       const now = Date.now()
       for (const [index, isHub] of [true, false].entries()) {
         const { left } = await executeFinish(

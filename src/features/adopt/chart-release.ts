@@ -169,8 +169,8 @@ export interface AuthMethodProblem {
 }
 
 /**
- * Returns the first auth method that is not set up, since its roles cannot be written yet. Methods that the token
- * cannot check are left to the plan.
+ * Returns the first auth method that is not set up. Roles cannot be written for such a method. If the token cannot
+ * check a method, the plan checks it later.
  */
 export async function findAuthMethodProblem(
   hub: OpenHub,

@@ -1,8 +1,7 @@
 /**
- * Populates the embedded Vault in a clone of an adopted project. Its plenum.yaml declares entries, but their values
- * were removed from the files during adoption. The sources are therefore read from the git commit before the adoption,
- * together with this clone's `.env`.
- *
+ * Populates the embedded Vault in a clone of an adopted project. The clone's plenum.yaml declares entries, but adoption
+ * removed their values from the files. The values are therefore read from the git commit before the adoption, and from
+ * this clone's `.env`.
  * Invariant: old values are restored only for entries that have never had a value in this Vault, and for keys that are
  * missing from `.env`.
  */
@@ -80,7 +79,7 @@ const KEY = /^AIRFLOW__\w+_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
 
 /**
  * Restores the keys that the adoption moved to `.env`, because this clone's database was encrypted with them. Generates
- * a new key if git has none.
+ * a new key if the old one is not in git history.
  */
 function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFresh: boolean): void {
   const { draft, settings } = project
@@ -108,7 +107,10 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
   }
 }
 
-/** Returns the previous contents of the files modified by the commit that added plenum.yaml, keyed by absolute path. */
+/**
+ * Finds the commit that added plenum.yaml, and returns the earlier contents of the files that it modified, keyed by
+ * absolute path.
+ */
 function filesBeforeAdoption({ folder, env }: Project): Map<string, TextFile> {
   const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: env.all() }).stdout
   const commit = read('log', '-1', '--diff-filter=A', '--format=%H', '--', HUB_FILE)?.toString().trim() ?? ''

@@ -21,7 +21,8 @@ interface Change {
 }
 
 /**
- * Returns the lookups whose results would change, and in `compared` the number of connections and variables checked.
+ * Returns the lookups whose results would change. `compared` is the number of connections and variables that were
+ * checked.
  */
 export function compareLookups(
   { readings, asked, facts, early, code, stores }: Survey,
@@ -43,7 +44,8 @@ export function compareLookups(
     ),
     ...computedNames({ code: readingCode(code), uses: facts.dags.uses, processes: before }),
   ].filter(({ id }) => !id.includes('*'))
-  // It is expected that entries already in plenum.yaml, or needed by the edited code, start to resolve.
+  // Some lookups are meant to start resolving: those for entries that are already in plenum.yaml, or that the edited
+  // code needs.
   const meant = new Set([...edits.needs, ...early.hub.entries].map(caselessKey))
   return {
     compared: new Set(lookups.flatMap(lookupOf).map(({ kind, id }) => `${kind}:${id}`)).size,

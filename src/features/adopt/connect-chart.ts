@@ -205,8 +205,8 @@ function teamsOf({ teams }: HubPods): string[] {
 const REMINDER = '# Plenum takes the release from this line: '
 
 /**
- * Records the `helm` command as a comment in the values file, where later runs find it, so the flags are needed only
- * once. Returns the added line, if any.
+ * Records the `helm` command as a comment in the values file. Later runs read that comment, so the user has to pass the
+ * flags only once. Returns the added line, if any.
  */
 function recordHelmCommand(project: Project, facts: ReleaseFacts): string {
   const {

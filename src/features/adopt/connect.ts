@@ -130,7 +130,8 @@ export async function connect(
   // `plenum run` starts the embedded server itself.
   const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
   const isInUse = service !== undefined && existsSync(kwargs)
-  // A service that is already in use has newer values than the embedded store, so promote only the changed entries.
+  // A Vault compose service that is already in use has newer values than the embedded store, so promote only the
+  // changed entries.
   const fill = (line: string, changed: readonly string[]): string[] => {
     if (!isInUse || !line.startsWith('plenum promote')) return [line]
     return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
@@ -174,8 +175,8 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
       ['plenum adopt --allow-dirty --airflow-version VERSION'],
     )
   if (deployment.kind !== 'cfg') return
-  // Airflow writes every option into a new airflow.cfg, so a file without test_connection (added in 2.7) is probably
-  // older.
+  // Airflow writes every option into a new airflow.cfg. test_connection was added in Airflow 2.7, so a file without it
+  // probably comes from an earlier version.
   const text = draft.read(deployment.files[0] ?? '')
   const looksOld = !isKnown && text.includes('killed_task_cleanup_time') && !text.includes('test_connection')
   const guess = looksOld
@@ -227,8 +228,8 @@ function readerOf(project: Project, { hub, endpoint, service }: VaultChoice, rol
 }
 
 /**
- * Makes a committed airflow.cfg work in every clone. The credentials path becomes relative to airflow.cfg, which is
- * located through Airflow's environment variables.
+ * Makes a committed airflow.cfg work in every clone. The path of the credentials is written relative to airflow.cfg,
+ * and Airflow's environment variables supply the location of airflow.cfg itself.
  */
 function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<string, string>): Map<string, string> {
   const {

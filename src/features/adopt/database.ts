@@ -115,7 +115,10 @@ async function locateDatabase(
     : onLoopback(source, published.published)
 }
 
-/** Locates Airflow's home folder. `usedHome` is set for an installed Airflow that no project file starts. */
+/**
+ * Locates Airflow's home folder. `usedHome` is set if Airflow is installed on this machine and is not started by any
+ * file in the project.
+ */
 function homeOf(project: Project, isInstalled: boolean) {
   const { kind, home } = project.deployment
   const cfg = project.settings.find((path) => formatOf(path) === 'cfg')
@@ -136,10 +139,7 @@ function onLoopback(source: DatabaseSource, port: number): DatabaseSource {
 /** The export files. They are stored in `.plenum`, which git and Docker ignore and other users cannot read. */
 export const EXPORTS = ['.plenum/connections-export.json', '.plenum/variables-export.json'] as const
 
-/**
- * Checks whether the entry comes from a file written by `exportCommands`, rather than from another export that may be
- * years old.
- */
+/** Checks whether the entry comes from a file written by `exportCommands`. Any other export may be years old. */
 export function isFreshExport({ origin: { place } }: FoundEntry): boolean {
   return 'file' in place && EXPORTS.some((file) => place.file.endsWith(file))
 }

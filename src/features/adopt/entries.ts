@@ -23,7 +23,7 @@ export interface EntryInput {
   readonly code: readonly CodeFile[]
   readonly processes: readonly AirflowProcess[]
   readonly containers: readonly Container[]
-  /** Whether values may be removed from their files, and code edits may introduce new entries. */
+  /** Whether adopt may remove values from their files, and may introduce new entries when it edits code. */
   readonly moves: boolean
   readonly editsCode: boolean
   /** Plain environment variables to exclude from the import. */
@@ -138,7 +138,8 @@ function takenIds({ readings, early, valueless }: Survey): NonNullable<EditOptio
   const found = readings.flatMap((one) => one.found)
   const all = [...early.hub.entries.filter((entry) => !valueless.includes(entry)), ...found]
   const of = (wanted: string): Set<string> => new Set(all.flatMap(({ kind, id }) => (kind === wanted ? id : [])))
-  // Code that reads AIRFLOW_VAR_X refers to the variable imported from that name, so the ID is not a conflict.
+  // Code that reads AIRFLOW_VAR_X means the Airflow variable that was imported from that environment variable, so the
+  // matching ID is not a conflict.
   const plain = new Set([...of('name')].map((name) => name.toLowerCase()))
   const isMeant = (id: string): boolean =>
     !plain.has(id) && found.some((one) => one.id === id && one.environmentName?.startsWith('AIRFLOW_VAR_') === true)

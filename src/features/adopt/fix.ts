@@ -97,8 +97,8 @@ function startupProblem(facts: Facts): string | undefined {
 }
 
 /**
- * Corrects misspelt backend options. Airflow has ignored them until now, so doctor's rules are first run on the
- * corrected project.
+ * Corrects misspelt backend options. Airflow has ignored these options until now and will start to use them, so
+ * doctor's rules are first run on the corrected project.
  */
 async function correctOptions(
   { folder, draft, env }: Project,

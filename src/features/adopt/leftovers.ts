@@ -22,8 +22,8 @@ import { lineEndOf } from '../../base/text/edit.ts'
 import { append } from '../../base/collections/groups.ts'
 
 /**
- * Drafts the removals. Returns the IDs of connections and variables that also remain in a file, and adds remarks that
- * explain why.
+ * Drafts the removals. Returns the IDs of connections and variables that are imported but also remain in a file, and
+ * adds remarks that explain why they remain.
  */
 export function removeLeftovers(
   project: Project,

@@ -137,8 +137,8 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
 }
 
 /**
- * Returns commands that load the env files. Some values remain in those files, and neither Airflow nor `plenum run`
- * reads them. The first file takes precedence.
+ * Returns shell commands that load the env files. They are needed because some values remain in those files, and
+ * neither Airflow nor `plenum run` reads env files. The first file takes precedence.
  */
 function loadEnvFiles(project: Project): string[] {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()

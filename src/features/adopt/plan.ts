@@ -53,7 +53,7 @@ export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
   /** The number of lookups that were compared. Each was checked in every service. */
   readonly compared: number
   readonly held: readonly UnmovedEntry[]
-  /** The IDs of entries that are in Vault but also remain in a file. */
+  /** The IDs of entries that are in Vault but whose values also remain in a file. */
   readonly copies: readonly string[]
   readonly undefinedIds: readonly UndefinedEntry[]
 }
@@ -69,7 +69,8 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
   for (;;) {
     const { planned, changes } = await attempt(survey, options, limits)
     const [change] = changes
-    // If Airflow cannot be connected to Vault, plan again so that the safe edits made for that step are dropped too.
+    // If Airflow cannot be connected to Vault, plan again. This also drops the safe edits that were drafted in order to
+    // connect it.
     if (planned.refusal !== limits.refusal) {
       limits = { kept: [], refusal: planned.refusal }
       continue

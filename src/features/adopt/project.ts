@@ -201,8 +201,8 @@ export class Project {
     const args = ['--porcelain', '-uno', '--', '.', ':!*.dockerignore']
     const statusOf = (cwd: string) => git('status', args, { cwd, env: this.env.all() }).stdout
     const own = statusOf(this.folder)
-    // Also run git in the folder of each edited file, because it may be in a submodule that git checks only from
-    // inside.
+    // Also run git in the folder of each edited file. The file may be in a submodule, and git reports a submodule's
+    // changes only when it runs inside the submodule.
     const edited = new Set(this.draft.changed().map((path) => dirname(this.at(path))))
     const below = [...edited].filter((folder) => folder !== this.folder && existsSync(folder))
     const isClean = own?.length === 0 && below.every((folder) => statusOf(folder)?.length === 0)

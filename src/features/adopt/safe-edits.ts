@@ -14,7 +14,9 @@ import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import { isInside } from '../../base/system/programs.ts'
 
-/** The error message that compose prints in a clone whose `.env` is missing a value that adopt stored in that file. */
+/**
+ * The error message that compose prints if a value that adopt moved to `.env` is missing, as it is in a fresh clone.
+ */
 export const WHEN_UNSET = 'run plenum adopt'
 
 export interface SafeEditOptions {

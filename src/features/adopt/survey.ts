@@ -219,8 +219,8 @@ function seededIds(
 
 /**
  * Returns the entries assumed to be in Airflow's database. Exports and airflow_settings.yaml count, because they are
- * meant to be loaded into it. Later items take precedence: an export made for adopt overrides them, and actual rows
- * override everything.
+ * meant to be loaded into the database. Later items in the result take precedence: an export made for adopt overrides
+ * those files, and actual database rows override everything.
  */
 function inDatabase(files: readonly Reading[], rows: readonly Reading[]): FoundEntry[] {
   const found = files.flatMap((one) => (one.source === 'env-file' || one.source === 'compose' ? [] : one.found))

@@ -39,8 +39,8 @@ export function verdictOf(planned: Planned, proof: AdoptionVerification | undefi
 }
 
 /**
- * Returns a function that adds this run's options to suggested `plenum adopt` commands, so that resolving one step does
- * not reintroduce another.
+ * Returns a function that adds this run's options to suggested `plenum adopt` commands. Otherwise a command that
+ * resolves one step could bring back a step that those options had resolved.
  */
 function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
   const { skip = [], except = [], file = [], wired } = options
@@ -188,8 +188,8 @@ function* values(
       `Not imported, because a lookup's result would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
       [RERUN_ADOPT, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
-  // There is no way to know whether Airflow has been started with `plenum run` so far, and therefore which value it has
-  // been using.
+  // Plenum cannot know whether Airflow has been started with `plenum run` so far, so it cannot tell which value Airflow
+  // has been using.
   const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
   const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
   const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))

@@ -96,8 +96,8 @@ export async function verifyAdoption(
 }
 
 /**
- * Returns the DAGs that no longer load. Saves their files in the run folder, because later runs have no baseline to
- * compare with.
+ * Returns the DAGs that no longer load. Also records which files define them in the run folder, because later runs have
+ * no baseline to compare with.
  */
 function lostDags({ run }: OpenHub, before: LoadedDags | undefined, now: LoadedDags): string[] {
   const list = join(run.path, BROKEN_LIST)

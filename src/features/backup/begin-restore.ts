@@ -24,8 +24,8 @@ import { type BackupPlaceOptions, placeOf } from './find.ts'
 export interface StartedRestore {
   readonly restore: UnfinishedRestore
   /**
-   * Digests of revoked values, read from the store that is replaced. They must not be stored outside Vault, so they are
-   * unavailable if the restore is run again.
+   * Digests of revoked values, read from the store that the restore replaces. They must not be stored outside Vault, so
+   * they are kept only in memory and are unavailable if the restore is run again.
    */
   readonly digests: RevokedRecords | undefined
 }
@@ -77,7 +77,8 @@ export async function planRestore(
     })),
   )
   const local = await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(hub))
-  // After an unfinished full restore, the store's log is only as recent as the restored backup.
+  // After an unfinished full restore, the revocation log in the store comes from the restored backup and lacks any
+  // later events.
   const isCurrent = replaced?.isSameStore === true && (earlier === undefined || earlier.entries !== undefined)
   const restore: UnfinishedRestore = {
     name,
@@ -100,8 +101,9 @@ export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () 
 }
 
 /**
- * Returns the marker for the restore of a single entry. `inBackup` is the revocation log in the snapshot. Only a
- * revocation of the entry or of its project is repeated, because a removal is what this restore is meant to undo.
+ * Returns the marker for the restore of a single entry. `inBackup` is the revocation log in the snapshot. The restore
+ * repeats only revocations of the entry or of its project. It does not repeat a removal, because its purpose is to undo
+ * the removal.
  */
 export async function planEntryRestore(
   session: Session,

@@ -34,7 +34,7 @@ export interface BackupPlaceOptions extends OperationOptions, S3Encryption {
 
 export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {
   /**
-   * The backup's name, which may belong to another environment of the hub. Default: the newest backup of this
+   * The name of the backup. It may be a backup of another environment of the hub. Default: the newest backup of this
    * environment's running cluster.
    */
   readonly name?: string | undefined
@@ -52,7 +52,7 @@ export interface ListedBackup extends CheckedBackup {
 export interface Listing<One extends Backup = Backup> {
   /** The backups, newest first. */
   readonly described: One[]
-  /** The number of further backups whose description file could not be fetched. */
+  /** The number of backups that are not listed because their description file could not be fetched. */
   readonly unfetched: number
 }
 
@@ -122,8 +122,8 @@ export async function findBackup(
 }
 
 /**
- * Returns the newest backup as of `at`. A damaged backup is not skipped and fails later, so that the user never
- * silently gets an older backup than requested.
+ * Returns the newest backup as of `at`. If that backup is damaged, it is still returned and causes an error later, so
+ * that the user never silently gets an older backup than requested.
  */
 async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Purpose): Promise<Backup | undefined> {
   const { at, observer } = options
@@ -149,8 +149,8 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
 }
 
 /**
- * Narrows the backups to a single cluster. Nodes that were initialised by mistake form a new cluster, whose backup must
- * not be picked as the newest.
+ * Narrows the backups to those of a single cluster. Nodes that were initialised by mistake form a new cluster, and a
+ * backup of that cluster must not be picked just because it is the newest.
  */
 async function narrowToOneCluster(
   hub: OpenHub,

@@ -1,8 +1,8 @@
 /**
- * Finishes a restore: blocks again what was revoked, removed or retired after the backup, and tests rotated entries.
- *
- * Invariant: the marker file, and the flag in Vault that other machines see, are cleared only when nothing remains to
- * be blocked. Every step is idempotent, so running the restore again finishes an interrupted one.
+ * Finishes a restore. Repeats the revocations, removals and retirements that were made after the backup, and tests
+ * rotated entries.
+ * Invariant: the marker file, and the flag in Vault that other machines see, are cleared only when all of those events
+ * have been repeated. Every step is idempotent, so running the restore again finishes an interrupted one.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -60,7 +60,7 @@ export async function finishRestore(
   const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
   let isCompared = false
   const work = async (session: Session): Promise<void> => {
-    // Carry over the digests first, because repeating a revocation adds new digests.
+    // Merge the digests from the replaced store first, because repeating a revocation adds new digests.
     if (digests !== undefined && options.leaveOpen !== true) await mergeReplacedDigests(session, digests)
     outcome.shutOut = await replayRevocations(session, all, options)
     isCompared = true
@@ -94,7 +94,7 @@ export async function finishRestore(
   } catch (error) {
     if (signal.aborted || describeFailure(error).status === 2) throw error
     outcome.unfinished = reasonOf(error)
-    // Vault's copy of the log is unavailable, so timestamps are the only way to find the events after the backup.
+    // The revocation log in Vault is unavailable, so timestamps are the only way to find the events after the backup.
     if (!isCompared)
       for (const target of targetsOf(eventsDatedAfter(all, backup)))
         warn(
@@ -190,8 +190,8 @@ async function replayRevocations(
 }
 
 /**
- * Runs the steps and returns the reason if one fails, or null. It does not throw, so the remaining items are still
- * blocked.
+ * Runs the steps. Returns the reason if a step fails, and null otherwise. It does not throw, so that the caller can
+ * still block the remaining items.
  */
 async function failureOf({ signal }: Session, steps: readonly AccessStep[]): Promise<string | null> {
   try {

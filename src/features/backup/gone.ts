@@ -17,8 +17,8 @@ export async function warnIfGone(
   observer: Observer,
 ): Promise<void> {
   if (last === undefined || last.place.replace(/\/$/, '') !== place.address.replace(/\/$/, '')) return
-  // A newer backup also counts: a restore reinstates an old record, and retention may have removed that record's last
-  // backup since.
+  // A newer backup is acceptable too. A restore brings back an old record of backups, and retention may since have
+  // removed the last backup that this record names.
   if (own.some((one) => one.name === last.name || newestFirst(Date.now())(one, last) < 0)) return
   // An unreadable description file is reported by a separate warning.
   if ((await place.list(last.name)).has(`${last.name}.json`)) return

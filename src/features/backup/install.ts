@@ -49,8 +49,9 @@ export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<
 }
 
 /**
- * Uploads the snapshot and waits until it is applied. `markedAt` is when the current record of backups was written. It
- * is used to detect the switch when the current token is also valid in the snapshot.
+ * Uploads the snapshot and waits until it is applied. `markedAt` is when the current record of backups was written. If
+ * the current token is also valid in the snapshot, `markedAt` is used to detect when the nodes have switched to the
+ * snapshot's data.
  */
 export async function install(
   cluster: FoundCluster,
@@ -120,8 +121,8 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
 }
 
 /**
- * Waits until the restored nodes elect a leader. If the list of nodes may be incomplete, the leader may be an unlisted
- * node, so this waits no longer than an election takes.
+ * Waits until the restored nodes elect a leader. If the list of nodes may be incomplete, an unlisted node could be the
+ * leader. In that case, the wait ends after the time that an election takes.
  */
 async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)

@@ -63,8 +63,9 @@ export function copyWithout(snapshot: RaftSnapshot, isLeftOut: (key: string) => 
 }
 
 /**
- * Returns a copy that a server verifies but never restores. The server first verifies the original sealed checksums,
- * and then fails on the plain checksums, which list only `SEAL_CHECK_PASSED`.
+ * Returns a copy of the snapshot that tests the server's seal but can never be restored. The server first verifies the
+ * original sealed checksums. It then rejects the copy because of the plain checksums, which list only
+ * `SEAL_CHECK_PASSED`.
  */
 export function copyForSealCheck({ meta, state, sealedSums }: RaftSnapshot): Promise<Buffer> {
   const sums = Buffer.from(`${'0'.repeat(64)}  ${SEAL_CHECK_PASSED}\n`)

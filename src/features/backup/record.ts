@@ -21,9 +21,9 @@ type Outcome =
   | { readonly kind: 'failed'; readonly code: string }
 
 /**
- * Rewrites the record unchanged, and returns it with the server's timestamp for that write. A snapshot that contains
- * this write also contains all earlier writes. `markedAt` is undefined if Vault rejects the write, which `record`
- * reports later. A dry run only reads the record.
+ * Rewrites the record unchanged, and returns it with the server's timestamp for that write in `markedAt`. A snapshot
+ * that contains this write also contains all earlier writes. If Vault rejects the write, `markedAt` is undefined, and
+ * the `record` function reports the problem later. A dry run only reads the record.
  */
 export async function mark({
   client,
@@ -62,7 +62,7 @@ export async function record(
 }
 
 function stateAfter(state: BackupState, place: string, backup: Backup, outcome: Outcome, now: number): BackupState {
-  // Use the earlier of this machine's time and the server's, so that an age is never understated.
+  // Use the earlier of this machine's time and the server's time, so that a backup never appears newer than it is.
   const recorded = ({ name, sequence, takenAt, markedAt = takenAt }: Backup) => ({
     name,
     place,

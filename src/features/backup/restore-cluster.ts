@@ -1,8 +1,7 @@
 /**
  * Restores a whole backup into the nodes of an environment.
- *
- * Invariant: nodes that were not initialised by this restore are overwritten only if `replace` is set, the backup has
- * opened in a scratch server, and their current data has been backed up.
+ * Invariant: nodes that were initialised before this restore are overwritten only if three conditions hold: `replace`
+ * is set, a scratch server has opened the backup, and the nodes' current data has been backed up.
  */
 import { type InitialKeys, sealStatus, staticToken } from '../../vault/index.ts'
 import {
@@ -135,8 +134,8 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
 
 /**
  * Unseals the nodes that still use their initial keys, and returns how many nodes received the snapshot in an earlier
- * run. A leader that crashed during a restore may be the only node with the snapshot, and cannot talk to the others
- * until they receive it too.
+ * run. If the leader crashed during a restore, it may be the only node with the snapshot. It cannot talk to the other
+ * nodes until they receive the snapshot too.
  */
 async function nodesWithSnapshot(
   cluster: FoundCluster,

@@ -12,8 +12,8 @@ export interface RestoreBackupOptions extends StoredBackupOptions {
   readonly replace?: boolean | undefined
   readonly recipient?: readonly string[] | undefined
   /**
-   * Do not repeat the revocations, removals and retirements made after the backup, so their targets work again. Default
-   * false.
+   * Do not repeat the revocations, removals and retirements made after the backup. Everything that they blocked then
+   * works again. Default false.
    */
   readonly leaveOpen?: boolean | undefined
   /** Asks for confirmation. Called before anything is changed, and again before revocations are repeated. */

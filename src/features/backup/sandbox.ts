@@ -2,9 +2,8 @@
  * Isolates a scratch server with bubblewrap. The server gets its own network, and a file system that contains only its
  * folder, its seal's files, libraries and CA certificates. It therefore cannot reach other ports or Unix sockets on
  * this machine.
- *
- * Two Unix sockets in its folder cross that boundary. Plenum sends requests through one. The other always connects to
- * the transit seal's address, whichever address the server requests.
+ * The only ways in and out of the sandbox are two Unix sockets in the server's folder. Plenum sends requests through
+ * one. The other always connects to the transit seal's address, no matter which address the server requests.
  */
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'

@@ -198,8 +198,8 @@ export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'reci
 }
 
 /**
- * Takes a snapshot, encrypts it and stores it. The returned `state` is Vault's record of backups from before this one.
- * In a dry run, nothing is stored.
+ * Takes a snapshot, encrypts it and stores it. The returned `state` is Vault's record of backups, as it was before this
+ * backup. In a dry run, nothing is stored.
  */
 export async function save(
   session: Session,
@@ -249,8 +249,8 @@ export async function save(
 }
 
 /**
- * Copies the revocation log to the destination. A failure is only a warning: the backup is still valid, and a restore
- * reports how far the log is complete.
+ * Copies the revocation log to the destination. A failure only causes a warning. The backup is still valid, and a
+ * restore reports the time up to which the log is complete.
  */
 async function copyRevocationLog(session: Session, place: Destination, earlier: readonly Backup[]): Promise<void> {
   const { hub, environment, observer, signal } = session

@@ -21,8 +21,8 @@ interface Options {
 }
 
 /**
- * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the file was already
- * referenced but missing on the target branch, this only warns, because the pipeline may provide it.
+ * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the target branch
+ * already referred to the missing file, this function only warns, because the pipeline may provide the file.
  * @throws {CommandError}
  */
 export function requireCommittedFiles(

@@ -1,7 +1,6 @@
 /**
- * Finds the grants that the requests in an audit log depend on. Each rule is compiled as a separate policy that allows
- * everything, so the ACL's decision identifies the rules that govern a path.
- *
+ * Finds the grants that the requests in an audit log depend on. To find which rules govern a path, each rule is
+ * compiled as a separate policy with every capability. The ACL's decision for the path then identifies those rules.
  * Invariant: when in doubt, a grant counts as used. Each request is evaluated against the policies that its token had
  * at the time, and again against its holder's current policies.
  */
@@ -13,7 +12,7 @@ import { aclOf, grantedBy } from '../../../core/access/permissions.ts'
 
 interface Caller {
   readonly acls: readonly Acl[]
-  /** For each holder that the caller could be, the time at which each policy was last used. */
+  /** One map for each holder that could have sent the request. Each map records when each policy was last used. */
   readonly uses: readonly Map<string, number>[]
 }
 
@@ -53,8 +52,8 @@ export class Usage {
           policy: name,
           rule,
           gives: new Set([...rule.capabilities].map(useOf)),
-          // Rules with sudo, allowed parameters or a minimum wrapping TTL may be needed by requests that another policy
-          // allows on the same path.
+          // A request may need this rule even if another policy allows the same path. That is possible if the rule has
+          // sudo, allowed parameters or a minimum wrapping TTL.
           helps: rule.capabilities.has('sudo') || rule.parameters.allowed.size + rule.minWrappingTtl > 0,
         })),
     )
@@ -145,7 +144,8 @@ function advance(times: Map<string, number> | undefined, key: string, time: numb
 const policyPaths = (name: string) => [`sys/policies/acl/${name}`, `sys/policy/${name}`]
 const holderPaths = ({ path }: PolicyHolder) => [path, `${path}/policies`].map(writtenPath)
 /**
- * Normalizes a written path. A write to any group counts for all groups, because groups can also be written by ID or
- * with the name in the request body, which the log hashes.
+ * Normalizes a written path. A write to any group counts as a write to all groups, because the log does not always show
+ * which group was written. A request can identify the group by ID, or by a name in the request body, which the log
+ * hashes.
  */
 const writtenPath = (path: string) => path.toLowerCase().replace(/^(identity\/group)\/.*/, '$1')

@@ -72,8 +72,8 @@ export function evaluateGrants(granted: Granted, usage: Usage, how: GrantEvaluat
 }
 
 /**
- * Checks whether removing the policy would give the holder more access, because a specific rule overrides broader rules
- * in other policies.
+ * Checks whether removing the policy would give the holder more access. This can happen because a specific rule in this
+ * policy overrides broader rules in other policies.
  */
 function limits(granted: Granted, { policies }: PolicyHolder, policy: string, now: number): boolean {
   const before = widestAcl(granted, policies, now)

@@ -6,8 +6,8 @@ const ON_READS = /^dag-(?:reads|replaces)-|^secret-read-from-environment$/
 
 export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): boolean {
   return silenced.some(({ code, at, id }) =>
-    // This finding has one location for all of a connection's fields. Its ID is the password variable, without which no
-    // connection is created.
+    // This finding has one location for all of a connection's fields. The finding's ID is the name of the password
+    // variable, and adopt creates no connection without that variable.
     code === 'connection-kept-as-loose-values'
       ? id === read.id
       : ON_READS.test(code) && at?.file === read.file && at.line === read.line,

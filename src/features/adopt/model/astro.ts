@@ -1,6 +1,6 @@
 /**
- * Models how `astro dev start` runs a project. It merges docker-compose.override.yml into its own compose file, whose
- * services use `.env` as their env file. It expands `${NAME}` only from the shell environment.
+ * Models how `astro dev start` runs a project. The Astro CLI merges docker-compose.override.yml into a built-in compose
+ * file, whose services use `.env` as their env file. The CLI expands `${NAME}` only from the shell environment.
  */
 import { NotEditable } from '../../../hub/index.ts'
 import type { Draft } from './draft.ts'
@@ -30,9 +30,9 @@ export function astroBase(airflow: string): string {
 }
 
 /**
- * Sets `COMPOSE_FILE` so that plain `docker compose` ignores the override file. Otherwise it would merge the override
- * into the compose file next to it, and reject Astro's services for having no image. Call this before editing the
- * override.
+ * Sets `COMPOSE_FILE` so that plain `docker compose` ignores the override file. Otherwise `docker compose` would merge
+ * the override into the compose file in the same folder, and reject Astro's services for having no image. Call this
+ * before editing the override.
  * @throws {NotEditable}
  */
 export function hideFromCompose(draft: Draft, override: string, base: string, services: readonly string[]): void {

@@ -14,8 +14,8 @@ export interface BackendSetting {
 }
 
 /**
- * Returns the backend settings, except those that point to `plenum agent`. The Vault backend's class name is included
- * only if there is no other setting, since the backend then uses its default paths.
+ * Returns the backend settings, except those that point to `plenum agent`. The setting with the Vault backend's class
+ * name is included only if it is the sole backend setting, because the backend then uses its default paths.
  */
 export function backendSettings(values: Json): BackendSetting[] {
   const all = settingsBelow(values, []).filter(({ value }) => value !== '{}')
@@ -28,7 +28,8 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
   if (typeof value === 'string') {
     const isOption = /^config\.(?:secrets\.|workers\.secrets_)backend/.test(where)
     if (isOption) return value === '' ? [] : [{ where, value }]
-    // Report variables inside a string with an empty value, because adopt does not edit them.
+    // If a variable is written inside a string, report it with an empty value, because adopt does not edit such
+    // variables.
     const isVariable =
       where !== 'airflowLocalSettings' && /^[^#\n]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(value)
     return isVariable ? [{ where, value: '' }] : []
@@ -42,8 +43,8 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
 }
 
 /**
- * Returns changes that remove backend environment variables, which would override the settings in `config`.
- * `chartChanges` handles those in worker sets.
+ * Returns changes that remove the backend's environment variables, which would override the settings in `config`.
+ * Variables in worker sets are handled by `chartChanges` instead.
  */
 export function withoutBackendVariables(values: Json, keys: readonly string[] = []): ValueChange[] {
   const value = valueAt(values, keys)

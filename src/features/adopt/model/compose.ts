@@ -50,8 +50,8 @@ interface ComposeFile {
 const EDITED_KEYS = ['environment', 'volumes', 'extra_hosts', 'env_file', 'depends_on']
 
 /**
- * Returns the edited compose files. Each service is edited in the first file whose definition of it takes effect, or
- * otherwise in the first file.
+ * Returns the edited compose files. Each service is edited in the first file that has an effective definition of that
+ * service. If no file has one, the service is edited in the first file of the list.
  * @throws {NotEditable}
  */
 export function wireCompose(files: readonly ComposeFile[]): string[] {

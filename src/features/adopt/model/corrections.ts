@@ -1,6 +1,6 @@
 /**
- * Edits made only by `doctor --fix`, which make a setting work as its author intended. Adopt skips them, because it
- * writes the backend settings itself and must import values exactly as Airflow sees them. Pure.
+ * Edits that make a setting work as its author intended. Only `doctor --fix` makes these edits. Adopt skips them,
+ * because adopt writes the backend settings itself and must import values exactly as Airflow sees them. Pure.
  */
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
 import type { FilePosition } from '../../../base/findings/index.ts'
@@ -51,8 +51,8 @@ export function escapeDollar(
   const isVariable = (word: string): boolean => /^\$[A-Z_][A-Z\d_]+$/.test(word) || draft.variable(word.slice(1)) !== ''
   if (hasBraces || /\$[{$]|(?:^|[:/@"=])\$/.test(value) || words.some(isVariable))
     throw new NotEditable(`a $ in ${id} may be an intentional variable reference`)
-  // A database keeps the password from its first start. If it got the same truncated password as Airflow, fixing the
-  // value would break the login.
+  // A database keeps the password from its first start. If the database got the same truncated password as Airflow,
+  // fixing the value would break Airflow's login.
   const sharing = linesOf(draft.read(file)).filter((line) => words.some((word) => line.includes(word)))
   const isShared = composeFiles.some((compose) => {
     const yaml = new SharedYaml(draft.read(compose))

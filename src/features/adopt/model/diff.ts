@@ -1,9 +1,8 @@
 /**
  * Compares two versions of a file, producing hunks for the undo record and a redacted diff for display. Pure.
- *
- * Invariant: redaction does not rely on recognising secrets. For settings, the diff shows names, and only the values
- * that Plenum wrote. For Python, it shows code without numbers or comments, and inside strings only the names that the
- * edits concern. It never shows unchanged lines or any line of a multi-line value.
+ * Invariant: redaction does not rely on recognising secrets. For settings, the diff shows every name, but shows a value
+ * only if Plenum wrote it. For Python, the diff shows code without numbers or comments. Inside Python strings, it shows
+ * only the names that are involved in the edits. It never shows unchanged lines or any line of a multi-line value.
  */
 import { diffArrays } from 'diff'
 import { redactedDiff } from '../../../sources/clean-up/diff.ts'
@@ -103,7 +102,8 @@ function nameAlone(line: string): string {
  */
 function hiddenSettings(path: string, after: string, hunks: readonly Hunk[]): string[] {
   const removed = hunks.flatMap(({ before }) => linesOf(before)).map((line) => line.trim())
-  // A line's previous version is almost always in the same hunk. As a fallback, hide long words from any removed line.
+  // A line's previous version is almost always in the same hunk. In case it is not, also hide long words that appear in
+  // any removed line.
   const longWords = new Set(removed.flatMap((line) => line.match(WORD) ?? []).filter((word) => word.length >= 8))
   const oldLines = new Set(removed)
   return linesOf(after).map((line, index) => {
@@ -131,7 +131,7 @@ function hiddenPython(code: string, root: Node, names: readonly string[]): strin
   const isKnown = (word: string): boolean =>
     known.has(word) || /^(?:(?:var\.(?:value|json)|conn)\.[\w.]+|[a-z_]*conn_id)$/.test(word)
   const knownWords = (text: string): string => text.replaceAll(WORD, (word) => (isKnown(word) ? word : '…'))
-  // In a multi-line string, only lines with a Jinja template can contain a name that an edit concerns.
+  // In a multi-line string, an edited name can appear only on a line with a Jinja template.
   const hiddenLine = (line: string): string => (line.includes('{{') ? knownWords(line) : indentAlone(line))
   const hidden = (text: string): string =>
     text.includes('\n') ? text.split('\n').map(hiddenLine).join('\n') : knownWords(text)

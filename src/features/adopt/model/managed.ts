@@ -22,8 +22,8 @@ type Environment = Facts['managed']['environments'][number]
 const WIRED = `${RERUN_ADOPT} --wired`
 
 /**
- * Returns the managed environment, unless the deployment is a separate Airflow. The vendor's local runner or an
- * airflow.cfg does not count as separate.
+ * Returns the managed service's environment, unless the deployment is a separate Airflow from the managed one. The
+ * vendor's local runner and a plain airflow.cfg do not count as a separate Airflow.
  */
 function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Environment | undefined {
   return managed.environments.find(
@@ -32,8 +32,8 @@ function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Envir
 }
 
 /**
- * Adds `-e` to a command. Managed services cannot reach the embedded server, so in that case it adds a placeholder for
- * another environment.
+ * Adds `-e` to a command. Managed services cannot reach the embedded server, so if the current environment is embedded,
+ * `-e` gets a placeholder for another environment.
  */
 function inRemoteEnvironment(command: string, { early }: Surveyed): string {
   return early.target.kind === 'embedded' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)

@@ -1,6 +1,6 @@
 /**
- * Decides which values in the sources can be moved to Vault. Every service checks Vault first, so a value can be moved
- * only if every service currently gets that same value. Pure.
+ * Decides which values in the sources can be moved to Vault. Every Airflow service checks Vault first, so all of them
+ * would get a moved value. A value can therefore be moved only if every service already gets that same value. Pure.
  */
 import {
   type AirflowProcess,
@@ -33,13 +33,16 @@ export interface CurrentState {
   readonly scripts: readonly CodeFile[]
   /** Whether the calling shell has a value for this variable. */
   readonly isInShell: (name: string) => boolean
-  /** Whether the entry is a copy of a database row that was not read and may now have a different value. */
+  /**
+   * Whether the entry is a copy of a database row that Plenum could not check. The row may have changed since the copy
+   * was made.
+   */
   readonly isUnchecked: (found: FoundEntry) => boolean
 }
 
 /**
- * Splits the values into movable and held. A value that is overridden by another with the same ID is in neither group,
- * because Airflow never sees it.
+ * Splits the values into those that can be moved and those that are held back. If another value with the same ID
+ * overrides a value, the overridden one is in neither group, because Airflow never sees it.
  */
 export function movableOf(
   found: readonly FoundEntry[],

@@ -1,4 +1,7 @@
-/** Builds the entries that the edited code will look up from the values that the original code read. Pure. */
+/**
+ * Builds the entries that the edited code will look up. Their contents come from the values that the original code
+ * read. Pure.
+ */
 import type { EditOptions, NeededEntry, ValueSource } from '../../../sources/dags/edits/index.ts'
 import type { FoundEntry, ImportedEntry, Reading } from '../../../sources/read/index.ts'
 import { type Json, sensitive } from '../../../base/sensitive/index.ts'

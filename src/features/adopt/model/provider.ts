@@ -65,8 +65,8 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
 }
 
 /**
- * Returns the possible build-context paths of the requirements files that the Dockerfile passes to pip. Dev and test
- * requirements come last.
+ * Finds the requirements files that the Dockerfile passes to pip, and returns their possible paths in the build
+ * context. Dev and test requirements come last.
  */
 function installedLists(dockerfile: string): string[] {
   const copies = [...dockerfile.matchAll(/^\s*(?:COPY|ADD) +(.*)/gim)].map(([, line = '']) =>

@@ -23,8 +23,8 @@ export class SharedYaml {
   readonly #addsToBase: boolean
 
   /**
-   * If `addsToBase` is true, new keys are added to the mapping that is merged in with `<<`, not to the mapping that
-   * merges it.
+   * If `addsToBase` is true and a mapping inherits from a base mapping through `<<`, new keys are added to the base
+   * mapping.
    */
   constructor(text: string, addsToBase = false) {
     this.#plain = plainOf(text)
@@ -118,7 +118,7 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Makes the mapping at `key` merge the inherited mapping that it currently overrides. */
+  /** Makes the mapping at `key` extend the inherited mapping with the same key, instead of overriding it. */
   mergeHidden(keys: Keys, key: string): void {
     const [own, hidden] = this.#layersOf(this.#parsed.document.getIn(keys, true)).flatMap((map) =>
       this.#layersOf(map.get(key, true)).slice(0, 1),

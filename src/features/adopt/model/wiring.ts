@@ -104,8 +104,8 @@ export interface HubVaultLocation {
 }
 
 /**
- * Checks whether a backend's keyword arguments, or the command that prints them, point to the hub's entries. Other
- * folders in the same Vault count as a different store.
+ * Checks whether a backend's keyword arguments, or the command that prints them, point to the hub's entries. A backend
+ * that reads other folders in the same Vault counts as a different secret store.
  */
 export function leadsToHub(text: string, place: HubVaultLocation | undefined): boolean {
   if (refersToPlenumFile(text)) return true

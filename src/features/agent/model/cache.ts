@@ -77,7 +77,7 @@ export class ResponseCache {
   readonly #options: ResponseCacheOptions
   readonly #held: Map<string, CacheSlot>
   readonly #inFlight = new Map<string, Promise<VaultResponse | undefined>>()
-  /** The events already logged for each key during the current outage. */
+  /** The events already logged for each key during the current Vault outage. */
   readonly #reported = new Set<string>()
   #trouble: UpstreamFailure['trouble'] | undefined
   #steps = 0
@@ -135,8 +135,8 @@ export class ResponseCache {
       // Do not refresh a 403. A cached denial exposes nothing, and repeating the request would fill the audit log.
       else if (held.status !== 403 && time - held.triedAt >= refreshMs) due.push(held)
     }
-    // Refresh the least recently tried key first, so that a path that always fails cannot hide the revocation of
-    // another.
+    // Refresh the least recently tried key first. Otherwise a path that always fails could keep other paths from being
+    // refreshed, and a revocation would go unnoticed.
     due.sort((a, b) => a.triedAt - b.triedAt)
     await mapBounded(due, REFRESH_CONCURRENCY, async ({ key }) => this.#trouble ?? this.#refresh(key))
     if (now() >= this.#saveAt) this.save()

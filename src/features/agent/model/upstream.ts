@@ -44,8 +44,8 @@ export async function openUpstream(
     now,
     tokens: {
       token: (transport) => login.token(transport),
-      // Disable the client's built-in retry, which would lose a 403 if Vault became unavailable just afterwards. `read`
-      // retries instead.
+      // Disable the client's built-in retry. If Vault became unavailable between a 403 and the retry, the caller would
+      // never see the 403. `read` does its own retry instead.
       invalidate(used: Sensitive<string>) {
         canRetryLogin = login.invalidate(used)
         return false

@@ -10,9 +10,9 @@ export function originNoun({ server }: Pick<Backup, 'server'>): string {
 }
 
 /**
- * Returns a reason to suspect that the running store replaced a lost one, in which case its backups are the wrong ones
- * to restore. `all` is sorted newest first. An embedded store is created without confirmation, so it is suspect
- * whenever it is not the oldest.
+ * Returns a reason to suspect that the running store replaced a lost store. The user would then want a backup of the
+ * lost store, not of the running one. `all` is sorted newest first. An embedded store is created without confirmation,
+ * so it is suspect whenever there are backups of an older store.
  */
 export function ambiguityReason(
   running: string,

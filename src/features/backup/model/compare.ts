@@ -42,8 +42,8 @@ export interface Comparison {
 }
 
 /**
- * Vault timestamps a write before committing it, so a write that began within this time before a snapshot may be
- * missing from the snapshot.
+ * Vault timestamps a write before committing it. A write that began less than this long before a snapshot may therefore
+ * be missing from the snapshot.
  */
 const IN_FLIGHT_WRITE_MS = 30_000
 

@@ -1,4 +1,4 @@
-/** Determines how complete a restore's record is of what was revoked, removed or retired after the backup. Pure. */
+/** Determines whether a restore knows about everything that was revoked, removed or retired after the backup. Pure. */
 import { isoMinute } from '../../../base/text/time.ts'
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { StoredLog } from '../../../core/backups/revocation-log.ts'

@@ -1,6 +1,6 @@
 /**
- * Decides which versions of a backed-up entry to write on top of the current ones. It compares only values, so a second
- * run finishes an interrupted restore, and further runs do nothing. Pure.
+ * Decides which versions of a backed-up entry to write on top of the entry's versions in Vault. It compares only
+ * values, so a second run finishes an interrupted restore, and further runs do nothing. Pure.
  */
 interface Digested {
   /** Undefined for a deleted version. */
@@ -8,8 +8,8 @@ interface Digested {
 }
 
 /**
- * Returns the versions to write: the older ones whose values Vault no longer has, followed by the backup's newest. All
- * lists are sorted oldest first.
+ * Returns the backup's versions to write: first the older versions whose values Vault no longer has, and then the
+ * newest version. All lists are sorted oldest first.
  */
 export function versionsToWrite<One extends Digested>(saved: readonly One[], present: readonly Digested[]): One[] {
   const unmatched = present.map(({ digest }) => digest)

@@ -7,17 +7,17 @@ import type { Backup, CheckedBackup } from '../../../core/backups/stored.ts'
 type Known = Pick<Backup, 'proof'>
 
 /**
- * Checks whether none of the last `every` backups, including the one just taken, has passed a restore test. A failed or
- * skipped test therefore remains due. If `every` is 0, a test is never due.
+ * Returns true if none of the last `every` backups, including the one just taken, has passed a restore test. After a
+ * failed or skipped test, a test is therefore still due. If `every` is 0, a test is never due.
  */
 export function isRestoreTestDue(backups: readonly Known[], every: number): boolean {
   return every > 0 && backups.slice(0, every).every(({ proof }) => proof === undefined)
 }
 
 /**
- * Returns the backups to remove: all that are older than the newest `keep` intact ones, except the newest intact backup
- * that passed a restore test. Damaged backups do not count towards `keep`. Unreadable backups are never removed,
- * because they may be intact and verified. If `keep` is 0, nothing is removed.
+ * Returns the backups to remove. The newest `keep` intact backups are kept, and so is the newest intact backup that
+ * passed a restore test. All older backups are removed. Damaged backups do not count towards `keep`. Unreadable backups
+ * are never removed, because they may be intact and verified. If `keep` is 0, nothing is removed.
  */
 export function backupsToRemove<One extends Known & Pick<CheckedBackup, 'file'>>(
   backups: readonly One[],

@@ -4,11 +4,12 @@ import type { Engine } from '../../../vault/index.ts'
 const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`
 
 const OMITTED_KEYS = [
-  // Audit devices would write to the production logs, or block every request if they could not.
+  // Audit devices would write to the production logs. If they could not write, they would block every request.
   /^core\/(?:local-)?audit(?:\/|$)/,
   // A standby would connect to the node that was leader when the snapshot was taken.
   /^core\/(?:leader\/|lock$)/,
-  // Secret leases would be revoked at their providers. Token leases are retained so that the tokens stay valid.
+  // The scratch server would revoke secret leases at their providers. Token leases are retained so that the tokens stay
+  // valid.
   /^sys\/expire\/id\/(?!auth\/)/,
   // Auth methods keep their roles and users, but lose any configuration that points to an external provider.
   /^auth\/[^/]+\/(?!(?:role|role_id|secret_id|secret_id_local|accessor|accessor_local|user)\/|salt$)/,
