@@ -33,7 +33,7 @@ import { TESTING } from './testing.ts'
 import { VAULT } from './vault.ts'
 
 /**
- * The documentation for one error code. `happened` and `fix` are Markdown for `docs/errors.md`. `hint` is plain text
+ * The documentation for one error code. `happened` and `fix` are Markdown for `docs/reference/errors.md`. `hint` is plain text
  * for the CLI.
  */
 export interface Explanation {
@@ -54,7 +54,7 @@ export interface Explanation {
 type Entry = Omit<Explanation, 'fix'> & ({ readonly fix: string } | { readonly hint: string })
 
 interface Group {
-  /** The heading in `docs/errors.md`. */
+  /** The heading in `docs/reference/errors.md`. */
   readonly title: string
   readonly codes: ReadonlyMap<string, Explanation>
 }

@@ -20,7 +20,7 @@ export interface Failure {
   readonly status: 1 | 2
 }
 
-/** An error that an operation or command throws deliberately, with a code from docs/errors.md. */
+/** An error that an operation or command throws deliberately, with a code from docs/reference/errors.md. */
 export class CommandError extends CodedError<FindingCode> {
   readonly status: 1 | 2
   constructor(code: FindingCode, message: string, options: CodedErrorOptions & { readonly status?: 1 | 2 } = {}) {

@@ -3,7 +3,7 @@
  * fix.
  *
  * All general advice for a code belongs in the catalogue. The code that reports a finding adds the specifics, such as a
- * location, a name or a suggested spelling. `docs/errors.md` is generated from the catalogue, and the CLI gets its
+ * location, a name or a suggested spelling. `docs/reference/errors.md` is generated from the catalogue, and the CLI gets its
  * default hints from it. Pure, and imports nothing from Plenum's other folders.
  */
 export { explain, type FindingCode } from './catalogue.ts'

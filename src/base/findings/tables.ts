@@ -1,4 +1,4 @@
-/** Generates the tables in `docs/errors.md` from the catalogue. The rest of that page is not generated. */
+/** Generates the tables in `docs/reference/errors.md` from the catalogue. The rest of that page is not generated. */
 import { type Explanation, GROUPS } from './catalogue.ts'
 
 /**

@@ -42,7 +42,10 @@ export function whyNoSidecar(
       hint: "the sidecar logs in with the pod's service account: set airflow_auth, and team_auth for each team",
     }
   if (target.agent.image !== undefined) return undefined
-  return { text, hint: `set environments.${environment}.agent.image in plenum.yaml (see docs/image.md)` }
+  return {
+    text,
+    hint: `set environments.${environment}.agent.image in plenum.yaml (see docs/reference/kubernetes.md#the-container-image)`,
+  }
 }
 
 /**

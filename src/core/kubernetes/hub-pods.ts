@@ -102,6 +102,6 @@ function requireKwargsFile({ airflow }: Hub): void {
   if (readsKwargsCommand(airflow.version)) return
   throw usageError(
     `Airflow ${airflow.version} cannot read AppRole credentials from a mounted file`,
-    'have the pods log in with their service accounts (docs/kubernetes.md), or upgrade to Airflow 2.6.2 or later',
+    'have the pods log in with their service accounts (docs/operate/kubernetes.md), or upgrade to Airflow 2.6.2 or later',
   )
 }
