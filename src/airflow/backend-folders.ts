@@ -8,8 +8,8 @@ export interface BackendFolder {
 }
 
 /**
- * Returns the backend's folders, with the provider's defaults applied. Returns none if `mount_point` is null, because
- * each id then includes its own mount.
+ * Returns the backend's folders, with the provider's defaults applied. Returns no folders if `mount_point` is null,
+ * because each connection ID or variable key then includes its own mount.
  */
 export function backendFolders(kwargs: Readonly<Record<string, unknown>>): BackendFolder[] {
   const { mount_point: mount = 'secret', kv_engine_version: version } = kwargs

@@ -49,8 +49,8 @@ export function parseConnectionJson(connId: string, json: Sensitive<string>): Co
 const KEYS: readonly string[] = [...CONNECTION_FIELDS, 'uri']
 
 /**
- * Describes unknown keys without showing them, because such a key may be part of a secret: YAML parses `rest` in `{
- * password: first,rest }` as a key.
+ * Describes unknown keys without showing them, because such a key may be part of a secret. For example, YAML parses `{
+ * password: first,rest }` as two keys, so the end of the password becomes the key `rest`.
  */
 function describeUnknown(unknown: readonly string[]): string {
   const bare = (key: string): string => key.toLowerCase().replaceAll(/[\s_-]/g, '')

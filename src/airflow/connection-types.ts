@@ -21,15 +21,15 @@ export interface ConnectionForm {
   readonly isKnown: boolean
   /** The standard fields that the hook uses, without `conn_type`, `description` and `extra`. */
   readonly fields: readonly FormField[]
-  /** The standard fields that the hook does not use. The form should still show any of them that has a value. */
+  /** The standard fields that the hook does not use. The form should still show such a field if it has a value. */
   readonly hidden: readonly FormField[]
   /** The keys of `extra` that the hook is known to read. The list may be incomplete. */
   readonly extra: readonly FormField[]
   /** The label of the `extra` field for this type, such as "Headers" for HTTP. */
   readonly extraLabel: string
   /**
-   * The key of `extra` that contains a private key for key-pair authentication. If that key is set, the password is its
-   * passphrase.
+   * The key of `extra` that contains a private key for key-pair authentication. If a private key is set, the
+   * connection's password is the passphrase of the private key.
    */
   readonly keyPair?: string | undefined
 }
@@ -225,8 +225,8 @@ export function formOf(connType: string): ConnectionForm {
 }
 
 /**
- * Checks whether the field at a key path, such as `['password']` or `['extra', 'keytab']`, is secret. A URI, an `extra`
- * that is stored as one string, and unknown keys all count as secret, because they could contain anything.
+ * Checks whether the field at a key path, such as `['password']` or `['extra', 'keytab']`, is secret. Three things
+ * count as secret because they could contain anything: a URI, an unknown key, and an `extra` stored as one string.
  */
 export function isSecretField(connType: string, [first = '', ...below]: readonly string[]): boolean {
   if (first !== 'extra') return !['conn_type', 'description', 'host', 'port', 'schema', 'login'].includes(first)

@@ -43,9 +43,9 @@ export const CONNECTION_FIELDS = [
 export type ConnectionField = (typeof CONNECTION_FIELDS)[number]
 
 /**
- * Normalises a connection type as Airflow does when it parses a URI or JSON. `storedConnection` writes normalised
- * types, because provider versions up to 4.7.1 do not normalise a stored secret and Airflow would find no hook for
- * `postgresql`.
+ * Normalises a connection type as Airflow does when it parses a URI or JSON. Provider versions up to 4.7.1 do not
+ * normalise the type of a connection that they read from Vault, so Airflow would find no hook for a type such as
+ * `postgresql`. `storedConnection` therefore writes the normalised type.
  */
 export function normalizeConnType(type: string): string {
   return type === 'postgresql' ? 'postgres' : type.replaceAll('-', '_')

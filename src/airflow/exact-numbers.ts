@@ -1,10 +1,10 @@
 /**
- * Detects JSON that contains numbers that JavaScript would alter: `1.0` becomes `1`, and long integers lose digits.
- * Every connection source uses this check. Pure.
+ * Detects numbers in JSON that JavaScript would alter: `1.0` becomes `1`, and long integers lose digits. Every
+ * connection source uses this check. Pure.
  *
- * The goal is that Airflow reads back the original value. Python distinguishes `1.0` from `1` and preserves every digit
- * of an integer, while floats are the same doubles in both languages. An `extra` string is therefore converted to an
- * object only if JavaScript would serialize every number with the same value and type. Otherwise it is stored as a
+ * Airflow must read back the original value. Python distinguishes `1.0` from `1` and preserves every digit of an
+ * integer, while floats are the same doubles in both languages. An `extra` string is therefore converted to an object
+ * only if JavaScript would serialize every number with the same value and type. Otherwise `extra` is stored as a
  * string, which Airflow also accepts.
  */
 
@@ -28,7 +28,7 @@ function survives(literal: string): boolean {
   const written = JSON.stringify(Number(literal))
   // Python reads this as an integer, and -0 as 0.
   if (/^-?\d+$/.test(literal)) return written === literal || literal === '-0'
-  // Python reads this literal as a float with the same value as in JavaScript, so the serialized form must still look
-  // like a float.
+  // Python reads this literal as a float, with the same value as JavaScript does. The number survives if JavaScript
+  // also writes it in a form that Python reads as a float.
   return /[.e]/.test(written)
 }

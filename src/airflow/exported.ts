@@ -50,8 +50,8 @@ export function exportedConnection(
 }
 
 /**
- * Returns the exact JSON text of `extra` from a secret that Airflow can read. Returns undefined if the parsed `extra`
- * can be used without loss.
+ * Returns the exact JSON text of `extra`. `record` must be a secret that Airflow can read. Returns undefined if the
+ * exact text is not needed, because parsing `extra` loses nothing.
  */
 function exactExtra(record: JsonObject): string | undefined {
   const uri = [record['conn_uri'], record['uri']].find((one): one is string => typeof one === 'string' && one !== '')

@@ -25,7 +25,7 @@ const IS_DER = /^(?:CERTIFICATE|(?:RSA |EC |DSA |ENCRYPTED )?(?:PRIVATE|PUBLIC) 
 /** Returns how the PEM data is damaged, or undefined if it is intact or is not PEM. */
 export function pemDamage(text: string): PemDamage | undefined {
   if (!IS_PEM.test(text)) return undefined
-  // The first marker of a signed message has no END line.
+  // In a signed PGP message, the first BEGIN line has no matching END line.
   const begins = [...text.matchAll(BEGIN)].filter(([, label]) => label !== 'PGP SIGNED MESSAGE')
   if ((text.match(END)?.length ?? 0) !== begins.length) return 'cut-off'
   for (const [position, { 0: begin, 1: label = '', index }] of begins.entries()) {

@@ -12,7 +12,9 @@ export interface PodTemplate {
    */
   readonly files: readonly { readonly source: string; readonly target: string }[]
   readonly serviceAccount: string | undefined
-  /** A projected service account token to mount, if the token that Kubernetes mounts by default is not used. */
+  /**
+   * A projected service account token to mount. Set if the pod does not use the default token that Kubernetes mounts.
+   */
   readonly token: { readonly folder: string; readonly name: string; readonly audience: string | undefined } | undefined
   /** The arguments for the `airflow` command. Undefined for a worker, because the executor supplies them. */
   readonly command: readonly string[] | undefined

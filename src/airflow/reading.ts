@@ -117,8 +117,9 @@ function readRecord(connId: string, record: JsonObject, generation: ProviderGene
 }
 
 /**
- * Checks whether `uri` is combined with other fields, which Airflow rejects. The constructor checks for non-empty
- * values. The Task SDK checks for the presence of keys, after `from_json` has removed some empty fields.
+ * Checks whether `uri` is combined with other fields, which Airflow rejects. Airflow's `Connection` constructor counts
+ * another field only if its value is not empty. The Task SDK counts every key that is still present after `from_json`
+ * has removed some empty fields.
  */
 function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration): boolean {
   if (generation === 'constructor') {

@@ -32,7 +32,7 @@ const RENDERERS: Readonly<Record<SettingsFormat, (settings: readonly AirflowSett
     lines(JSON.stringify(Object.fromEntries(settings.map((one) => [environmentName(one), one.value])), null, 2)),
 }
 
-/** Returns the path of the backend kwargs file that settings in the `env` format refer to, if any. */
+/** Given settings in the `env` format, returns the path of the backend kwargs file that they refer to, if any. */
 export function kwargsFileOf(text: string): string | undefined {
   const [, quoted = ''] = /^AIRFLOW__SECRETS__BACKEND_KWARGS_CMD=(.*)$/m.exec(text) ?? []
   const [program, file] = shellWords(shellWords(quoted)?.[0] ?? '') ?? []
@@ -42,7 +42,7 @@ export function kwargsFileOf(text: string): string | undefined {
 /** The settings that an Airflow container needs to connect to Vault. */
 export interface ComposeService {
   readonly settings: AirflowSettings
-  /** The UID of the owner of the files that the container reads. `unknown` if the files are on another machine. */
+  /** The UID that owns the container's mounted files. `unknown` if the files are on another machine. */
   readonly user: number | 'unknown' | undefined
   /** Absolute paths of the files and folders to mount. Each is mounted at the same path in the container. */
   readonly mounts: readonly string[]

@@ -164,9 +164,9 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
 }
 
 /**
- * Returns the plugin's settings. The plugin normally takes Vault's address and certificates from the backend kwargs. It
- * gets separate kwargs if the backend may point to an agent, because an agent reads with Airflow's role. This includes
- * pods with a platform login, which may run an agent as a sidecar.
+ * Returns the plugin's settings. The plugin normally takes Vault's address and certificates from the backend kwargs. If
+ * those kwargs may point to an agent, the plugin gets its own kwargs, because an agent always reads with Airflow's
+ * role. This also applies to pods with a platform login, because they may run an agent as a sidecar.
  */
 function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
   const { platform, agentPort, kwargsFile } = options
@@ -278,8 +278,8 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     ...((skipVerify || caCert !== undefined) && sessionOverridesVerify(options.providerVersion)
       ? { session: null }
       : {}),
-    // Otherwise, with `[core] multi_team`, the provider would look for a team's secrets in a subfolder named after the
-    // team.
+    // Turn off team paths. Otherwise, with `[core] multi_team`, the provider would look for a team's secrets in a
+    // subfolder named after the team.
     ...(isAtLeast(parseVersion(options.providerVersion, 'provider'), [4, 6, 0])
       ? { use_team_secrets_path: false }
       : {}),
@@ -287,8 +287,9 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
 }
 
 /**
- * Checks whether this provider version passes its own session to hvac. That session's `verify` overrides both the
- * `verify` kwarg and VAULT_CACERT. The provider skips creating it if the kwargs contain a `session` key.
+ * Checks whether this provider version passes its own HTTP session to hvac. The session's `verify` setting overrides
+ * both the `verify` kwarg and VAULT_CACERT. The provider does not create the session if the kwargs contain a `session`
+ * key.
  */
 function sessionOverridesVerify(providerVersion: string): boolean {
   const provider = parseVersion(providerVersion, 'provider')

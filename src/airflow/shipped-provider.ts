@@ -1,10 +1,10 @@
 /**
- * Determines which version of the HashiCorp provider ships in the container image of an Airflow release. The version is
- * pinned by the release's constraint file, which uses the latest provider at the time the file was created. Pure.
+ * Determines which version of the HashiCorp provider ships in the container image of an Airflow release. The release's
+ * constraint file pins the provider to the version that was the latest when the file was created. Pure.
  *
- * The table is derived from PyPI release dates: it lists the latest provider as of three days before each Airflow
- * release. The constraint files of 2.8.1 and 2.9.2 agree with it. It has a row for each change in the provider's minor
- * version, and for each release that reads secrets differently.
+ * The table below is derived from PyPI release dates: it lists the latest provider as of three days before each Airflow
+ * release. The constraint files of 2.8.1 and 2.9.2 agree with the table. There is a row for each change in the
+ * provider's minor version, and for each release that reads secrets differently.
  */
 import { isAtLeast, parseVersion } from './versions.ts'
 

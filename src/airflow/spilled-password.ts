@@ -2,9 +2,9 @@
  * Detects connection URIs whose password contains an unencoded `?`, `/` or `#`. Pure.
  *
  * Airflow ends the URI's authority at the first of these characters. Usually the start of the password is then parsed
- * as an invalid port, but in `user:12?rest@host` and `user:p@ss/rest@host` it forms a valid port or host. Airflow
- * accepts such a URI, and the rest of the password ends up in the schema or in an `extra` key, neither of which is
- * treated as a secret. An `@` after the authority indicates this problem.
+ * as an invalid port. In `user:12?rest@host` and `user:p@ss/rest@host`, however, part of the password looks like a
+ * valid port or host, so Airflow accepts the URI. The rest of the password ends up in the schema or in an `extra` key,
+ * and neither is treated as a secret. Such a URI can be recognised by an `@` after the authority.
  */
 import { partition } from './python-url.ts'
 

@@ -59,8 +59,8 @@ function parse(connId: string, text: string): Connection {
   const marks = text.split('://').length - 1
   if (marks > 2) throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains "://" more than twice')
   const { scheme } = splitUrl(text)
-  // Airflow removes every occurrence of the scheme. If the host has its own protocol, the remainder starts with that
-  // protocol.
+  // Airflow removes every occurrence of `<scheme>://` from the URI. If the host has its own protocol, the remaining
+  // text starts with that protocol.
   const below = text.replaceAll(`${scheme}://`, marks === 2 ? '' : '//')
   if (marks === 2 && /[@:]/.test(partition(below, '://')[0])) {
     throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains an "@" or ":" before the second "://"')
@@ -90,7 +90,8 @@ function urlInQuery(connId: string, text: string): AirflowFormatError | undefine
   const parameter = query.split('&').find((one) => one.includes('://'))
   if (parameter === undefined) return undefined
   const name = /^([\w.-]{1,64})=/.exec(parameter)?.[1]
-  // If an `@` follows, the `?` and the parameter name may be part of a password, so the name may not be safe to show.
+  // If the query contains an `@`, the `?` and the parameter name may be part of a password. The name may then be unsafe
+  // to show.
   const isSafe = name !== undefined && (!query.includes('@') || /url|uri|endpoint|proxy|__extra__/i.test(name))
   const what = isSafe ? `the query parameter ${name}` : 'the part after "?"'
   return new AirflowFormatError(
@@ -165,8 +166,8 @@ function keepCase(quoted: string): string {
 }
 
 /**
- * Formats `extra` as plain query parameters if all values are strings that no Airflow version would parse as another
- * type. Otherwise formats it as JSON in a single parameter.
+ * Formats `extra` as plain query parameters if all of its values are strings and no Airflow version would parse any of
+ * them as another type. Otherwise formats `extra` as JSON in a single parameter.
  */
 function formatExtra(extra: JsonObject): string {
   const entries = Object.entries(extra)

@@ -31,7 +31,7 @@ const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
   content: 'contains incomplete or corrupted PEM data',
 }
 
-/** How the library that parses a field handles each kind of PEM damage, if known. */
+/** How a field's parsing library handles each kind of PEM damage, where this is known. */
 type PemReader = Partial<Record<PemDamage, Problem['severity'] | 'accepted'>>
 /** How paramiko and OpenSSH handle damaged PEM. */
 const SSH: PemReader = { escaped: 'error', joined: 'error' }

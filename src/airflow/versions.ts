@@ -129,7 +129,7 @@ const BEHAVIOUR_CHANGES: Readonly<Record<keyof typeof NAMES, readonly Version[]>
 
 /**
  * Shortens a version such as 2.9.3 to `2.9`, so that it stays correct after a patch upgrade. Returns the full version
- * if the latest patch release reads secrets differently.
+ * if the latest patch release reads secrets differently from this version.
  */
 export function briefVersion(text: string, what: keyof typeof NAMES): string {
   const [major, minor, patch] = parseVersion(text, what)

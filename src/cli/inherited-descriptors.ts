@@ -1,9 +1,9 @@
 /**
- * The file descriptors above 2 that this process inherited, which `plenum exec` passes on to its child. Linux only.
+ * The file descriptors above 2 that this process inherited. `plenum exec` passes them on to its child. Linux only.
  *
- * Node marks inherited descriptors close-on-exec and opens its own in between, so they are found by elimination.
- * `main.ts` imports this file first, when Node has only opened the descriptors of its event loops: anonymous inodes,
- * and pipes for which it holds both ends.
+ * Node marks inherited descriptors close-on-exec and opens its own descriptors among them, so the inherited ones are
+ * found by ruling out Node's. `main.ts` imports this file first. At that point Node has opened only the descriptors of
+ * its event loops, which are anonymous inodes and pipes with both ends in this process.
  */
 import { existsSync, readdirSync, readlinkSync } from 'node:fs'
 
@@ -12,11 +12,12 @@ const FOLDER = '/proc/self/fd'
 export const INHERITED_DESCRIPTORS: readonly number[] = existsSync(FOLDER) ? findInherited() : []
 
 function findInherited(): number[] {
-  // The listing includes the descriptor that was used to read it, which is closed by now.
+  // The listing also includes the descriptor that was opened to read this folder. That descriptor is already closed.
   const open = readdirSync(FOLDER)
     .filter((name) => existsSync(`${FOLDER}/${name}`))
     .map((name) => ({ fd: Number(name), target: readlinkSync(`${FOLDER}/${name}`) }))
-  // A new descriptor gets the lowest free number, so every descriptor below Node's first event loop is inherited.
+  // A new descriptor always gets the lowest free number. Any descriptor with a lower number than Node's first event
+  // loop was therefore inherited.
   const first = Math.min(...open.filter(({ target }) => target.startsWith('anon_inode:')).map(({ fd }) => fd))
   const isOwn = (target: string): boolean => {
     const same = open.filter((one) => one.target === target)

@@ -28,8 +28,8 @@ function optionOf(flags: string, parameter: Parameter): Option {
 }
 
 /**
- * Returns the options on the command line that a parent command parsed, but that `command` does not have. Commander
- * accepts a parent's options anywhere, so they would otherwise be ignored without notice.
+ * Returns the options that were parsed by a parent command but do not apply to `command`. Commander accepts a parent's
+ * options anywhere on the command line, so without this check they would be silently ignored.
  */
 export function unusedOptions(command: Command): string[] {
   const own = new Set(command.options.map((option) => option.attributeName()))
@@ -42,7 +42,10 @@ export function unusedOptions(command: Command): string[] {
   return [...unused.values()]
 }
 
-/** Returns an error message for the first option that was passed without the option that it requires. */
+/**
+ * Some options require another option. Returns an error message for the first one that was passed without its required
+ * option.
+ */
 export function missingRequiredOption(
   table: ParameterTable = {},
   given: Readonly<Record<string, unknown>>,

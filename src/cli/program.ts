@@ -38,12 +38,14 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
     .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
   program.exitOverride((error) => throwUsageError(error, program))
-  // The global options are added here so that `plenum --hub DIR plan` works, and to each command for shell completion.
+  // Add the global options to the program so that `plenum --hub DIR plan` works. They are also added to each command,
+  // for shell completion.
   for (const option of globalOptions()) program.addOption(option)
   for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
   program.helpCommand(true)
   addCompletion(program, io)
-  // Configure help last, because a subcommand inherits the help settings that its parent has at the time it is added.
+  // Configure help last. A subcommand inherits its parent's help settings when it is added, and these settings are for
+  // the top level only.
   program.configureHelp({ formatHelp: (_, helper) => formatMainHelp(program, helper, argv.includes('--all')) })
   return program
 }
@@ -90,7 +92,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   for (const option of optionsOf(spec.options)) command.addOption(option)
   addGlobalOptions(command)
   const only = spec.arguments === undefined ? spec.commands : undefined
-  // Otherwise commander reports an unknown subcommand with the misleading message that `server` takes no arguments.
+  // Allow excess arguments. Otherwise an unknown subcommand would get commander's misleading message that `server`
+  // takes no arguments.
   if (only !== undefined) command.allowExcessArguments()
   command.action(async () => {
     if (only !== undefined && command.args.length > 0) throw unknownCommand(command, command.args)

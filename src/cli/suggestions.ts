@@ -88,8 +88,9 @@ const OPTION_SYNONYMS: Synonyms = [
 ]
 
 /**
- * Returns the command lines that the user may have meant, without the leading `plenum`. `above` is the part that was
- * recognized, `commands` are its valid subcommands, and `words` is the rest, starting with the unknown word.
+ * Returns the command lines that the user may have meant, without the leading `plenum`. `above` is the recognized part
+ * of the command line, and `commands` lists the subcommands that are valid after it. `words` is the rest of the command
+ * line, starting with the unknown word.
  */
 export function suggestCommands(
   above: readonly string[],
@@ -114,7 +115,7 @@ export function suggestCommands(
   return found.map((name) => [...above, name].join(' '))
 }
 
-/** Returns the entries of `options` for which `flag` is a synonym in other tools. */
+/** Treats `flag` as another tool's name for an option, and returns its equivalents in `options`. */
 export function suggestOptions(flag: string, options: readonly string[]): string[] {
   return lookupSynonym(OPTION_SYNONYMS, flag.replace(/^-+/, '')).filter((name) => options.includes(name))
 }

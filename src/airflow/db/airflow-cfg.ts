@@ -43,7 +43,7 @@ interface CfgOption {
   /** The raw value, in which `%%` is not yet expanded. */
   value: string
   readonly line: number
-  /** Whether the next line is neither indented nor an option. ConfigParser rejects such a file. */
+  /** Whether the line after this option is neither indented nor another option. ConfigParser rejects such a file. */
   isCutOff: boolean
 }
 

@@ -1,6 +1,6 @@
 /**
  * Detects the Airflow release line (for example 3.2) of a database from its Alembic revision. If the revision is
- * unknown or cannot be read, the table columns narrow it down to a range. Pure.
+ * unknown or cannot be read, the table columns are used to find a range of possible release lines. Pure.
  */
 import type { Catalogue } from './catalogue.ts'
 
@@ -35,7 +35,8 @@ const HEADS: ReadonlyMap<string, readonly string[]> = new Map([
   ['b0d31815b5a6', ['2.4']],
   ['e07f49787c9d', ['2.4']],
   ['290244fb8b83', ['2.5']],
-  // These are listed by patch version, because Airflow can read the backend's settings from a command only since 2.6.2.
+  // 2.6.0 and 2.6.1 are listed separately from the rest of 2.6, because Airflow can read the backend's settings from a
+  // command only since 2.6.2.
   ['98ae134e6fff', ['2.6.0', '2.6.1']],
   ['c804e5c76e3e', ['2.6']],
   ['405de8318b3a', ['2.7']],

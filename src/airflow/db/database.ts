@@ -24,8 +24,8 @@ export interface RawRow {
   /** The name of the row's team in Airflow 3.1, where the row itself has only a team id. */
   readonly team?: string | undefined
   /**
-   * The columns whose bytes are not valid text. `columns` contains a digest for each, which is only good for detecting
-   * changes.
+   * The columns whose bytes are not valid text. For each of these, `columns` contains a digest instead of the value.
+   * The digest can be used only to detect changes.
    */
   readonly unreadable?: readonly string[] | undefined
 }
@@ -56,7 +56,10 @@ export interface DatabaseDescription {
   readonly facts: readonly string[]
 }
 
-/** Identifies a database, even if two databases share an address or one database has two addresses. */
+/**
+ * Identifies a database independently of its address, because two databases can share an address and one database can
+ * have two addresses.
+ */
 export interface DatabaseIdentity {
   readonly id: string
   /** The display name of the database, from `DatabaseTarget.label`. */

@@ -47,8 +47,8 @@ export function postgresTls(query: URLSearchParams): DsnTlsOptions {
   const root = query.get('sslrootcert')
   const system = root === 'system'
   const ca = root === null || root === '' || system ? undefined : root
-  // As in libpq, `require` with a root certificate verifies the chain, and `sslrootcert=system` verifies the host name
-  // too.
+  // As in libpq, `require` with a root certificate verifies the certificate chain. `sslrootcert=system` verifies both
+  // the chain and the host name.
   const mode = system ? 'verify-full' : asked === 'require' && ca !== undefined ? 'verify-ca' : asked
   return { mode, ca, cert: query.get('sslcert') || undefined, key: query.get('sslkey') || undefined }
 }

@@ -31,8 +31,8 @@ export interface DatabaseTarget {
 
 export interface Endpoint {
   /**
-   * For `socket`, `path` is the socket's folder in PostgreSQL and the socket file in MySQL. For `tcp`, `path` is the
-   * host.
+   * If `kind` is `tcp`, `path` is the host. If it is `socket`, `path` is the socket's folder for PostgreSQL, or the
+   * socket file for MySQL.
    */
   readonly kind: 'tcp' | 'socket'
   readonly path: string
@@ -115,7 +115,10 @@ type Parts = Readonly<Record<string, string | undefined>>
 
 const POSTGRES_PORT = 5432
 const MYSQL_PORT = 3306
-/** The socket folder on Debian, Red Hat and the official images, which libpq uses if no host is specified. */
+/**
+ * The socket folder that libpq uses if no host is specified. This is its location on Debian, Red Hat and the official
+ * images.
+ */
 const POSTGRES_SOCKETS = '/var/run/postgresql'
 
 /** Returns the servers of a PostgreSQL URL. `?host=` and `?port=` may be repeated or contain comma-separated lists. */

@@ -77,8 +77,8 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
 ])
 
 /**
- * The correct names of two MariaDB errors. The driver mislabels them, because the same numbers are bulk load errors in
- * MySQL.
+ * The correct names of two MariaDB errors. The driver gives them the wrong names, because MySQL uses the same error
+ * numbers for bulk load errors.
  */
 const MARIADB_CODES: ReadonlyMap<unknown, string> = new Map([
   [4150, 'ER_USER_IS_BLOCKED'],

@@ -150,7 +150,8 @@ class Lookup {
 
   #inFile({ section, option }: Name): Setting {
     const value = this.#cfg.get(section, option)
-    // `{FERNET_KEY}` is the placeholder in Airflow's config template, so this Airflow has never been started.
+    // `{FERNET_KEY}` is the placeholder in Airflow's config template. If it is still there, this Airflow has never been
+    // started.
     if (value === undefined || value === '{FERNET_KEY}') return NONE
     return this.#expanded(value, this.#place(section, option))
   }
@@ -202,6 +203,7 @@ function expand(text: string, env: EnvLike): string {
 }
 
 /**
- * Limits the expansion, because a variable that refers to itself would otherwise loop forever, as it does in Airflow.
+ * Limits the rounds of expansion. Without a limit, a variable that refers to itself would be expanded forever, as it is
+ * in Airflow.
  */
 const MAX_ROUNDS = 20

@@ -153,8 +153,8 @@ function isAddress(host: string): boolean {
 }
 
 /**
- * Creates the error for `verify-full` with an IP address, for which the driver would check the certificate against
- * "localhost".
+ * Creates the error for `verify-full` with an IP address as the host. In that case the driver would check the
+ * certificate against "localhost" instead of the address.
  */
 function needsName({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(
@@ -185,8 +185,8 @@ WHERE table_schema = ? AND table_name IN ('connection', 'variable', 'team', 'ale
 ORDER BY table_name, ordinal_position`
 
 /**
- * Reads the columns of Airflow's tables. `information_schema` lists only the tables that this user can access, so an
- * unlisted table is queried directly to distinguish a missing permission from a missing table.
+ * Reads the columns of Airflow's tables. `information_schema` lists only the tables that this user can access. If a
+ * table is not listed, it is queried directly to find out whether the table or only the permission is missing.
  */
 async function mysqlCatalogue(session: Session, attempt: Attempt): Promise<Catalogue> {
   const schema = attempt.schema ?? ''

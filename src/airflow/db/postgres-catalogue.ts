@@ -72,8 +72,8 @@ function found(row: SqlRow): FoundColumn {
 }
 
 /**
- * Returns the schema in which the search path finds the tables. Falls back to `public`, because the search path omits
- * schemas that this user cannot use.
+ * Returns the schema on the search path that contains Airflow's tables. Falls back to `public`, because a schema is
+ * left out of the search path if this user has no permission to use it.
  */
 function defaultSchema(all: readonly FoundColumn[], attempt: Attempt): string {
   const places = all.filter(({ table }) => table === 'connection')

@@ -160,8 +160,8 @@ export class PostgresEngine implements ServerEngine {
       ...(options === undefined ? {} : { options }),
       application_name: 'plenum',
       keepAlive: true,
-      // The driver's timeout closes the socket. It is slightly longer than Plenum's own timeout, whose error has a code
-      // and should fire first.
+      // The driver's timeout closes the socket. It is set slightly longer than Plenum's own timeout, so that Plenum's
+      // timeout fires first and the error has a code.
       connectionTimeoutMillis: this.#timeoutMs + 100,
       ssl: this.#tlsOptions(mode, endpoint.path),
     })
@@ -177,8 +177,8 @@ export class PostgresEngine implements ServerEngine {
       await withDatabaseTimeout(client.connect(), this.#timeoutMs, this.#attempt, () => undefined)
       return client
     } catch (error) {
-      // Do not await this: a server that never responded will not respond now either, and the driver closes the socket
-      // itself.
+      // Do not wait for the connection to close. A server that never responded will not respond now either, and the
+      // driver closes the socket itself.
       void client.end()
       throw this.#connectFailure(error, endpoint)
     }

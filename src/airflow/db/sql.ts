@@ -30,8 +30,8 @@ export const POSTGRES: Dialect = {
 }
 
 /**
- * The dialect for a SQL_ASCII database. Text is read as bytes, because it may contain arbitrary bytes that the server
- * would refuse to send as text.
+ * The dialect for a SQL_ASCII database. Such a database can store arbitrary bytes in text columns, and the server would
+ * refuse to send them as text. Text is therefore read as bytes.
  */
 export const POSTGRES_BYTES: Dialect = {
   ...POSTGRES,

@@ -17,7 +17,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { AirflowDatabaseError } from './errors.ts'
 import { applyJournal, applyWal, clearWalMark, withFile } from './sqlite-wal.ts'
 
-/** A fingerprint of the database files. Two fingerprints are equal if nothing was written between them. */
+/** A fingerprint of the database files. Two fingerprints are equal if nothing was written to the files in between. */
 export type SourceState = string & { readonly __sourceState: never }
 
 interface SourceInfo {
@@ -74,7 +74,7 @@ async function isCopied(source: string, copy: string, before: SourceInfo, label:
     if (existsSync(log)) (before.isWal ? applyWal : applyJournal)(log, copy)
     else if (before.isWal) clearWalMark(copy)
   } catch (error) {
-    // The log was deleted in the meantime because its transaction ended, so retry.
+    // The WAL or journal was deleted in the meantime because its transaction ended, so retry the copy.
     if (isSystemError(error, 'ENOENT')) return false
     throw error
   }

@@ -112,7 +112,10 @@ const JOURNAL_HEADER = 28
 /** The record count of a journal that was not synced. It means "read records to the end of the file". */
 const ALL_RECORDS = 0xffffffff
 
-/** Rolls back a transaction in the copy that is still running or was never finished. */
+/**
+ * Uses the journal to roll back an unfinished transaction in the copy. The transaction is either still running or was
+ * abandoned.
+ */
 export function applyJournal(journal: string, copy: string): void {
   withFile(journal, 'r', (source) =>
     withFile(copy, 'r+', (target) => {

@@ -1,11 +1,12 @@
 /**
- * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. The library never opens
- * the original, because it locks a database by creating a folder next to it, which other SQLite builds ignore. If the
- * original has changed, the next read makes a new copy.
+ * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. The library is never
+ * used on the original, because it locks a database by creating a folder next to the file, and other SQLite builds
+ * ignore that lock. If the original has changed, the next read makes a new copy.
  *
  * The copy must not remain on disk. On Linux it is an unlinked file that is accessed through `/proc`, so nothing is
- * left if the process is killed. On other systems it has a name until it is opened, so killing the process before then
- * leaves the copy behind. On any system the copy's folder may be left behind, but only its owner can access it.
+ * left if the process is killed. On other systems it is an ordinary file until it is opened, so killing the process
+ * before then leaves the copy behind. On any system the copy's folder may be left behind, but only its owner can access
+ * it.
  */
 import { closeSync, existsSync, mkdtempSync, openSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -18,13 +18,13 @@ import { certainSetting, likelySetting } from './setting-shapes.ts'
 export interface Classification {
   readonly kind: 'secret' | 'configuration' | 'unknown'
   readonly because: string
-  /** The kind of secret. Set only if it can be recognised from the value alone and calls for a different fix. */
+  /** The kind of secret. Set only for kinds that can be recognised from the value alone and need their own fix. */
   readonly holds?: SecretContent | undefined
 }
 
 /**
- * A secret found inside a value. `path` lists the keys that lead to the secret. It is empty if the name of the whole
- * value identifies it as a secret.
+ * A secret found inside a value. `path` lists the keys that lead to the secret. The path is empty if the whole value is
+ * a secret because of its name.
  */
 export interface FoundSecret extends Pick<Classification, 'because' | 'holds'> {
   readonly path: readonly (string | number)[]
@@ -35,8 +35,8 @@ export function classifyName(name: string, value: Sensitive<string>): Classifica
 }
 
 /**
- * Finds the secrets in any JSON value. Everything nested under a secret-like name is classified by that name, which
- * matches how Airflow masks values. A key with an unrecognised name is classified by its parent's name.
+ * Finds the secrets in any JSON value. Everything nested under a secret-like name is classified by that name, just as
+ * Airflow masks it. If a key's own name is not recognised, its value is classified by the name of the parent key.
  */
 export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   if (typeof value !== 'object' || value === null) {

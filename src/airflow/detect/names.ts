@@ -54,16 +54,16 @@ const DESCRIPTIVE_WORDS = words(
   'username id ids prefix suffix field arn role format encoding mode cmd command',
 )
 /**
- * Name parts that Airflow masks because the value may contain credentials. They are ignored here, because the value
- * itself is checked for credentials.
+ * Words that make Airflow mask a value because the value may contain credentials. They are ignored in names here,
+ * because the value itself is checked for credentials.
  */
 const MAY_CONTAIN_CREDENTIALS = /prox(?:y|ies)|service_account|dsn/g
 
 const ALWAYS_SECRET = /(?:^|_)(?:webhook_url|secret_id|connection_string|conn_str|basic_auth|auth_header)$/
 
 /**
- * First words of names that mention a secret but refer to a boolean or a limit, such as `ALLOW_EMPTY_PASSWORD` and
- * `MAX_TOKENS`.
+ * Words that start the name of a boolean or a limit. A name such as `ALLOW_EMPTY_PASSWORD` or `MAX_TOKENS` mentions a
+ * secret, but its value is not one.
  */
 const FLAG_OR_LIMIT_WORDS = words('allow use enable disable require max min num is has with without skip')
 /** Suffixes that only distinguish one secret from another, as in `API_KEY_PROD` and `DB_PASSWORD_2`. */

@@ -6,8 +6,8 @@
  */
 
 /**
- * The maximum number of items to process concurrently (at least 1). An object's `limit` may change during the run,
- * because it is read again after each item.
+ * The maximum number of items to process concurrently (at least 1). If it is passed as an object, its `limit` is read
+ * again after each item and may therefore change during the run.
  */
 export type ConcurrencyLimit = number | { readonly limit: number }
 

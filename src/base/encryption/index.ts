@@ -1,6 +1,6 @@
 /**
- * Encrypts for age or PGP public keys, and decrypts with the matching key files. The output can be decrypted with `age
- * -d` or `gpg -d`, so Plenum is not needed to read it.
+ * Encrypts for age or PGP public keys, and decrypts with the matching key files. Plenum is not needed to read the
+ * output, because `age -d` or `gpg -d` can decrypt it.
  *
  * Invariant: errors never include a key, a passphrase or any part of a message. The age and PGP libraries are loaded on
  * demand.

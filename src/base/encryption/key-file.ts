@@ -6,8 +6,8 @@ import { CodedError } from '../findings/coded-error.ts'
 type RecipientCode = 'recipient-unusable' | 'recipient-needs-openpgp' | 'identity-unusable' | 'encrypted-damaged'
 
 /**
- * This error never has a `cause`, because the age and PGP libraries quote input that they cannot parse, which may be a
- * private key.
+ * This error never has a `cause`. Errors from the age and PGP libraries quote any input that cannot be parsed, and that
+ * input may be a private key.
  */
 export class RecipientError extends CodedError<RecipientCode> {}
 

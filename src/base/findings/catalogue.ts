@@ -42,8 +42,8 @@ export interface Explanation {
   readonly happened: string
   readonly fix: string
   /**
-   * The default hint, which the CLI prints under an error that has no hint of its own. It may be shorter than `fix`,
-   * because the error message can already contain part of that advice.
+   * The default hint. The CLI prints it under an error that has no hint of its own. The hint may be shorter than `fix`,
+   * because the error message may already contain some of the advice in `fix`.
    */
   readonly hint?: string
 }

@@ -27,9 +27,9 @@ export interface JsonObject {
 export type JsonValue = null | boolean | string | number | ExactNumber | RawJson | JsonValue[] | JsonObject
 
 /**
- * An unparsed JSON value, for stored documents that go from disk to the response unchanged. `stringifyJson` outputs the
- * text verbatim. Code that needs the contents, such as the audit log, calls `value()`, which parses the text once and
- * caches the result.
+ * An unparsed JSON value. It lets a stored document go from disk into a response unchanged, because `stringifyJson`
+ * outputs the text verbatim. Code that needs the contents, such as the audit log, calls the `value` method, which
+ * parses the text once and caches the result.
  */
 export class RawJson {
   readonly text: string

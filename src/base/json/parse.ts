@@ -53,8 +53,8 @@ const ESCAPES: ReadonlyMap<number, string> = new Map([
 ])
 
 /**
- * The length from which a string with escapes is passed to `JSON.parse`. Shorter strings are faster to decode character
- * by character.
+ * A string with escapes is passed to `JSON.parse` once it reaches this length. Shorter strings are faster to decode
+ * character by character.
  */
 const LONG_STRING = 256
 
@@ -135,8 +135,8 @@ class JsonParser {
   }
 
   /**
-   * Adds a value to the open container, and closes any containers that end after it. Returns the document once it is
-   * complete.
+   * Adds a value to the open container, and closes any containers that end after the value. Returns the whole document
+   * once its last container is closed.
    */
   #attach(start: JsonValue): JsonValue | undefined {
     let value = start

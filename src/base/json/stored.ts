@@ -13,8 +13,8 @@ const MIN_CHARACTERS_PER_VALUE = 8
 const SPARE_VALUES = 100_000
 
 /**
- * Parses a stored file. Returns undefined if it is not valid JSON, or has too many values for its size to have been
- * written by Plenum.
+ * Parses a stored file. Returns undefined if the file is not valid JSON, or contains more values than Plenum would
+ * write in a file of that size.
  */
 export function parseStoredJson(text: string): unknown {
   let left = text.length / MIN_CHARACTERS_PER_VALUE + SPARE_VALUES

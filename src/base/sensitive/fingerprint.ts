@@ -1,10 +1,9 @@
 /**
- * A fingerprint is the HMAC-SHA-256 of a JSON value, using a key that is generated for one comparison and then
- * discarded.
+ * A fingerprint is the HMAC-SHA-256 of a JSON value. The HMAC key is generated for one comparison and then discarded.
  *
- * Two values have the same fingerprint if and only if they are equal as JSON. Key order is ignored, and `1` equals
- * `1.0` but not `"1"`. A fingerprint is meaningless outside the run that generated the key, so a plan can safely
- * contain fingerprints instead of values.
+ * Two values have the same fingerprint if and only if they are equal as JSON. The order of object keys is ignored, and
+ * `1` equals `1.0` but not `"1"`. A fingerprint is meaningless outside the run that generated the HMAC key, so a plan
+ * can safely contain fingerprints instead of values.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import { canonicalJson, type Json } from './exact-json.ts'

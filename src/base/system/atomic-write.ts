@@ -4,10 +4,10 @@ import { dirname } from 'node:path'
 import { CommandError, systemHint } from '../findings/failure.ts'
 
 /**
- * Calls `write` with a temporary path. `write` must create the file at that path and rename it to `path`. If it fails,
- * the temporary file is deleted.
- * @throws {CommandError} 'file-unwritable', with `named` as the file name, because the system's error for a full disk
- * does not include one.
+ * Calls `write` with a temporary path. `write` must create the temporary file and rename it to `path`. If `write`
+ * fails, the temporary file is deleted.
+ * @throws {CommandError} 'file-unwritable'. The message uses `named` as the file name, because the system's error for a
+ * full disk does not name the file.
  */
 export function writeAtomically(path: string, write: (temporary: string) => void, named: string = path): void {
   const temporary = `${path}.${process.pid}.new`

@@ -44,8 +44,8 @@ export interface GitResult {
 const SAFE_SETTINGS = ['core.fsmonitor=false', 'core.hooksPath=/dev/null', 'log.showSignature=false']
 
 /**
- * Runs a git subcommand safely. Only `status` applies filters implicitly, so the repository's filters are disabled for
- * it. Note that `cat-file --filters` does run them.
+ * Runs a git subcommand safely. `status` is the only allowed subcommand that runs filters implicitly, so the
+ * repository's filters are disabled for it. `cat-file --filters` still runs them.
  */
 export function git(command: GitCommand, args: readonly string[], options: GitOptions): GitResult {
   if (command !== 'status') return runGit([command, ...args], options)
@@ -58,8 +58,8 @@ export function git(command: GitCommand, args: readonly string[], options: GitOp
 }
 
 /**
- * Returns the config keys of the filters and Git LFS extensions that the repository itself defines, excluding the
- * user's global settings. Returns undefined if they cannot be disabled.
+ * Returns the config keys of the filters and Git LFS extensions that the repository itself defines. The user's global
+ * settings are not included. Returns undefined if these keys cannot be overridden to disable the filters.
  */
 function ownFilterSettings(options: GitOptions): string[] | undefined {
   const { stdout } = runGit(['config', '--list', '--name-only', '--show-scope', '-z'], options)

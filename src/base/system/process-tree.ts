@@ -1,9 +1,10 @@
 /**
  * Stops a program and all processes that it started.
  *
- * The program usually has no process group of its own, because Node can only create one along with a new session, which
- * detaches it from the terminal (/dev/tty, Ctrl-Z). Descendants are therefore found by their parent PIDs. An orphaned
- * process is recognised by an environment variable, unless it has left the session, as daemons deliberately do.
+ * The program usually has no process group of its own. Node can create a process group only together with a new
+ * session, and a new session would detach the program from the terminal (/dev/tty, Ctrl-Z). Descendants are therefore
+ * found by their parent PIDs. An orphaned process is recognised by an environment variable, unless the process has left
+ * the session, as daemons deliberately do.
  */
 import { CommandError } from '../findings/failure.ts'
 import { waitUntil } from './wait-until.ts'

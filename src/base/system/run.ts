@@ -23,8 +23,8 @@ export interface RunOptions {
 
 export interface RunResult {
   /**
-   * Why the run failed, as a phrase to follow the program's name (such as "timed out"), or undefined on success. It
-   * never includes the program's output.
+   * Why the run failed, or undefined on success. The text is a phrase that follows the program's name, such as "timed
+   * out". It never includes the program's output.
    */
   readonly failure: string | undefined
   readonly startError: NodeJS.ErrnoException | undefined

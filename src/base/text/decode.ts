@@ -44,8 +44,8 @@ export function isUtf16({ bytes }: Encoded): boolean {
 }
 
 /**
- * Encodes `text` in the same encoding as `before`, so that the program that wrote a file can still read it after Plenum
- * appends to it.
+ * Encodes `text` in the same encoding as `before`. When Plenum appends the result to another program's file, that
+ * program can still read the file.
  */
 export function encodeLike(before: Encoded, text: string): Buffer {
   const [utf16] = UTF16.find(([, mark]) => hasBom(before.bytes, mark)) ?? []

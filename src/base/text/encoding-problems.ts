@@ -1,6 +1,6 @@
 /**
- * Detects problems caused by how a file was saved or copied. A parser would report them as syntax errors, or treat the
- * whole file as one comment and find nothing. Pure.
+ * Detects problems caused by how a file was saved or copied. Without this check, a parser would report them as syntax
+ * errors, or would treat the whole file as one comment and find nothing. Pure.
  */
 
 export function findEncodingProblem(text: string): { readonly text: string; readonly hint: string } | undefined {

@@ -1,8 +1,9 @@
 /**
- * Makes output safe for terminals and CI logs, whatever names and keys it quotes. Pure.
+ * Makes output safe for terminals and CI logs, whatever names and keys the output quotes. Pure.
  *
- * GitHub's runner executes a line that starts with `::name` after any indentation, and `##[name]` anywhere in a line.
- * GitLab's section markers need a carriage return and an escape character, so escaping those disables them.
+ * GitHub's runner executes `::name` as a command at the start of a line, even after indentation. It executes `##[name]`
+ * anywhere in a line. GitLab's section markers need a carriage return and an escape character, so escaping these two
+ * characters disables the markers.
  */
 import { visible } from '../sensitive/visible.ts'
 

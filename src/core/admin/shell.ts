@@ -63,8 +63,8 @@ export function writeJson(path: string, settings: Json): string {
 
 /**
  * Returns shell code that stops the script if a stored policy's first line or revocations differ from the expected
- * text. Policies have no check-and-set and the script may run days later, so it could otherwise undo a revocation or
- * replace someone else's policy.
+ * text. The script may run days after it was generated, and policies have no check-and-set. Without this check, the
+ * script could undo a revocation or replace someone else's policy.
  */
 export function requireUnchanged(policies: readonly (readonly [name: string, text: string])[]): string {
   const stamp = (text: string): string =>

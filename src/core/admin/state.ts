@@ -88,8 +88,9 @@ export interface ConfinedOptions extends OperationOptions {
 }
 
 /**
- * Treats declared policies and roles that the token may not read as missing, so that the plan creates them. A confined
- * policy only covers a new project's policies and roles after the administrator has created them. Pure.
+ * If the token may not read a declared policy or role, treats it as missing so that the plan creates it. In a confined
+ * hub, the token's policy covers a new project's policies and roles only after Vault's administrator has created them.
+ * Pure.
  */
 export function hiddenAsMissing(actual: readonly Actual[], declared: ReadonlySet<string>): Actual[] {
   return actual.filter(({ kind, address }) => kind !== 'hidden' || !declared.has(address) || !isPolicyOrRole(address))
@@ -101,8 +102,8 @@ function isPolicyOrRole(address: string): address is Address {
 
 /**
  * Marks every change to a mount, auth method, policy or role as blocked, regardless of the token's permissions. Objects
- * that the token cannot read are blocked too. Changes that only the `read` role or the index needs produce just a
- * warning, so that upgrading Plenum does not break pipelines.
+ * that the token cannot read are blocked too. If a change is needed only by the `read` role or the index, it produces a
+ * warning instead, so that upgrading Plenum does not break pipelines.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -120,8 +121,8 @@ export async function leaveToAdministrator(
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
   /**
-   * Checks whether the stored policy, without its leftover rules, equals the desired policy after `edit`. `both` is
-   * applied to both policies before they are compared.
+   * Checks whether the stored policy equals the desired policy. Before the comparison, leftover rules are removed from
+   * the stored policy, `edit` is applied to the desired policy, and `both` is applied to each of them.
    */
   const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
     const [one, there] = [wanted, stored].map(
@@ -186,8 +187,8 @@ export function needsAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
 }
 
 /**
- * Reads the desired and actual state of an optional part. Both are empty unless the part's first policy exists in Vault
- * or the part is being added.
+ * Reads the desired and actual state of an optional part. Both states are empty if the part's first policy does not
+ * exist in Vault and the part is not being added.
  */
 async function readPart(
   open: Declaring,
@@ -223,7 +224,8 @@ async function readPart(
 }
 
 /**
- * Throws if any of the hub's roles is missing. Call it before work that needs them, such as issuing credentials.
+ * Throws if any of the hub's roles is missing from Vault. Call this before work that needs the roles, such as issuing
+ * credentials.
  * @throws {CommandError}
  */
 export function requireRoles({ hub }: Declaring, { administrator }: Plan): void {

@@ -2,8 +2,8 @@
  * Reads what a project declared at an earlier apply.
  *
  * A team's pipeline writes that team's catalog, so the catalog cannot be trusted for decisions that affect other teams.
- * If teams have their own folders, an apply of the whole hub therefore stores a second copy at a path that no team may
- * write.
+ * If teams have their own folders, an apply of the whole hub therefore stores a second copy of each catalog at a path
+ * that no team may write. This copy is called the applied catalog.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -72,7 +72,7 @@ export interface DeclaredPaths {
 
 /**
  * Returns every path at which a project has declared an entry. Older catalog versions are included, because an apply
- * publishes the new paths even if it does not complete a move.
+ * publishes an entry's new path even if it fails to move the entry from the old one.
  * @throws {VaultError}
  */
 export async function readDeclaredPaths(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<DeclaredPaths> {

@@ -25,7 +25,7 @@ export interface ApplyOptions extends PromptOptions {
   readonly client: VaultClient
   readonly hub: Hub
   readonly access: HubAccess
-  /** The resolved entries of the hub that the plan was made for. */
+  /** The hub's resolved entries. They must come from the same hub as the plan. */
   readonly resolved: readonly ResolvedEntry[]
   /** Identifies who is applying, for the change records. By default, no change records are written. */
   readonly recording?: Recording
@@ -66,13 +66,13 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
 
 const FIRST_STAGES: readonly (readonly ResourceKind[])[] = [['mount', 'auth'], ['policy'], ['role']]
 const ENTRIES: readonly ResourceKind[] = ['connection', 'variable', 'secret']
-/** A role is deleted before its policies, because the policies are what identify the role as Plenum's. */
+/** A role is deleted before its policies, because Plenum recognizes its own roles by their policies. */
 const LAST_STAGES: readonly (readonly ResourceKind[])[] = [ENTRIES, ['role'], ['policy']]
 
 function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Change[][] {
   const writes = changes.filter(({ action }) => action !== 'delete')
-  // Delete a removed pipeline's roles first, because the operator's updated policy no longer has permission to delete
-  // them.
+  // Delete a removed pipeline's roles first. Once the operator's policy has been updated, it no longer allows deleting
+  // these roles.
   const isEarly = ({ action, kind, address }: Change): boolean =>
     action === 'delete' && kind === 'role' && isPipelineRole(hub, parseRoleLocation(idOf(address)).name)
   const deletions = changes.filter((change) => change.action === 'delete' && !isEarly(change))
@@ -98,14 +98,16 @@ function executor(
   const kv = kvMount(client, hub.vault.mount, recording)
   const entries: EntryWriter = { kv, client, hub, mount: hub.vault.mount, places: entryFoldersOf(hub), random }
   /**
-   * The version of each moved entry at its new path. A later change to the entry's fields uses it for check-and-set.
+   * The version that each moved entry has at its new path. If the plan also changes the entry's fields, that write uses
+   * this version for check-and-set.
    */
   const moved = new Map<Address, number>()
   return async (planned) => {
     if (planned.action === 'delete') return deleteObject(planned, { client, hub, kv })
     const { kind, address, place, cas } = planned
     if (place?.kind === 'move' || place?.kind === 'copy') {
-      // With `teams: moving`, the first copy is the one in the owner's folder. An undeclared entry has only that copy.
+      // With `teams: moving`, the first item of `copies` is the copy in the owner's folder. An undeclared entry has no
+      // other copies.
       const [first = place.path] = resolved.get(address)?.entry.copies ?? []
       const withHistory = place.kind === 'move' || (hub.teams === 'moving' && place.path === first)
       try {

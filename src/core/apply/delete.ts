@@ -1,7 +1,7 @@
 /**
- * Deletes what the hub no longer declares. For an original entry, only the version that the plan saw is soft-deleted:
- * the metadata and older versions remain, and `undelete` restores it. Policies and roles have no versions, so Plenum
- * checks again that it still owns them before deleting.
+ * Deletes what the hub no longer declares. If an entry is an original rather than a copy, the version that the plan saw
+ * is soft-deleted. The metadata and older versions remain, and `undelete` restores the entry. Policies and roles have
+ * no versions, so before deleting one, Plenum checks again that it still owns it.
  */
 import { hasDenial, type Hub, namePrefix, parseRoleLocation } from '../../hub/index.ts'
 import { type Change, idOf, type ResourceKind } from '../plan/index.ts'
@@ -53,8 +53,8 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
 
 async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
   const path = place?.path ?? `${entryFoldersOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
-  // Remove all versions of a surplus copy, because readers of the folder can request older versions, which often have
-  // the same password.
+  // Remove all versions of a copy that is no longer needed. Anyone who can read the folder can request older versions,
+  // and these often contain the current password.
   await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')
   return { status: 'applied', version: cas }
 }

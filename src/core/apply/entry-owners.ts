@@ -1,13 +1,13 @@
 /**
- * Decides whether an entry that is stored under a declared id in another team's folder still belongs to that team.
+ * Decides who owns an entry when one team declares its ID, but the entry is stored in another team's folder.
  *
  * An entry leaves a team when the team removes its declaration, or when the operator orders the move. A team can write
- * both the marks in its folder and its own catalog, so it could use them to push an entry whose value it knows to a
- * team that is about to declare that id. The marks and the team's catalog are therefore trusted only when the operator
- * runs and confirms the plan, or while the hub has no applied catalog yet.
+ * both its own catalog and the marks in its folder. By forging them, it could pass an entry to another team that is
+ * about to declare the same ID, and would then know that team's secret. The marks and the team's catalog are therefore
+ * trusted in only two cases: the operator runs and confirms the plan, or the hub has no applied catalog yet.
  *
- * On a shared Vault, the common folder also contains entries of users outside the hub. An entry that the hub has
- * neither marked nor declared at that path moves only if the operator orders it.
+ * On a shared Vault, the common folder also contains entries of users outside the hub. If the hub has neither marked
+ * such an entry nor declared it at that path, the entry moves only when the operator orders it.
  */
 import {
   type CatalogEntry,
@@ -80,7 +80,8 @@ export class EntryOwners {
       return folder === undefined && !managed ? this.#outsider(found) : undefined
     const isForCopy = entry.copies?.includes(found.path) === true
     const isOpen = isForCopy && this.#mayWrite(owner, found.path)
-    // A copy's marks remain after sharing ends, and the team may since have written its own entry at that path.
+    // The marks of a copy stay on the path after the entry is no longer shared. The team may since have written its own
+    // entry there, so the marks alone do not prove that this is a copy.
     if (isCopy(metadata) && (!isForCopy || isOpen || isUnchangedCopy(metadata, version))) return undefined
     const kept = { team, mayBeCopy: isOpen && !isMarked(metadata), mayBeGivenUp: false }
     if (typeof this.#options.undeclared === 'object') return kept
@@ -98,15 +99,16 @@ export class EntryOwners {
     const hasCommon = this.#policies.has(layoutPolicies(hub)[0])
     this.#declaredPaths ??= readDeclaredPaths(this.#client, hub, signal)
     const { paths, hasAppliedCatalog } = await this.#declaredPaths
-    // Before `teams: apart`, no team has a role that could forge its catalog.
+    // Until `teams: apart` is applied, no team has a role with which it could forge its catalog, so the catalogs can be
+    // trusted.
     if (paths.has(path) && (hasCommon || !hasAppliedCatalog || (await this.#runsAsOperator()))) return undefined
     return { team: '', mayBeCopy: false, mayBeGivenUp: true, isOutsider: true }
   }
 
   /**
-   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, entries in that folder
-   * belong to no team, except for entries marked for a project and entries in a removed team's folder, whose variables
-   * look like `team/key`.
+   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, entries in the common folder
+   * belong to no team, with two exceptions: entries that are marked for a project, and entries in the subfolder of a
+   * removed team. A removed team's variables appear to have keys of the form `team/key`.
    */
   #teamInCommonFolder({ address, metadata }: ActualEntry): string | undefined {
     const { hub } = this.#options

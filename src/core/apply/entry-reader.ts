@@ -55,7 +55,10 @@ export class EntryReader {
     this.#options = options
   }
 
-  /** Reads a declared entry at `path`, which is its own path, the path of a copy, or a former path. */
+  /**
+   * Reads a declared entry at `path`. This may be the entry's own path, the path of one of its copies, or a path where
+   * it used to be stored.
+   */
   async declared(entry: DesiredEntry, path: string): Promise<ActualEntry | undefined> {
     const { hub, places, sources, keepers, undeclared = 'read', exactNumbers = false, signal } = this.#options
     const { kind, address } = entry
@@ -88,13 +91,13 @@ export class EntryReader {
     if (read.kind === 'found' && !isCopy(metadata)) sources.note(keptBy === undefined ? entry.path : path, read.data)
     const isElsewhere = path !== entry.path && entry.copies?.includes(path) !== true
     if (keptBy === undefined) return { ...found, isHandedOver: isElsewhere && this.#options.handOver?.has(address) }
-    // Only a plan of the whole hub may delete what another team no longer declares.
+    // Another team no longer declares this entry. Only a plan of the whole hub may delete such an entry.
     return { ...found, keptBy, managed: found.managed && undeclared === 'read' }
   }
 
   /**
    * Reads a path that no declared entry uses. `isStranger` is true for an undeclared entry in one of the hub's folders.
-   * Otherwise the path is only read as the source of a `vault` reference.
+   * If it is false, the path is being read as the source of a `vault` reference.
    */
   async undeclared(path: string, isStranger: boolean): Promise<ActualEntry | undefined> {
     const entry = isStranger ? await this.#stranger(path) : undefined
@@ -107,8 +110,8 @@ export class EntryReader {
   }
 
   /**
-   * Reads an entry that the hub does not declare. Its metadata identifies the owner. The newest version is read only if
-   * Plenum manages the entry and may need to delete it, to check whether it is already deleted.
+   * Reads an entry that the hub does not declare. The entry's metadata identifies its owner. If Plenum manages the
+   * entry and may need to delete it, the newest version is also read, to check whether it is already deleted.
    */
   async #stranger(path: string): Promise<ActualEntry | undefined> {
     const { hub, signal } = this.#options
@@ -166,8 +169,8 @@ function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined
 }
 
 /**
- * Checks whether an entry belongs to the project: by its path if it is in one of the project's own folders, otherwise
- * by its marks. A copy belongs to the owner of the original.
+ * Checks whether an entry belongs to the project. For an entry in one of the project's own folders, the path decides.
+ * For any other entry, the marks decide. A copy belongs to the owner of the original.
  */
 function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
   const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]
@@ -180,8 +183,8 @@ function belongingOf(hub: Hub, { kind, id, team }: Located, metadata: ActualEntr
   if (kind === 'secret') return undefined
   const isKept = isMarkedFor(metadata, hub.name) && isImportedOrSynced(metadata)
   if (isKept && hub.teams === undefined) return { path: objectPath(hub.vault, kind, id) }
-  // The folder takes precedence over the mark, because a team could forge the mark to plant an entry in another team's
-  // folder.
+  // The entry's folder takes precedence over its project mark, because a team could forge the mark to plant an entry in
+  // another team's folder.
   const project = isKept ? projectNamed(hub, team ?? metadata[PROJECT]) : undefined
   if (project !== undefined) return pathsOfObject(hub, kind, { id, project })
   return hub.teams === 'moving' && (isKept || !isMarked(metadata)) ? 'nowhere' : undefined

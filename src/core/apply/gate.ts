@@ -32,7 +32,7 @@ interface GateOptions {
 
 export class Gate {
   readonly #options: GateOptions
-  /** The addresses of objects that do not match their declaration in Vault. */
+  /** The addresses of objects whose state in Vault does not match their declaration. */
   readonly #undone: Set<Address>
   /**
    * The first policy, role or auth method that does not match its declaration. While this is set, no entry is moved or
@@ -40,16 +40,16 @@ export class Gate {
    */
   #lackingAccess: Address | undefined
   /**
-   * The first entry that is missing from one of its paths. While this is set, the roles that read the old paths are not
-   * deleted.
+   * The first entry that is missing from one of the paths where it should be stored. While this is set, the roles that
+   * read the old paths are not deleted.
    */
   #unplaced: Address | undefined
   #outages = 0
 
   constructor(options: GateOptions) {
     this.#options = options
-    // A drifted policy blocks its roles, which must not grant unexpected rules. A drifted entry blocks nothing: entries
-    // that refer to it use its current value in Vault.
+    // A drifted policy blocks changes to the roles that use it, so that those roles do not grant unexpected
+    // permissions. A drifted entry blocks nothing, because entries that refer to it use its current value in Vault.
     const { drifted, blocked, administrator } = options.plan
     this.#undone = new Set(drifted.flatMap(({ kind, address }) => (kind === 'policy' ? address : [])))
     // Pending deletions must not block moves, because the administrator deletes a client's role only after its entries
@@ -83,8 +83,8 @@ export class Gate {
   }
 
   /**
-   * Returns the object that blocks this change, if the change would remove the old access to a secret before the new
-   * access is in place.
+   * A change must not remove the old access to a secret before the new access is in place. If this change would,
+   * returns the object that it has to wait for.
    */
   #holdingBack({ action, kind, address, place }: Change): Address | undefined {
     if (place?.kind === 'move' || place?.kind === 'surplus') return this.#lackingAccess

@@ -1,6 +1,7 @@
 /**
- * Finds the paths of declared copies where another team has its own entry. Code that writes a team's policies without
- * comparing every entry must exclude these paths, as a plan of the whole hub does.
+ * Finds occupied paths. A path is occupied if a declared copy should be stored there, but another team has its own
+ * entry at that path. A plan of the whole hub excludes these paths from the policies. Code that writes a team's
+ * policies without comparing every entry must exclude them too.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -17,8 +18,8 @@ import { stateOf } from '../../vault/kv2-history.ts'
 import { unlessDenied } from './unreadable.ts'
 
 /**
- * Returns the occupied paths. Checks only paths that the owner's pipeline cannot access yet, and treats unreadable
- * paths as occupied.
+ * Returns the occupied paths. A path is checked only if the pipeline of the original's owner cannot access it yet.
+ * Unreadable paths count as occupied.
  * @throws {VaultError}
  */
 export async function readOccupied(
@@ -48,7 +49,8 @@ export async function readOccupied(
 }
 
 /**
- * Returns, for each project, the paths of the copies that its pipeline's policy currently grants access to.
+ * Returns, for each project, the paths of the copies that the project's pipeline may currently access according to its
+ * policy.
  * @throws {VaultError}
  */
 export async function readGrantedCopies(

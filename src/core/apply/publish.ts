@@ -1,6 +1,6 @@
 /**
- * Publishes what users without a plenum.yaml need: each project's catalog, and the policies for users. Both are derived
- * from the file alone and grant no access by themselves, so they are not part of a plan.
+ * Publishes each project's catalog and the policies for users. Users who have no plenum.yaml need both. They are
+ * derived from plenum.yaml alone and grant no access by themselves, so they are not part of a plan.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -43,7 +43,8 @@ interface CatalogOptions {
    */
   readonly isApplied?: boolean | undefined
   /**
-   * The teams whose applied catalog is left unchanged, because an entry that they no longer declare has not moved yet.
+   * The teams whose applied catalog is left unchanged. Each of them has stopped declaring an entry, and that entry has
+   * not been moved yet.
    */
   readonly handingOver?: readonly string[] | undefined
   readonly signal: AbortSignal
@@ -96,8 +97,9 @@ export async function publishCatalogs(
 }
 
 /**
- * Writes the policies for users. Returns the names that were skipped because a policy that Plenum does not manage
- * already uses them. Returns `hidden` if the token may not write one of the policies, after writing the others.
+ * Writes the policies for users, and returns the names of any that were skipped. A policy is skipped if its name is
+ * taken by a policy that Plenum does not manage. If the token may not write one of the policies, the others are still
+ * written and the result is `hidden`.
  * @throws {VaultError}
  */
 export async function publishPolicies(

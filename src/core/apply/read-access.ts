@@ -33,8 +33,8 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
 }
 
 /**
- * Checks whether a policy or role belongs in the hub's plan. Those for users and timers do not: they are written by
- * `publish.ts`, `plenum people` and `cluster harden`.
+ * Checks whether a policy or role belongs in the hub's plan. The policies and roles of users and timers are not
+ * planned, because `publish.ts`, `plenum people` and `cluster harden` write them.
  */
 function isOfHub(hub: Hub, name: string): boolean {
   if (isTimerRole(hub, name)) return false
@@ -42,8 +42,8 @@ function isOfHub(hub: Hub, name: string): boolean {
 }
 
 /**
- * Returns the policy or role names to read. In a confined hub the declared names are always included, because the list
- * comes from the operator's policy and may be out of date.
+ * Returns the policy or role names to read. In a confined hub, the listed names come from the operator's policy and may
+ * be out of date, so the declared names are always included.
  */
 function namesToRead(
   hub: Hub,
@@ -58,8 +58,8 @@ function namesToRead(
 }
 
 /**
- * Lists policy or role names. A confined token may not list them, so it falls back to the names in the operator's
- * policy.
+ * Lists policy or role names. If a confined token may not list them, the names are taken from the operator's policy
+ * instead.
  */
 async function listOrInferNames(
   client: VaultClient,

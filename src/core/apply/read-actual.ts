@@ -40,7 +40,7 @@ export async function readActual(client: VaultClient, options: ReadActualOptions
   const mounts = [...new Set([...(mayHaveRoles ? [access.authMount] : []), ...foreign.mounts, ...ofPipelines])]
   const roles = await mapBounded(mounts, 1, (at) => readRoles(client, at, policies, hidden, options))
   const mayHaveEntries = mount === 'hidden' || (mount?.type === 'kv' && mount.version === '2')
-  // If a team was removed from plenum.yaml but still has a policy, its folders still need to be emptied.
+  // Include teams that were removed from plenum.yaml but still have a policy, because their folders need to be emptied.
   const former = policies.flatMap(({ address, managed }) => (managed ? (folderOfPolicy(hub, idOf(address)) ?? []) : []))
   const teams = [...new Set([...teamFolders(hub), ...former])]
   const keepers = new EntryOwners(client, policies, options)

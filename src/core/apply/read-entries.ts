@@ -4,9 +4,9 @@
  * The folders are listed first, so an entry that does not exist needs no request. A first apply of 10,000 entries
  * therefore reads almost nothing.
  *
- * A single-project run reads that project's entries, plus the metadata of undeclared entries to find their owners.
- * Other projects' entries are never read: they only appear in the listing of the common folder, and not even there with
- * `teams: apart`.
+ * A single-project run reads that project's entries, plus the metadata of undeclared entries to find their owners. It
+ * never reads other projects' entries. It sees their names in the listing of the common folder, but with `teams: apart`
+ * it does not see them at all.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject } from '../../hub/index.ts'

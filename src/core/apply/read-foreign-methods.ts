@@ -1,6 +1,6 @@
 /**
- * Checks whether each auth method other than AppRole in which the hub has roles is enabled and configured. A plan never
- * enables or configures these methods.
+ * The hub may have roles in auth methods other than AppRole. This module checks whether those methods are enabled and
+ * configured. A plan never enables or configures them.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { platformMethods } from '../../hub/index.ts'

@@ -20,13 +20,13 @@ export interface ReadActualOptions {
    */
   readonly undeclared?: 'read' | 'ignored' | { readonly project: string } | undefined
   /**
-   * Whether to preserve the exact text of numbers in secrets. Set it for secrets from another Vault, whose desired
-   * values preserve it too. Default false.
+   * Whether to preserve the exact text of numbers in secrets. Set this for secrets that come from another Vault,
+   * because their desired values also contain exact numbers. Default false.
    */
   readonly exactNumbers?: boolean | undefined
   /**
-   * The declared entries that the operator has ordered to be transferred from the team that currently holds their id.
-   * Default: none.
+   * The declared entries that the operator has ordered to be handed over. Each is taken from the team that currently
+   * has an entry with its ID. Default: none.
    */
   readonly handOver?: ReadonlySet<Address> | undefined
   /** Called with the number of entries read so far. */

@@ -1,9 +1,10 @@
 /**
- * Resolves `vault` references: finds the value in the source entry, and computes the form it has once stored in the
- * target field.
+ * Resolves `vault` references: finds the value in the source entry, and computes the form that the value will have in
+ * the target field.
  *
- * A value copied into a connection's `extra` may be a mapping. It is declared under one name but would be read back as
- * one field per leaf, so both sides are folded to the declared name before they are compared.
+ * A value copied into a connection's `extra` may be a mapping. The mapping is declared as one field, but would be read
+ * back from Vault as one field per leaf. Before the desired and actual values are compared, the leaves of each are
+ * therefore folded into the one declared field.
  */
 import { assembleData, flattenData } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -13,7 +14,8 @@ import { locate, type EntryFolder } from './locate.ts'
 
 /**
  * Finds a field by its plenum.yaml name (`password`, `extra.api_key`), or else a top-level key with that name. Returns
- * undefined if the field is missing. An empty string counts as missing, because the stored form omits it.
+ * undefined if the field is missing. An empty string counts as missing, because empty fields are omitted when an entry
+ * is stored.
  */
 export function sourceField(
   places: readonly EntryFolder[],

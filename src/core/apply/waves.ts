@@ -1,6 +1,6 @@
 /**
- * Sorts entries into waves, so that an entry that copies a value from another entry is written after its source. Order
- * within a wave does not matter.
+ * Sorts entries into waves. If an entry copies a value from another entry, it goes into a later wave than its source.
+ * Order within a wave does not matter.
  *
  * The plan rejects cycles. If a cycle did reach this code, it would be broken at its last edge, and reading the missing
  * source would fail.

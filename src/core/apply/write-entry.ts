@@ -93,8 +93,8 @@ interface Before {
 }
 
 /**
- * Reads the data and metadata to carry over from the version that the plan saw. If the plan saw no version, nothing is
- * read: the write's check-and-set fails if one exists by now.
+ * Reads the data and metadata to keep from the version that the plan saw. If the plan saw no version, nothing is read.
+ * If a version has been created since then, the write's check-and-set fails.
  */
 async function readBefore(
   { cas, action }: Change,
@@ -104,7 +104,8 @@ async function readBefore(
   if (cas === 0) return { present: new Map(), metadata: {} }
   const read = await readSecret(client, mount, entry.path)
   if (read.kind === 'absent' || read.version !== cas) return 'drifted'
-  // A copy whose original no longer exists becomes the original. It keeps its generated values but loses its marks.
+  // A copy whose original no longer exists becomes the original. The entry keeps its generated values, but loses the
+  // marks that it had as a copy.
   const wasCopy = isCopy(read.customMetadata)
   if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
   const data = read.kind === 'found' ? read.data : undefined

@@ -1,7 +1,7 @@
 /**
- * Writes the mount, the auth method, policies and roles. They have no version for check-and-set, but writing them is
- * idempotent. The current state is therefore read before creating one, and again if a response was lost or another hub
- * created it first.
+ * Writes the mount, the auth method, policies and roles. These objects have no version for check-and-set, but writing
+ * them is idempotent. Each object is therefore read before it is created. It is read again if the response to the write
+ * was lost, or if another hub created the object first.
  */
 import { hasDenial, type Hub, type HubAccess, locationOfRole } from '../../hub/index.ts'
 import { type Change, idOf, type Settings, type SettingsKind, sameSettings } from '../plan/index.ts'
@@ -114,8 +114,8 @@ function mountTarget({ client, hub }: SettingsWriter): Target {
     },
     write: async () => {
       await enableKvMount(client, path)
-      // A new mount takes a moment to become ready, and the client waits for it during this request. List only one of
-      // the hub's folders, because the operator may not have permission to list more.
+      // A new mount takes a moment to become ready, and the client waits for it during this request. List one of the
+      // hub's folders, because the operator may not have permission to list anything else.
       await listSecrets(client, path, hub.vault.connections)
     },
   }
@@ -138,8 +138,9 @@ function authTarget({ client, access }: SettingsWriter): Target {
 }
 
 /**
- * Disables lockout on a newly enabled auth method. A secret ID cannot be guessed, and with lockout, logins with a
- * retired secret ID could lock out its replacement. The method works either way, so a failure is only reported.
+ * Disables lockout on a newly enabled auth method. Lockout is not needed, because a secret ID cannot be guessed. It can
+ * also do harm: failed logins with a retired secret ID could lock out clients that have the new one. The auth method
+ * works either way, so a failure to disable lockout is reported but not thrown.
  */
 async function turnLockoutOff({ client, access }: SettingsWriter): Promise<Outcome> {
   try {

@@ -40,8 +40,8 @@ export function findAuditLogs(hub: OpenHub, given: readonly string[] = []): HubL
   const empty = given.filter((path) => namesIn(path)?.every((name) => name === 'server.log'))
   const named = empty.length === given.length ? given : given.filter((path) => !empty.includes(path))
   const logs = given.length > 0 ? named.flatMap(requireLogs) : own.flatMap(findLogs)
-  // `cluster config` creates empty folders for all nodes, so a missing log means an idle node only if that node runs on
-  // this machine.
+  // `cluster config` creates empty folders for all nodes, including nodes on other machines. A missing log therefore
+  // shows that a node is idle only if the node runs on this machine.
   const idleHere = folders.filter((one) => namesIn(join(one, 'data'))?.length && findLogs(logOf(one)).length === 0)
   return {
     logs: [...new Map(logs.map((log) => [log.name, log])).values()],
@@ -92,9 +92,10 @@ interface LogsRead {
 }
 
 /**
- * Reads the hub's audit logs for commands that also have other results to report: an unreadable file is returned as a
- * gap instead of thrown. Without `options.since`, a possible failover to a node with no log is not a gap either: the
- * covered period just starts after it.
+ * Reads the hub's audit logs for commands that also have other results to report. An unreadable file is therefore
+ * reported as a gap instead of causing an error. The cluster may also have failed over to a node that has no log. If
+ * `options.since` is not set, this is not reported as a gap, and the covered period starts after the possible failover
+ * instead.
  * @throws {CommandError} in the same cases as `findAuditLogs`
  */
 export async function readHubLogs(

@@ -29,7 +29,8 @@ export interface AuditReading {
   readonly first: number | undefined
   readonly last: number | undefined
   /**
-   * The files with unreadable lines. An incomplete last line does not count in the file that is still being written.
+   * The files with unreadable lines. In the file that is still being written, an incomplete last line is not counted as
+   * unreadable.
    */
   readonly damaged: readonly { readonly file: string; readonly lines: number }[]
   readonly position: AuditPosition
@@ -82,8 +83,8 @@ export async function readAuditLogs(
       if (lines.waiting > 0 && file !== log.name) damage()
     } catch (error) {
       if (!(error instanceof Error && 'code' in error && String(error.code).startsWith('Z_'))) throw error
-      // A .gz file is not damaged if its plain file still exists, because gzip removes the plain file only when it has
-      // finished.
+      // If the uncompressed file still exists, the .gz file is unfinished rather than damaged. gzip removes the
+      // uncompressed file only when it has finished.
       if (!log.files.some((plain) => plain !== log.name && `${plain}.gz` === file)) damage()
     }
   }
@@ -182,7 +183,7 @@ class Lines {
   }
 }
 
-/** Describes each missing or unreadable part of these logs, since it may have contained requests. */
+/** Describes each missing or unreadable part of these logs, because any such part may have contained requests. */
 export function lossesOf(logs: readonly AuditLog[], damaged: AuditReading['damaged']): string[] {
   return [
     ...logs.filter(({ hasGap }) => hasGap).map(({ name }) => `a rotated file of ${name} is missing`),

@@ -1,7 +1,7 @@
 /**
- * Parses an audit log line into a record. A server writes two lines per request. The second repeats the first and adds
- * the outcome, so only the second is parsed. A record contains no body or token, because a raw log has them in
- * plaintext.
+ * Parses an audit log line into a record. A server writes two lines per request. The second line repeats the first and
+ * adds the outcome, so only the second is parsed. A record never includes a body or a token, because these are in
+ * plaintext if the audit device writes a raw log.
  */
 import { parseRecord } from '../../base/json/record.ts'
 export interface AuditCaller {
@@ -35,7 +35,10 @@ export interface AuditRecord {
   readonly isLogin: boolean
   /** The client's port. Together with the caller's address, it identifies the network connection. */
   readonly clientPort?: number
-  /** Set for a failed login whose error is the same one that an OpenBao standby logs when it forwards a login. */
+  /**
+   * Set for a failed login that may just have been forwarded: an OpenBao standby logs the same error when it forwards a
+   * login.
+   */
   readonly mayBeForwarded?: true
   /**
    * Set if the request claims to come from the monitor. Any client can claim this, so never use it to hide who read a
@@ -48,7 +51,7 @@ export interface AuditRecord {
   readonly version: number | undefined
 }
 
-/** The request parameter with which the monitor tags the requests that it makes with a client's credentials. */
+/** The request parameter that identifies the monitor's requests when the monitor uses a client's credentials. */
 export const PROBE = 'plenum_monitor'
 
 /**

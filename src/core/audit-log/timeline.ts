@@ -1,10 +1,11 @@
 /**
  * Finds gaps in the audit logs of a cluster in which only the active node writes a log. The logs must cover a period
- * together, but no single log has to. Pure.
+ * together, but no single log has to cover all of it. Pure.
  *
- * A failover leaves no record, so a missing or stale log looks like a period without requests. The server only reports
- * when the current active node took over. For earlier times every node needs a log, even an empty one, and a period
- * without records is trusted only if it is short or every log continues after it.
+ * A failover leaves no record, so a missing or stale log looks like a period without requests. The server reports when
+ * the current active node took over, but nothing about earlier failovers. To cover the time before that, every node
+ * needs a log, even an empty one. A period without records is then trusted only if it is short, or if every log has
+ * later records.
  */
 import { isoSecond } from '../../base/text/time.ts'
 import type { AuditRecord } from './record.ts'
@@ -42,8 +43,8 @@ export class Timeline {
   readonly #maxSilence: number
   readonly #logs = new Map<string, Span>()
   /**
-   * The first and last record time in each time slot. A slot is `#maxSilence` long, so a longer silence cannot be
-   * hidden inside one.
+   * The first and last record time in each time slot. A slot is `#maxSilence` long, so a longer period without records
+   * can never fit inside a single slot.
    */
   readonly #slots = new Map<number, Span>()
   #enabledAt = Infinity
@@ -59,7 +60,9 @@ export class Timeline {
     if (operation === 'update' && path.startsWith('sys/audit/')) this.#enabledAt = Math.min(this.#enabledAt, time)
   }
 
-  /** Returns the periods after `since` during which the active node may have been one whose log is missing or stale. */
+  /**
+   * Returns the periods after `since` during which a node with a missing or stale log may have been the active node.
+   */
   gaps({ activeSince, nodes, missing }: LogWriters, since: number): TimelineGap[] {
     const slots = [...this.#slots.values()].sort((a, b) => a.first - b.first)
     const [oldest, newest] = [slots[0], slots.at(-1)]

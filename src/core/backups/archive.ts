@@ -11,8 +11,8 @@ export function sha256(bytes: Uint8Array): string {
 }
 
 /**
- * Checks that a snapshot is complete. The gzip checksum detects truncation. The last file is checked too, because a
- * server whose seal fails writes a valid archive without that file.
+ * Checks that a snapshot is complete. The gzip checksum detects truncation. The archive must also end with the file of
+ * sealed checksums, because a server whose seal fails writes a valid archive without that file.
  */
 export async function isCompleteSnapshot(snapshot: Buffer): Promise<boolean> {
   return (await tailOf(snapshot))?.includes(SEALED_SUMS) === true

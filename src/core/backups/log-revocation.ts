@@ -26,8 +26,8 @@ type Attempt<T> = { readonly value: T; readonly why?: undefined } | { readonly v
 
 const DESTINATION_TIMEOUT_MS = 5000
 /**
- * Longer than the timeout for destinations, because Vault has just responded and the next backup depends on its copy of
- * the log.
+ * Longer than the timeout for backup destinations, because Vault has just responded and the next backup depends on
+ * Vault's copy of the log.
  */
 const TIMEOUT_MS = 15_000
 
@@ -93,8 +93,8 @@ async function send(
   const owner = { hub: hub.name, environment }
   const place = openDestination(known, env.all(), signal)
   if ((await place.list(prefixOf(owner))).size > 0) await addToStoredLog(place, owner, copies)
-  // An empty latest destination is an error, because it may be an unmounted disk. An empty older destination is assumed
-  // to be abandoned.
+  // If the most recently used destination is empty, report an error, because it may be an unmounted disk. If an older
+  // destination is empty, assume that it is no longer in use.
   else if (known.isLatest) throw new BackupError('backup-place', `no backups found in ${place.address}`)
 }
 

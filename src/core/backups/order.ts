@@ -1,6 +1,6 @@
 /**
- * Orders backups and detects wrong timestamps. Each backup gets a higher sequence number than all backups known when it
- * is taken, so the order does not depend on any clock. Pure.
+ * Orders backups and detects wrong timestamps. A new backup gets a higher sequence number than every backup known at
+ * that time, so the order does not depend on any clock. Pure.
  */
 export interface Dated {
   /** The sequence number. Backups from older releases have none and sort as older than all numbered backups. */
@@ -32,8 +32,9 @@ export function nextSequence(known: readonly (Dated | undefined)[]): number {
 }
 
 /**
- * Returns the backups whose timestamp is in the future or contradicts the sequence order. When two backups conflict,
- * the one with more conflicts is considered wrong, or both in a tie. `backups` must be sorted newest first.
+ * Returns the backups whose timestamp is in the future or contradicts the order of the sequence numbers. When two
+ * backups contradict each other, the one that contradicts more backups is considered wrong. In a tie, both are.
+ * `backups` must be sorted newest first.
  */
 export function misdated<One extends Dated>(backups: readonly One[], now: number): Set<One> {
   const past = backups.filter((one) => !isInFuture(one, now))

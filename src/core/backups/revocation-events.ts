@@ -2,8 +2,8 @@
  * The events in the revocation log, which record what was revoked, removed or retired. They contain names and
  * accessors, never secret values.
  *
- * Invariant: no event grants access or cancels another event, so anyone who can edit a log can only make a restore
- * block more, or hide an event. Timestamps are only for display. Pure.
+ * Invariant: no event grants access or cancels another event. Someone who can edit a log can therefore hide an event or
+ * make a restore block more access, but can do nothing else. Timestamps are only for display. Pure.
  */
 import { visible } from '../../base/sensitive/index.ts'
 
@@ -86,7 +86,8 @@ export function eventsAfter(all: readonly RevocationEvent[], inStore: readonly R
 
 /**
  * Returns the distinct revocations and removals to reapply for these events. A renamed entry is also included under its
- * earlier names. Revocations come first, because they need the user or entry that a removal deletes.
+ * earlier names. Revocations come first, because a user or entry can no longer be revoked once a removal has deleted
+ * it.
  */
 export function targetsOf(events: readonly Revocation[]): Revocation[] {
   const renames = events.filter((one) => one.kind === 'renamed-entry')

@@ -60,8 +60,8 @@ export async function readStoredLog(place: Destination, owner: Owner): Promise<S
 }
 
 /**
- * Reads the log file. An oversized file throws instead of counting as damaged, because it could not be backed up before
- * being replaced.
+ * Reads the log file. An oversized file causes an error instead of being treated as damaged. A damaged file is saved
+ * under another name before it is replaced, and that is not possible for an oversized file.
  */
 async function readLogFile(place: Destination, file: string): Promise<Buffer | undefined> {
   const bytes = await place.read(file, MAX_FILE_SIZE)

@@ -12,9 +12,9 @@ import { checkFiles, findStored } from './stored.ts'
 import { hasUnfinishedRestore } from './unfinished-restore.ts'
 
 export interface BackupStatus extends BackupState {
-  /** The problem with the last backup's files, if any. `last` is still set. */
+  /** The problem with the last backup's files, if any. `last` is set even if there is a problem. */
   readonly lastLost?: string | undefined
-  /** The problem with the files of the last verified backup, if any. `proven` is then undefined. */
+  /** The problem with the files of the last verified backup, if any. If there is a problem, `proven` is undefined. */
   readonly provenLost?: string | undefined
 }
 
@@ -32,8 +32,8 @@ export async function readBackupStatus(client: VaultClient, hub: OpenHub): Promi
 }
 
 /**
- * Returns the problem with a backup's files, if any. Checks only presence and size, and only in folders that this
- * machine has backed up to, because any other path may refer to a different machine.
+ * Returns the problem with a backup's files, if any. Only their presence and size are checked. A folder is checked only
+ * if this machine has written backups to it, because any other path may refer to a different machine.
  */
 async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<string | undefined> {
   if (recorded === undefined || recorded.place.startsWith('s3://')) return undefined

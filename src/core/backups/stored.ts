@@ -23,11 +23,14 @@ export interface Backup {
   readonly takenAt: number
   /** Orders the backups of an environment (see order.ts). Absent in backups from older releases. */
   readonly sequence?: number | undefined
-  /** When the backup state was written to Vault just before the snapshot, by the server's clock. */
+  /**
+   * The time at which the backup state was written to Vault, by the server's clock. This happens just before the
+   * snapshot is taken.
+   */
   readonly markedAt?: number | undefined
   /**
-   * Set on a backup of the data that a restore replaced. It can only be selected by name, so that repeating a restore
-   * does not undo it.
+   * Set if a restore took this backup to save the data that it was about to replace. Such a backup can only be selected
+   * by name, so that running the restore a second time does not undo the first.
    */
   readonly replaced?: true | undefined
   readonly server: 'plenum' | 'raft'
@@ -41,7 +44,10 @@ export interface Backup {
   /** The size of the encrypted file. `sha256` also refers to the encrypted file. */
   readonly bytes: number
   readonly sha256: string
-  /** Login credentials that are valid only inside the snapshot, encrypted the same way and base64-encoded. */
+  /**
+   * Login credentials that are valid only inside the snapshot. They are encrypted the same way as the snapshot, and
+   * base64-encoded.
+   */
   readonly login?: string | undefined
   /**
    * The number of entries that plenum.yaml declared, and how many of them were missing from Vault. Absent in backups
@@ -52,7 +58,10 @@ export interface Backup {
 }
 
 export interface CheckedBackup extends Backup {
-  /** The state of the encrypted snapshot. `ok` means only that it passed the check in `checked`. */
+  /**
+   * The state of the encrypted snapshot. `ok` means that the file passed the check named in `checked`, and nothing
+   * more.
+   */
   readonly file: 'ok' | 'missing' | 'cut off' | 'altered' | 'unreadable'
   /** `size` compares presence and size with the description. `checksum` also reads the file and compares its SHA-256. */
   readonly checked: 'size' | 'checksum'
@@ -100,8 +109,9 @@ export function backupName(owner: Owner, takenAt: number): string {
 }
 
 /**
- * Lists an environment's backups, newest first. A backup whose description is damaged ('backup-format') or cannot be
- * fetched ('backup-place') is reported to `skipped` and omitted, so it is never removed.
+ * Lists an environment's backups, newest first. If a backup's description is damaged ('backup-format') or cannot be
+ * fetched ('backup-place'), the backup is reported to `skipped` and left out of the list. As a result, such a backup is
+ * never removed.
  */
 export async function listStored(
   place: Destination,
@@ -200,8 +210,8 @@ export async function readEncrypted(place: Destination, backup: Backup): Promise
 }
 
 /**
- * Removes a backup. The description is removed last, so that the next run still finds the backup if this one is
- * interrupted.
+ * Removes a backup. The description is removed last, so that if the removal is interrupted, the next run still finds
+ * the backup.
  */
 export async function removeStored(place: Destination, backup: Backup): Promise<'deleted' | 'hidden'> {
   const snapshot = await place.remove(fileOf(backup))

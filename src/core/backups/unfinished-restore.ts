@@ -1,7 +1,7 @@
 /**
- * The marker file for a restore that has started but has not yet blocked what was revoked since its backup. It is
- * written before anything is replaced, and preserves the revocations of the replaced store. While it exists, `verify`
- * fails and the monitor raises an alert.
+ * The marker file for an unfinished restore. A restore is unfinished until it has blocked everything that was revoked
+ * after the backup was taken. The marker is written before any data is replaced, and preserves the revocations of the
+ * store that is being replaced. While the marker exists, `verify` fails and the monitor raises an alert.
  */
 import { existsSync } from 'node:fs'
 import { z } from 'zod'
@@ -19,7 +19,10 @@ export interface UnfinishedRestore {
   /** True once the backup is known to have been restored into Vault. */
   readonly isInstalled: boolean
   readonly events: readonly RevocationEvent[]
-  /** The names to revoke if they are not revoked already, regardless of the store's own log. */
+  /**
+   * The names that must end up revoked, regardless of what the store's revocation log says. Names that are already
+   * revoked are skipped.
+   */
   readonly revoked: readonly string[]
   /** When the replaced store's log was read, in Unix ms. Undefined if there was no log to read. */
   readonly replacedAt?: number | undefined

@@ -6,8 +6,8 @@ import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '.
 type Events = readonly RevocationEvent[]
 
 /**
- * Limits the `retired-secret-id` events, to keep the log far below Vault's entry size limit. At worst, a dropped event
- * causes its secret ID to be looked up again.
+ * Limits the number of `retired-secret-id` events, to keep the log far below Vault's entry size limit. If an event is
+ * dropped, the worst outcome is that its secret ID is looked up again.
  */
 const MAX_RETIREMENTS = 1000
 

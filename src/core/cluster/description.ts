@@ -1,6 +1,7 @@
 /**
- * The description of a cluster, as stored in `cluster.json`. All other files in the cluster's folder, except keys, are
- * generated from it, so validating the description also validates them. File paths are relative to that folder.
+ * The description of a cluster, as stored in `cluster.json`. Except for the keys, all other files in the cluster's
+ * folder are generated from the description, so validating the description also validates those files. File paths are
+ * relative to the cluster's folder.
  */
 import { z } from 'zod'
 import { isLoopbackHost } from '../../base/text/index.ts'
@@ -94,8 +95,8 @@ export function isOnLoopback(node: Pick<ClusterNode, 'address'>): boolean {
 }
 
 /**
- * Returns the host names that clients use to reach a node. They include the load balancer's name, because TLS passes
- * through it.
+ * Returns the host names that clients use to reach a node. They include the load balancer's name, because the load
+ * balancer passes TLS connections through to the nodes.
  */
 export function namesOf({ balancer, platform }: ClusterDescription, node: ClusterNode): string[] {
   const hosts = [node.address, ...(balancer === undefined ? [] : [balancer])].map(hostOf)

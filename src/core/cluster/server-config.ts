@@ -1,7 +1,7 @@
 /**
- * Generates a node's `server.hcl`. Paths in it are relative to the node's folder, which is the server's working
- * directory. As a result, the same file works under systemd and in a local test cluster, and the audit blocks are
- * identical on all nodes, which is required.
+ * Generates a node's `server.hcl`. Paths in the file are relative to the node's folder, which is the server's working
+ * directory. As a result, the same file works under systemd and in a local test cluster. Relative paths also make the
+ * audit blocks identical on all nodes, as they are required to be.
  */
 import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
 
@@ -15,8 +15,8 @@ export const MAX_HOURS = 2160
 const FOLDERS = { systemd: { data: 'data', logs: 'logs' }, compose: { data: '../file', logs: '../logs' } }
 
 /**
- * Returns two audit devices. The server keeps responding as long as one of them can write, so the second does not
- * depend on the first one's disk.
+ * Returns two audit devices. The server keeps responding as long as one of them can write, so the second device is
+ * chosen not to depend on the disk that the first one uses.
  */
 export function auditDevices(platform: ClusterDescription['platform']): ClusterDescription['audit'] {
   return [
@@ -106,8 +106,8 @@ function sealBlock(seal: ClusterDescription['seal']): string[] {
 }
 
 /**
- * Returns the `initialize` block that creates the first administrator. It is minimal, because a server whose
- * self-initialisation fails never unseals again.
+ * Returns the `initialize` block that creates the first administrator. The block is kept minimal, because a server
+ * never unseals again if its self-initialisation fails.
  */
 function firstAdministrator(): string[] {
   const request = (name: string, path: string, data: readonly string[]): string[] =>

@@ -1,7 +1,7 @@
 /**
- * Writes the files that Airflow needs to read its secrets from Vault: a settings file without secrets, and a file with
- * the backend's keyword arguments, which the settings point to. The second file contains credentials, so it has mode
- * 0600.
+ * Writes the two files that Airflow needs to read its secrets from Vault. The settings file contains no secrets and
+ * points to the second file, which has the backend's keyword arguments. The second file contains credentials, so it has
+ * mode 0600.
  *
  * The settings refer only to files in the role's folder, using the paths that those files have on Airflow's machines.
  */
@@ -87,8 +87,8 @@ export function caPathOnAirflow(hub: OpenHub, role: HubRole, endpoint: AirflowEn
 }
 
 /**
- * Returns the path of a role's settings file. For the role that reads for all teams, this is the copy outside its
- * credential folder.
+ * Returns the path of a role's settings file. The role that reads for all teams also has a copy of this file outside
+ * its credential folder, and for that role the path of the copy is returned.
  */
 export function settingsFile(hub: OpenHub, role: HubRole): string {
   return role.purpose.kind === 'airflow'
@@ -190,7 +190,10 @@ function writeContainerFiles(
   writePrivateFile(files.containerKwargs, kwargs.reveal())
 }
 
-/** Writes the folder that an adopted project's containers mount, or removes it if the hub does not use containers. */
+/**
+ * Writes the folder that is mounted into the containers of an adopted project. Removes the folder if the hub does not
+ * use containers.
+ */
 function writeMountedFiles(
   hub: OpenHub,
   role: HubRole,
@@ -215,7 +218,7 @@ export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
 
 /**
  * Returns warnings for environment variables such as `AIRFLOW__CORE__FERNET_KEY_SECRET`. Such a variable makes Airflow
- * look up the option in its secrets backend, which fails unless plenum.yaml declares the option. Pure.
+ * look up the option in its secrets backend, and the lookup fails unless plenum.yaml declares the option. Pure.
  */
 export function lostOptionWarnings(names: readonly string[], declared: ReadonlyMap<string, string>): string[] {
   return names.flatMap((name) => {
@@ -341,8 +344,9 @@ function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile,
 
 /**
  * Checks whether the settings should point to the original `ca_cert` file instead of the copy in the role's folder.
- * Airflow's machines may have only the original if it is outside the hub's folder, or if an older release wrote that
- * path into the settings. Always false if plenum.yaml sets the location of the credential folders.
+ * There are two cases in which Airflow's machines may have the original but not the copy: the original is outside the
+ * hub's folder, or an older release wrote its path into the settings. Always false if plenum.yaml sets the location of
+ * the credential folders.
  */
 function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
   const { kwargs } = airflowCredentialFiles(hub, role)

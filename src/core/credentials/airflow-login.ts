@@ -44,7 +44,10 @@ import { writeCaCopy } from './ca-copies.ts'
 import { writePageLogin } from './page-login.ts'
 
 export interface AirflowLoginOptions {
-  /** The server must be listening at this endpoint. An embedded store that was opened for a read-only check is not. */
+  /**
+   * The server must be listening at this endpoint. An embedded store does not listen if it was opened for a read-only
+   * check.
+   */
   readonly endpoint: Endpoint
   /** With `teams: apart`, the team whose entries Airflow reads. Default: only the shared entries. */
   readonly project?: string | undefined
@@ -57,7 +60,8 @@ export interface AirflowLoginOptions {
 
 export interface AirflowLogin {
   /**
-   * The hub's environment variables without Vault logins, and with these settings replacing any other secrets backend.
+   * The hub's environment variables, with Vault login variables removed. The new settings replace those of any other
+   * secrets backend.
    */
   readonly env: NodeJS.ProcessEnv
   readonly settings: AirflowSettings
@@ -115,8 +119,9 @@ export async function withAirflowSettings<T>(
 }
 
 /**
- * Limits the paths to the team's own folder for providers before 4.8, which can read only one folder. Throws if entries
- * are shared with all teams, because a hub for 4.8 stores them outside that folder.
+ * Providers before 4.8 can read only one folder, so for them this limits the paths to the team's own folder. Throws if
+ * some entries are shared with all teams, because a hub that is set up for provider 4.8 stores those entries outside
+ * the team's folder.
  */
 function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
   const { connectionsPath, variablesPath, providerVersion } = options

@@ -1,6 +1,6 @@
 /**
  * Lets a team's pipeline verify its project. The pipeline does not have the credential files of the team's workers and
- * services, so it requests secret IDs that expire after a minute. They are never written to disk.
+ * services, so it requests secret IDs that expire after a minute. These secret IDs are never written to disk.
  */
 import { VERIFY_SECRET_ID_TTL, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
 import { generateSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
@@ -18,8 +18,8 @@ interface Borrowing {
 }
 
 /**
- * Requests short-lived credentials for the project's roles that have none on this machine. Returns an empty map unless
- * the hub has `teams: apart` and a single project is being verified.
+ * Requests short-lived credentials for each of the project's roles that has no credentials on this machine. Returns an
+ * empty map unless the hub has `teams: apart` and a single project is being verified.
  * @throws {CommandError | VaultError}
  */
 export async function borrowCredentials(

@@ -27,9 +27,9 @@ export function writeCaCopy({ folder, caFile }: CredentialFiles, pem: string | u
 }
 
 /**
- * Adds the CA `next` to each copy that contains `previous`, so that clients keep working while the nodes switch CAs. A
- * later `writeCaCopy` leaves only the new CA in the file. Returns the roles whose folders changed, or in a dry
- * run would change.
+ * Adds the CA `next` to each role's CA file that contains the CA `previous`, so that clients keep working while the
+ * nodes switch CAs. A later call to `writeCaCopy` removes the old CA. Returns the roles whose folders changed, or would
+ * change in a dry run.
  */
 export function addCaToCopies(
   hubFolder: string,
@@ -50,7 +50,7 @@ export function addCaToCopies(
     for (const { file, text } of outdated) {
       const { mode, uid, gid } = statSync(file)
       writePrivateFile(file, `${next.trimEnd()}\n${text}`, mode & 0o777)
-      // Preserve the owner, because root may have changed it to a container's user.
+      // Preserve the file's owner, because root may have set the owner to a container's user.
       if (process.getuid?.() === 0) lchownSync(file, uid, gid)
     }
     return outdated.length > 0

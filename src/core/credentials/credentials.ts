@@ -44,8 +44,8 @@ export const SOON_MS: number = 14 * 86_400_000
 const RENEWAL_FRACTION = 0.2
 
 /**
- * Checks whether a secret ID can stay in use. A secret ID that expires within `due` ms must be replaced, but only after
- * half of its lifetime, so that short-lived secret IDs are not replaced on every run. Pure.
+ * Checks whether a secret ID can stay in use. A secret ID must be replaced if it expires within `due` ms and half of
+ * its lifetime has passed. The second condition keeps short-lived secret IDs from being replaced on every run. Pure.
  */
 export function canKeepSecretId(info: SecretIdInfo | undefined, now: number, due = 0): boolean {
   if (info === undefined) return false
@@ -91,7 +91,10 @@ export async function issueCredentials(options: IssueOptions): Promise<IssuedCre
   return { issued: names(true), kept: names(false) }
 }
 
-/** Returns the short names of the roles that `issueCredentials` would issue a secret ID for once `plan` is applied. */
+/**
+ * Returns the short names of the roles that would get a new secret ID if `issueCredentials` ran after `plan` was
+ * applied.
+ */
 export async function previewCredentials(options: Omit<IssueOptions, 'clusterId'>, plan: Plan): Promise<string[]> {
   const created = new Set(
     plan.changes.flatMap(({ action, kind, address }) => (action === 'create' && kind === 'role' ? idOf(address) : [])),
@@ -146,8 +149,8 @@ export async function issueOne(
   if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
   if (preview === undefined) writeCaCopy(files, endpoint.connection.caCert)
   const stored = readCredentials(files)
-  // The lookup sends the secret ID to the server. If the server's address is not in plenum.yaml, it is sent only if the
-  // server returned the matching role ID.
+  // The lookup sends the secret ID to the server, so the server must be the right one. Either its address must be in
+  // plenum.yaml, or it must have returned the same role ID as the stored one.
   const held = stored?.roleId === roleId || isDeclared(hub, endpoint) ? stored : undefined
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
   if (held !== undefined && canKeepSecretId(info, now) && info?.accessor !== unwanted) {
@@ -163,7 +166,8 @@ export async function issueOne(
     preview(issueChange(role, files))
     return true
   }
-  // Retrying is safe: if a response is lost, no one knows that secret ID, and it expires.
+  // Retrying is safe. If a response is lost, no one knows the secret ID that it contained, and that secret ID
+  // eventually expires.
   const { secretId, ttlSeconds } = await againAfterLostAnswer(() =>
     generateSecretId(client, mount, role.name, {
       metadata: { hub: hub.hub.name, [ISSUED_BY]: 'plenum', [SERIAL]: randomBytes(4).toString('hex'), ...issuer },

@@ -27,7 +27,7 @@ export async function warnOfExpiringCredentials(
   try {
     if (storeId !== undefined)
       check('the secret ID of the `operator` role', readRecord(hub.config.operator(storeId)).expiresAt, renew)
-    // Apart from the `renew` timer, only pipelines have secret IDs that expire.
+    // The only roles with expiring secret IDs are the pipelines and the `renew` timer.
     const pipelines = access.roles
       .filter(({ purpose, login }) => login === undefined && ['ci', 'team-ci'].includes(purpose.kind))
       .map(shortRoleName)

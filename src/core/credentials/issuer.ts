@@ -20,8 +20,8 @@ export interface Issuer {
 const MAX_LENGTH = 128
 
 /**
- * Returns the issuer metadata for a new secret ID. It avoids the keys `username` and `role`, which identify the
- * requester in the audit log.
+ * Returns the issuer metadata for a new secret ID. The keys `username` and `role` are not used, because in the audit
+ * log those keys identify who made a request.
  */
 export async function issuerMetadata(
   hub: Hub,

@@ -1,7 +1,7 @@
 /**
- * Maintains the files from which a managed Airflow service's settings are loaded. `plenum airflow config` creates them,
- * and each credential renewal updates them. Plenum cannot inspect the service, so changed files stay flagged until that
- * command prints the instructions for loading them again.
+ * Maintains the settings files for a managed Airflow service. `plenum airflow config` creates the files, and each
+ * credential renewal updates them. Plenum cannot inspect the service to see whether it has loaded a change. A changed
+ * file therefore stays flagged until `plenum airflow config` is run again and prints the instructions for loading it.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,6 +1,7 @@
 /**
- * Copies the AppRole credentials of Plenum's page in Airflow into the folders of the API server's role, next to the
- * backend's keyword arguments. This way the API server gets them without an extra mount, copy or Kubernetes Secret.
+ * Plenum's page in Airflow's UI has its own AppRole credentials. This module copies them into the folders of the API
+ * server's role, next to the backend's keyword arguments. The API server then gets the credentials without an extra
+ * mount, file copy or Kubernetes Secret.
  */
 import { existsSync, lchownSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -34,7 +35,7 @@ export function writePageLogin(hub: OpenHub, reader: HubRole, folder: string, mo
   if (credentials === undefined) return rmSync(file, { force: true })
   const login = { role_id: credentials.roleId, secret_id: credentials.secretId.reveal() }
   writePrivateFile(file, `${JSON.stringify(login)}\n`, mode)
-  // Use the folder's owner, which root may have set to the user of Airflow's containers.
+  // Give the file the same owner as its folder. Root may have set that owner to the user of Airflow's containers.
   const { uid, gid } = statSync(folder)
   if (process.getuid?.() === 0) lchownSync(file, uid, gid)
 }

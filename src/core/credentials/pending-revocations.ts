@@ -1,6 +1,7 @@
 /**
  * Tracks the unfinished revocations of a confined hub. A revocation does not appear in any policy until Vault's
- * administrator has run its script, so it is recorded here. Of the hub's roles, only `operator` may write the record.
+ * administrator has run the revocation script, so until then it is kept in a separate record. Of the hub's roles, only
+ * `operator` may write that record.
  */
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'

@@ -39,8 +39,8 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
 }
 
 /**
- * Checks whether the plan could bypass the revocation. Its deny rules cover only the paths and policies that existed
- * when it was made.
+ * Checks whether the plan could bypass the revocation. A revocation's deny rules cover only the paths and policies that
+ * existed at the time of the revocation.
  */
 function mayBypassRevocation({ changes }: Plan, of: string): boolean {
   const isOfEntry = /^(?:connection|variable):/.test(of)

@@ -21,8 +21,8 @@ interface Access extends PreviewOptions {
 }
 
 /**
- * Writes the timer's role, issues a secret ID unless it has a valid one, and returns its credential folder. Requires a
- * token of the `operator` role.
+ * Writes the timer's role, issues a secret ID unless the role already has a valid one, and returns the role's
+ * credential folder. Requires a token of the `operator` role.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerLogin(
@@ -34,7 +34,7 @@ export async function setUpTimerLogin(
   await requireOwnServer(open, endpoint)
   await writeTimerRole(open, role, { client, signal, preview })
   const clusterId = await issuerId(endpoint)
-  // A preview has not created the role, so the role may have no credentials to check.
+  // A preview does not create the role. If the role does not exist yet, there are no credentials to check.
   if (preview !== undefined && (await readRoleId(client, AUTH_MOUNT, role.name, signal)) === undefined)
     preview(issueChange(role, files))
   else await issueOne(role, files, { client, hub: open, endpoint, clusterId, now: Date.now(), signal, preview })
@@ -43,16 +43,16 @@ export async function setUpTimerLogin(
 
 export interface AccountOptions {
   /**
-   * Allows changing which account an existing role accepts, which locks out the installed job. Default: such a change
-   * is an error.
+   * Allows an existing role to be bound to a different service account. This locks out the job that is currently
+   * installed. By default, such a change is an error.
    */
   readonly replaceRole?: boolean | undefined
 }
 
 /**
- * Lets a CronJob's service account log in with the timer's policy, without issuing credentials. Also writes the AppRole
- * role, because backups derive the restore test's login from it and the plan of a confined hub expects it to exist with
- * the policy.
+ * Lets a CronJob's service account log in with the timer's policy, without issuing credentials. The timer's AppRole
+ * role is written too, for two reasons. Backups derive the restore test's login from that role, and the plan of a
+ * confined hub expects the role to exist whenever the policy does.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerAccount(
@@ -83,7 +83,7 @@ export async function setUpTimerAccount(
     })
 }
 
-/** Describes the claims or service account, and the audience, that a Kubernetes or JWT role is bound to. */
+/** Describes what a Kubernetes or JWT role is bound to: its service account or claims, and its audience. */
 function describeBinding(settings: Readonly<Record<string, Json>>): string {
   const text = (value: Json | undefined): string =>
     visible(

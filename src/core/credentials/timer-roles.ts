@@ -74,7 +74,7 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
 }
 
 /**
- * Returns the backup role. Like the sync role's, its secret ID does not expire, so backups continue even if another
+ * Returns the backup role. As with the sync role, its secret ID does not expire, so backups continue even if another
  * timer stops.
  */
 export function backupTimerRole(hub: Hub): TimerRole {
@@ -83,8 +83,8 @@ export function backupTimerRole(hub: Hub): TimerRole {
 }
 
 /**
- * Returns the monitor role, which cannot read secrets or change anything. It uses the same settings as Airflow's role,
- * because it logs in often and its secret ID must outlast all others.
+ * Returns the monitor role, which cannot read secrets or change anything. The role has the same settings as Airflow's
+ * role, because the monitor logs in often and its secret ID must outlast all other secret IDs.
  */
 export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): TimerRole {
   const { mount, connections, variables, projects } = hub.vault
@@ -129,9 +129,9 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
 }
 
 /**
- * Returns the rotation role. It may write only entries that have a rotation rule. It may also read their admin
- * connections, and entries that might use the same database user. Its secret ID does not expire, so rotations continue
- * even if another timer stops.
+ * Returns the rotation role. The role may write only entries that have a rotation rule. It may also read the admin
+ * connections of those entries, and any entries that might use the same database user. Its secret ID does not expire,
+ * so rotations continue even if another timer stops.
  */
 export function rotateRole(hub: Hub): TimerRole {
   const { mount } = hub.vault
@@ -179,8 +179,8 @@ export function rotateRole(hub: Hub): TimerRole {
 }
 
 /**
- * Returns the `renew` timer's policy rules for one role. Issuing credentials for a role effectively grants its
- * permissions, so the timer may issue them only for roles whose secret IDs expire.
+ * Returns the `renew` timer's policy rules for one role. Anyone who can issue credentials for a role effectively has
+ * that role's permissions, so the timer may issue credentials only for roles whose secret IDs expire.
  */
 function renewalRules({ name, settings }: Pick<HubRole, 'name' | 'settings'>): PolicyRule[] {
   const at = (below: string) => ({ exact: `auth/${AUTH_MOUNT}/role/${name}/${below}` })

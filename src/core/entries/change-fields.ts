@@ -98,9 +98,9 @@ export async function changeFields(
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
 
-  // Do not mark a version as Plenum's if it includes a change made outside Plenum, or the next apply would silently
-  // overwrite that change. Do not mark entries whose values plenum.yaml does not define either, or the next import or
-  // sync could restore the old value.
+  // There are two cases in which the new version must not be marked as Plenum's. If the version includes a change made
+  // outside Plenum, the next apply would silently overwrite that change. If plenum.yaml does not define the entry's
+  // values, the next import or sync could restore the old value.
   const isOurs =
     content === undefined ||
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))
@@ -244,7 +244,7 @@ function writeOf({ entry, content, restored }: FieldChanges, after: Values): Wri
 
 /**
  * Returns the fields that an apply would write for a new entry. When not running in a terminal, `prompt` fields without
- * a value are omitted, to be set later with `set`.
+ * a value are omitted. The user can fill them in later with `set`.
  */
 async function completeFields(
   { client, mount, observer, signal }: Session,
@@ -289,8 +289,8 @@ async function revokedValueNotes(
 }
 
 /**
- * Returns notes that list where else the changed environment variables must be updated. An apply that still reads the
- * old value skips the entry and fails.
+ * Returns notes that list where else the changed environment variables must be updated. If an apply still reads a
+ * variable's old value, it skips the entry and fails.
  */
 function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
   const { declared } = entry
@@ -302,8 +302,8 @@ function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fi
 }
 
 /**
- * Returns notes about values in files that will be overwritten and were never in Vault, so `plenum restore` cannot
- * recover them.
+ * Returns notes about values that exist in a file but were never stored in Vault. Once the change overwrites them,
+ * `plenum restore` cannot recover them.
  */
 function overwrittenValueNotes(
   session: Session,

@@ -21,8 +21,8 @@ export interface DeclarationFile extends YamlLocation {
 }
 
 /**
- * Returns every location where the entry could be declared. With `isOnlyHere`, entries with the same ID in other
- * environments are unrelated, so only this environment's override is returned.
+ * Returns every location where the entry could be declared. `isOnlyHere` means that entries with the same ID in other
+ * environments are unrelated to this entry. In that case, only the location of this environment's override is returned.
  */
 export function possiblePlaces(open: OpenHub, entry: Named, isOnlyHere: boolean): DeclarationFile[] {
   const overrides = [...overridePaths(open.hub, entry)].map(([environment, place]) => ({ ...place, environment }))
@@ -54,8 +54,8 @@ export function allCopiers(open: OpenHub, entry: Entry): { hub: Hub; entry: Decl
 }
 
 /**
- * Throws if this environment's overrides exclude the entry, because declaring it would overwrite the declaration that
- * other environments use.
+ * Throws if this environment's overrides exclude the entry. Declaring the entry again would overwrite the declaration
+ * that other environments still use.
  * @throws {CommandError}
  */
 export function requireNotExcluded(open: OpenHub, entry: Pick<Entry, 'kind' | 'id'>, otherWay = ''): void {

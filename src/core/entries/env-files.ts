@@ -1,5 +1,6 @@
 /**
- * Sets the variable of an `env` reference in the file from `env_files` that takes precedence for it.
+ * Sets the variable of an `env` reference. Of the files in `env_files`, the one with the highest precedence for that
+ * variable is edited.
  *
  * Invariant: sample files are never modified, and secrets are never written to files that git tracks. In those cases
  * the value goes into a file with higher precedence, or the change fails.
@@ -39,7 +40,8 @@ export function withVariable(bytes: Buffer, name: string, value: string): Buffer
     return edited === undefined ? undefined : encodeLike({ bytes }, edited)
   }
   if (isUtf16({ bytes })) return undefined
-  // The file has lines in a legacy code page. latin1 maps each byte to one character, which preserves them.
+  // The file has lines in a legacy code page. Decoding it as latin1 preserves those lines, because latin1 maps each
+  // byte to one character.
   const edited = setVariable(bytes.toString('latin1'), name, Buffer.from(value).toString('latin1'))
   return edited === undefined ? undefined : Buffer.from(edited, 'latin1')
 }

@@ -53,7 +53,10 @@ export function inSession<T>(
   })
 }
 
-/** Like `inSession` for a change, but passes `preview` on to the work and opens a stopped store read-only if it is set. */
+/**
+ * Like `inSession` with the purpose `change`, but also passes `preview` to `work`. If `preview` is set, a stopped
+ * embedded store is opened read-only.
+ */
 export function inChangeSession<T>(
   hub: OpenHub,
   { observer, signal, preview }: OperationOptions & PreviewOptions,
@@ -70,8 +73,8 @@ async function ensureMount(client: VaultClient, mount: string, signal: AbortSign
 }
 
 /**
- * Parses an entry name: an ID with an optional kind prefix, such as `variable:id`, for IDs that exist in more than one
- * kind.
+ * Parses an entry name, which is an ID with an optional kind prefix, such as `variable:id`. The prefix is needed if
+ * entries of different kinds have the same ID.
  */
 export function parseName(name: string): { readonly kind: Kind | undefined; readonly id: string } {
   const kind = KINDS.find((one) => name.startsWith(`${one}:`))
@@ -118,7 +121,7 @@ export async function entryNamed(
   if (declared !== undefined) {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
     if (stored !== 'hidden') return declaredEntry(declared, stored)
-    // A team may have its own entry with the same ID as an entry that another team declares.
+    // The ID may be declared by one team while another team has its own undeclared entry with the same ID.
     const own = hub.teams === 'apart' ? await undeclaredNamed(session, [declared.kind], id) : undefined
     if (own !== undefined && isLive(own.stored)) return own
     await requireCurrentCheckout(session)
@@ -175,7 +178,8 @@ export function entryMissingError(session: Session, entry: Entry): CommandError 
 }
 
 /**
- * Checks that the ID is available for a new entry, and returns any deleted or declared entry that has it.
+ * Checks that the ID is available for a new entry. If a deleted or declared entry already has the ID, returns that
+ * entry.
  * @throws {CommandError} if the ID is invalid or already has a value.
  */
 export async function requireFree(session: Session, kind: Kind, id: string): Promise<Entry | undefined> {

@@ -35,8 +35,8 @@ export interface Survey {
 
 interface SurveyOptions {
   /**
-   * Limits the survey to this project's folders, excluding entries that other projects declare in them. Default: the
-   * whole hub.
+   * Limits the survey to this project's folders. Entries in those folders are left out if another project declares
+   * them. Default: the whole hub.
    */
   readonly project?: string | undefined
   /** Metadata that the caller already has, by path. These entries are not requested again individually. */
@@ -132,8 +132,8 @@ export async function surveyWithCopies(reading: Reading): Promise<Survey> {
 }
 
 /**
- * Error codes with which a server may reject a list that includes metadata, even though it allows listing names and
- * reading single entries.
+ * A server may reject a list request that asks for metadata, even though it allows listing names and reading single
+ * entries. These are the error codes of such a rejection.
  */
 const NO_DETAILS: readonly string[] = [
   'vault-denied',
@@ -147,7 +147,7 @@ async function readFolder(reading: SurveyContext, folder: string): Promise<Metad
   const { hub, client, signal } = reading
   try {
     const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
-    // A server that does not support this list may respond as if the folder were empty.
+    // A server that does not support listing with metadata may respond as if the folder were empty.
     if (detailed.size > 0) return detailed
   } catch (error) {
     if (!(error instanceof VaultError) || !NO_DETAILS.includes(error.code)) throw error

@@ -9,9 +9,9 @@ import { type Entry, isLive, titleOf } from './entry.ts'
 import type { Session } from './find.ts'
 
 /**
- * Throws if the token could write to more than one team's entry with this ID. Otherwise, a team could declare the ID of
- * another team's undeclared entry and receive the next value entered for it. There is no ambiguity if the token may
- * write only one of the entries.
+ * Throws if several teams have an entry with this ID and the token may write more than one of them. Without this check,
+ * a team could declare the ID of another team's undeclared entry, and would then receive the next value that someone
+ * enters for that ID. There is no ambiguity if the token may write only one of the entries.
  * @throws {CommandError | VaultError}
  */
 export async function requireOneOwner({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
@@ -20,8 +20,8 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   const paths = teamFolders(hub)
     .map((team) => objectPath(hub.vault, kind, id, team))
     .filter((path) => path !== entry.path)
-  // Test a path under the entry instead of the entry itself: a team's pipeline may write its copies in another team's
-  // folder, but never that whole folder.
+  // Check the permissions on a path under the entry instead of on the entry itself. A team's pipeline may write to the
+  // paths of its own copies in another team's folder, but never to the rest of that folder.
   const beside = (path: string): string => `${mount}/data/${path}/any`
   const may = await capabilitiesOn(client, paths.map(beside), signal)
   const open = paths.filter((path) => may(beside(path), 'create', 'update', 'patch') !== false)

@@ -55,9 +55,9 @@ export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
 }
 
 /**
- * Throws if `teams` in the user's plenum.yaml differs from the applied value, which puts entries at different paths. A
- * role limited to one project may not read the policies that `readLayout` compares, so the project's catalog is used
- * for such roles.
+ * Throws if `teams` in the user's plenum.yaml differs from the value that was last applied, because the entries are
+ * then stored at other paths than plenum.yaml implies. A role limited to one project may not read the policies that
+ * `readLayout` compares. For such a role, the applied value is read from the project's catalog.
  * @throws {CommandError | VaultError}
  */
 export async function requireCurrentCheckout(reading: Reading): Promise<void> {

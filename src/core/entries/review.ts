@@ -33,7 +33,7 @@ export interface EntryReview {
   readonly environment: string
   /** The entry's current version, which the change is based on. 0 if it has none. */
   readonly follows: number
-  /** The changed fields. `place` describes where a field is changed in addition to Vault, such as a file. */
+  /** The changed fields. If a field is also changed outside Vault, for example in a file, `place` describes where. */
   readonly fields: readonly {
     readonly name: string
     readonly change: 'added' | 'changed' | 'removed'
@@ -111,8 +111,8 @@ export async function propose(
 }
 
 /**
- * Throws if Vault would reject the entry's marks. Marks are written after the value, so a rejection at that point would
- * leave the change incomplete.
+ * Throws if Vault would reject the entry's marks. This is checked in advance because marks are written after the value,
+ * so a rejection would leave the change incomplete.
  */
 function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void {
   if (action === 'remove') return
@@ -135,7 +135,7 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
       hint: 'change the entry from that hub',
     })
-  // The next apply would overwrite the change with the original's value.
+  // A copy cannot be changed, because the next apply would overwrite it with the original's value.
   if (isCopy(marks) && isLive(entry.stored))
     throw new CommandError(
       'entry-decided-elsewhere',

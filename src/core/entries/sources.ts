@@ -167,8 +167,8 @@ function changeSource(
 }
 
 /**
- * Returns the value to write to YAML. A variable that was written as a number or a mapping keeps that type if it
- * serializes to the same string.
+ * Returns the value to write to YAML. If a variable's old value was written as a number or a mapping, the new value is
+ * written the same way, provided that it still serializes to the string that the user entered.
  */
 function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined): Json {
   const clear = JSON.parse(exactJsonText(value.reveal())) as Json

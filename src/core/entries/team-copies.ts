@@ -1,7 +1,7 @@
 /**
- * With `teams: apart`, a team may not read the original of an entry that is shared with it. Read-only commands use the
- * team's copy instead, as its DAGs do. The resulting `Entry` has the copy's path and versions, and must never be
- * written to.
+ * With `teams: apart`, a team may not read the original of an entry that is shared with the team. Read-only commands
+ * use the team's copy instead, just as the team's DAGs do. The resulting `Entry` has the copy's path and versions, and
+ * must never be written to.
  */
 import {
   type DeclaredEntry,
@@ -47,8 +47,8 @@ export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry,
 }
 
 /**
- * Returns the entries that other projects share with `project`, at the paths that its tasks read. Their versions are
- * not loaded.
+ * Returns the entries that other projects share with `project`. Each has the path from which the tasks of `project`
+ * read it. The entries' versions are not loaded.
  */
 export function entriesSharedWith(hub: Hub, project: string): Entry[] {
   return hub.entries.flatMap((declared) => {

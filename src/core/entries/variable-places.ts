@@ -1,5 +1,6 @@
 /**
- * Lists the locations that still have the old value of an `env` reference after it is changed in this checkout. Pure.
+ * After the value of an `env` reference is changed in this checkout, lists the other locations that still have the old
+ * value. Pure.
  */
 import { relative } from 'node:path'
 import { isSampleFile, pipelineName, pipelinesOf, readEnvLayers } from '../../hub/index.ts'

@@ -109,8 +109,8 @@ export async function mark(session: Session, entry: Entry, version: number, mark
 }
 
 /**
- * Returns an existing entry with `copies` limited to the copies that exist in Vault. Only an apply may create a copy
- * for a team, because this plenum.yaml may be older than the one last applied.
+ * Returns the entry with its `copies` limited to those that already exist in Vault. Only an apply may create a copy for
+ * a team, because the local plenum.yaml may be older than the plenum.yaml that was last applied.
  */
 export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
   const { stored, copies = [] } = entry

@@ -17,7 +17,8 @@ export interface Writer {
   /** The writer's entity ID. Set if Vault's own record identifies only the auth method. */
   readonly writtenByEntity?: string
   /**
-   * The writer's own change record, which Vault does not verify. Null if there is none, as for a write outside Plenum.
+   * The change record that the writer stored. Vault does not verify it. Null if there is no record, for example after a
+   * write outside Plenum.
    */
   readonly reported: ChangeRecord | null
 }

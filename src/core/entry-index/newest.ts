@@ -13,8 +13,9 @@ import type { Session } from '../entries/find.ts'
 import { traceOfNewest } from '../entries/writers.ts'
 
 /**
- * Returns the index data for an entry's newest version. The value is read only if neither its writer nor an earlier
- * index has summarized it, so each version is read at most once. Values of other hubs are never read.
+ * Returns the index data for an entry's newest version. The value is read from Vault only if no summary of it is
+ * available, either from its writer or from an earlier index. Each version is therefore read at most once. Values of
+ * other hubs are never read.
  * @throws {VaultError}
  */
 export async function newestOf(
@@ -54,8 +55,8 @@ export async function newestOf(
 }
 
 /**
- * Shrinks a change record by dropping the field names that lists never show: those of an origin, and those of a first
- * version, which sets every field.
+ * Shrinks a change record by dropping field names that entry lists never show. They are dropped from the record's
+ * `origin`, and from the record of a first version, because a first version sets every field.
  */
 function shortRecord({ origin, ...record }: ChangeRecord, version: number): ChangeRecord {
   return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }

@@ -37,8 +37,8 @@ interface StoredPart {
 }
 
 /**
- * Filters `vaultNames` to the projects whose index the token may write. Returns all of them if the token may not check
- * its own permissions.
+ * Filters `vaultNames` to the projects whose index the token may write. Returns all of `vaultNames` if the token may
+ * not check its own permissions.
  * @throws {VaultError}
  */
 export async function mayPublish(
@@ -90,8 +90,8 @@ async function readPart({ client, mount, hub, signal }: Session, vaultName: stri
 }
 
 /**
- * Calls `make` with the current index and stores the result, unless it is undefined or unchanged. On a write conflict,
- * reads the index and calls `make` again.
+ * Calls `make` with the current index and stores the result. Nothing is stored if the result is undefined or equals the
+ * current index. On a write conflict, reads the index again and repeats the call.
  * @throws {VaultError}
  */
 export async function updateIndex(

@@ -2,9 +2,9 @@
  * Adds `plenum agent` to Airflow's pods. Pure.
  *
  * The agent is a native sidecar (an init container with `restartPolicy: Always`), so it does not keep a finished pod
- * running. Only the main containers use it, through their own environment variables. The chart's init containers start
- * before any extra init container, so they keep the central settings and read from Vault directly, as the chart's jobs
- * do.
+ * running. Only the main containers use the agent, and they are pointed at it by their own environment variables. The
+ * chart's init containers start before any extra init container, including the agent. They therefore keep the central
+ * settings and read from Vault directly, as the chart's jobs do.
  */
 import { AGENT_TOKEN, envItems, POD_FILES, secretsSettings } from '../../airflow/index.ts'
 import type { SettingsOptions } from '../../airflow/settings.ts'
@@ -117,8 +117,8 @@ const CONTAINERS = 'extraInitContainers'
 const CELERY = ['workers', 'celery']
 
 /**
- * Extends `changes` to add these sidecars and remove those of an earlier run. `teams` is keyed by the name of each
- * team's worker set. The result may include changes that set a key to its current value.
+ * Extends `changes` so that they add these sidecars and remove the sidecars of an earlier run. `teams` is keyed by the
+ * name of each team's worker set. The result may include changes that set a key to its current value.
  */
 export function withSidecars(
   changes: readonly ValueChange[],
@@ -170,8 +170,8 @@ function ownListsOf(layer: Json | undefined, sidecar: Sidecar | undefined): Mapp
 }
 
 /**
- * Returns the component's updated init container and `env` lists. A list is omitted if it neither has nor needs an item
- * for the agent.
+ * Returns the component's updated init container and `env` lists. A list is omitted if it has no item for the agent and
+ * does not need one.
  */
 function listsOf(component: Json | undefined, sidecar: Sidecar | undefined): Mapping {
   const variables = envItems(sidecar?.settings ?? [])
@@ -188,8 +188,8 @@ function listsOf(component: Json | undefined, sidecar: Sidecar | undefined): Map
 }
 
 /**
- * Replaces the agent's items in `list` with `items`, keeping the position of those with the same name. Returns
- * undefined if there is nothing to add or remove.
+ * Replaces the agent's items in `list` with `items`. A new item takes the position of the old item with the same name.
+ * Returns undefined if there is nothing to add or remove.
  */
 function replaced(list: Json | undefined, items: readonly Json[], isOwn: (item: Json) => boolean): Json[] | undefined {
   const all = Array.isArray(list) ? (list as readonly Json[]) : []

@@ -1,6 +1,6 @@
 /**
- * Finds the containers that run Airflow, based on their commands. Also finds containers that might run it, based on
- * their images and environment variables.
+ * Finds the containers that run Airflow, based on their commands. Also finds containers that might run Airflow, based
+ * on their images and environment variables.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -31,17 +31,15 @@ export interface AirflowWorkload {
   readonly startProblems: () => Promise<ReleaseProblem[]>
 }
 
-/**
- * The component of a container that has Airflow's image or variables but runs a command that Plenum does not recognize.
- */
+/** The component name for a container that has Airflow's image or variables, but runs an unrecognized command. */
 export const UNKNOWN = 'unknown'
-/** A pod annotation that lists containers that look like Airflow but do not run it. */
+/** A pod annotation for containers that look like Airflow but do not run it. Its value lists those containers. */
 export const NOT_AIRFLOW = 'plenum/not-airflow'
 
 const COMPONENTS = 'scheduler|api-server|webserver|dag-processor|triggerer|worker|flower'
 const COMMAND = new RegExp(String.raw`\bairflow[\s\\]+(?:(?:celery|edge)\s+)?(${COMPONENTS})\b`)
 const INIT_COMMAND = /\bairflow[\s\\]+(?:db|users|connections|variables|pools|sync-perm)\b/
-/** Commands that the official chart runs in Airflow's image and that read no entries. */
+/** Helper commands that the official chart runs in Airflow's image. They read no entries. */
 const HELPER_COMMAND = /^(?:airflow bash \/clean-logs$|airflow kerberos\b|chown )/
 /** Helper images, such as `apache/airflow:airflow-pgbouncer-2025.03.05`, do not contain Airflow. */
 const HELPER_IMAGE = /pgbouncer|exporter|statsd|git-sync/
@@ -68,7 +66,7 @@ export async function airflowWorkloads(
   const ofAirflow = all
     .flatMap(({ spec }) => spec.template.spec.containers.filter(componentOf))
     .flatMap(variableSources)
-  // Read only Secrets that known Airflow containers use, never those of other applications.
+  // Read a Secret only if a known Airflow container uses it. Never read the Secrets of other applications.
   const read: ReadData = (kind, name) =>
     kind === 'configmap' || ofAirflow.some((one) => one.kind === kind && one.name === name)
       ? readData(kind, name)
@@ -134,7 +132,8 @@ async function mayRunAirflow(container: Container, read: ReadData): Promise<bool
         return true
     return false
   } catch (error) {
-    // Assume that it runs Airflow. The container's check will read the object again and report the error.
+    // Assume that the container runs Airflow. When the container is checked, the Secret or ConfigMap is read again and
+    // the error is reported.
     if (error instanceof CommandError && error.code === 'kubectl-failed') return true
     throw error
   }

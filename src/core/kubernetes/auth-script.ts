@@ -39,8 +39,8 @@ export const SERVER_OF_CONTEXT: readonly string[] = [
 ]
 
 /**
- * The account that Vault uses to review tokens. It has its own namespace, so accounts that may read Airflow's Secrets
- * cannot read its token.
+ * The service account that Vault uses to review tokens. It has its own namespace, so that permission to read Airflow's
+ * Secrets does not expose the reviewer's token.
  */
 export const REVIEWER = { namespace: 'plenum-vault-auth', name: 'reviewer' } as const
 
@@ -56,8 +56,8 @@ export const REVIEWER_CLUSTER_OBJECTS: readonly Json[] = [
 ]
 
 /**
- * The reviewer's token is stored in a Secret, because a token from `kubectl create token` expires, after which all
- * logins would fail.
+ * The reviewer's token is stored in a Secret. A token from `kubectl create token` would expire, and all logins would
+ * then fail.
  */
 export const REVIEWER_OBJECTS: readonly Json[] = [
   ...REVIEWER_CLUSTER_OBJECTS,

@@ -73,8 +73,8 @@ export function routed(team: TeamPods, release: Pick<Release, 'name' | 'values'>
 }
 
 /**
- * Returns the worker sets, except those of teams that no longer have workers. Their settings refer to a role that was
- * removed or has nothing left to read.
+ * Returns the worker sets, except those of teams that no longer have workers. The settings in such a set refer to a
+ * role that was removed or has nothing left to read.
  */
 export function currentSets(values: Json, queues: readonly string[]): Json[] {
   const isOfTeam = (set: Json): boolean =>
@@ -128,7 +128,10 @@ function teamSet(set: Mapping, team: RoutedTeam, values: Json): Json {
   }
 }
 
-/** Replaces Plenum's items in a list. If they are already correct, returns the list unchanged to preserve its order. */
+/**
+ * Replaces Plenum's items in a list. If those items are already correct, returns the list unchanged to preserve its
+ * order.
+ */
 function withItems(list: Json | undefined, items: readonly Json[], isOwn: (name: string) => boolean): Json | undefined {
   const all = Array.isArray(list) ? (list as readonly Json[]) : []
   const isOld = (item: Json): boolean => isOwn(textAt(item, ['name']) ?? '')

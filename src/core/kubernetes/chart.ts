@@ -29,7 +29,10 @@ export const BUILT_IN_OPTIONS: readonly string[] = [
 /** The minimum chart version for each feature that Plenum uses. */
 export const CHART_VERSIONS = { volumes: '1.9.0', workerSets: '1.19.0' } as const
 
-/** The key in the chart's values that has a boolean for enabling each built-in variable. */
+/**
+ * A key in the chart's values. Under it, one boolean for each built-in variable controls whether the chart sets that
+ * variable.
+ */
 export const BUILT_IN_VARIABLES_KEY = 'enableBuiltInSecretEnvVars'
 
 /** Returns an option's environment variable, such as `AIRFLOW__CORE__FERNET_KEY` for `core.fernet_key`. */

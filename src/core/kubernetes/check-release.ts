@@ -204,14 +204,17 @@ function missingWorkers(
   }
 }
 
-/** Returns the logins to test. They must be tested against Vault, because a role may have been changed there. */
+/**
+ * Returns the logins to test. They must be tested against Vault, because a role in Vault may have been changed and may
+ * no longer match plenum.yaml.
+ */
 export function admissionsToTry(facts: ReleaseFacts): Admission[] {
   const users = new Map<string, { account: ServiceAccount; roles: HubRole[] }>()
   for (const { account, role } of facts.release.workloads.filter((one) => exists(one.account, facts))) {
     const { roles = [] } = users.get(accountName(account)) ?? {}
     users.set(accountName(account), { account, roles: [...roles, role] })
   }
-  // Include the teams' accounts that no workload uses, such as those of task pods.
+  // Also include team service accounts that no workload uses, such as the accounts of task pods.
   for (const role of facts.roles.filter(({ purpose }) => purpose.kind === 'team'))
     for (const account of accountsNamedBy(role).filter((one) => exists(one, facts) && !users.has(accountName(one))))
       users.set(accountName(account), { account, roles: [role] })

@@ -31,8 +31,8 @@ export function teamsWithWorkers({ hub, target }: Pick<OpenHub, 'hub' | 'target'
 }
 
 /**
- * Returns the role of the central pods. With `teams: moving` this is already the final role, because a single Helm
- * upgrade changes all pods.
+ * Returns the role of the central pods. With `teams: moving`, returns the role that they will have after the move,
+ * because a single Helm upgrade changes all pods at once.
  */
 export function centralPodRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): HubRole {
   return roleOf(accessOf(hub, target), { kind: hub.teams === undefined ? 'airflow' : 'shared' })

@@ -25,7 +25,7 @@ type Input = string | { readonly public: string }
 export interface Kubectl {
   readonly context: string
   /**
-   * Runs kubectl and returns its stdout. An error message can quote the input only if it is marked `public`.
+   * Runs kubectl and returns its stdout. An error message may quote the input only if the input is marked `public`.
    * @throws {CommandError}
    */
   run(args: readonly string[], input?: Input): Promise<Sensitive<string>>
@@ -52,8 +52,8 @@ export async function openKubectl({ folder, env, context, signal }: KubectlOptio
     } as const
     const { failure, stdout, stderr } = await run(program, [...more, ...args], options)
     if (failure === undefined) return stdout
-    // The last line of stderr is the error, and earlier lines are logs. Omit it if the input is secret, because it may
-    // quote the input.
+    // The last line of stderr is the error, and earlier lines are logs. Omit the error line if the input is secret,
+    // because the line may quote the input.
     const errorLine =
       typeof given !== 'string'
         ? stderr

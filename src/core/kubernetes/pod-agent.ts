@@ -18,8 +18,8 @@ export function isAgentContainer({ name, image = '', command, args = [] }: Conta
 }
 
 /**
- * Returns the pod's agent that listens at `url`, which comes from the container's keyword arguments, or the problem if
- * there is none.
+ * Returns the pod's agent that listens at `url`. Returns a problem if no agent listens there. `url` comes from the
+ * container's keyword arguments.
  */
 export function findAgent(view: ContainerView, url: Json | undefined): PodAgent | ReleaseProblem {
   const port = typeof url === 'string' ? /^http:\/\/(?:127\.0\.0\.1|localhost):(\d+)\/?$/.exec(url)?.[1] : undefined

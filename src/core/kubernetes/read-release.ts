@@ -54,7 +54,7 @@ interface Roles {
   readonly stored: StoredOption
 }
 
-/** These components must never use a team's role, because they pass what they read on to every team. */
+/** These components must never use a team's role, because they pass the entries that they read to every team. */
 const CENTRAL: ReadonlySet<string> = new Set(['api-server', 'webserver', 'scheduler', 'flower', 'task'])
 
 /** Reads a release's workloads and checks each one. @throws {CommandError} if the workloads cannot be listed. */
@@ -187,8 +187,8 @@ function wantedRole(
 }
 
 /**
- * Returns the team role that accepts the workload's service account. In the release's namespace, `home`, the name must
- * match exactly, because a pattern could match central workloads by mistake.
+ * Returns the team role that accepts the workload's service account. In the release's namespace (`home`), the role must
+ * list the account by its exact name, because a pattern could match central workloads by mistake.
  */
 function teamOfAccount({ account }: AirflowWorkload, { all, home }: Roles): RoleSettings | undefined {
   return all.find(

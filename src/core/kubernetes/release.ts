@@ -37,8 +37,8 @@ export function resolveReleaseName(
 }
 
 /**
- * Returns the service accounts of the central pods. Excludes the workers of the teams with these queues and the workers
- * of former teams.
+ * Returns the service accounts of the central pods. The accounts of team workers are excluded, both for the teams with
+ * these `queues` and for former teams.
  */
 export function nonTeamAccounts(release: Release, queues: readonly string[]): string[] {
   const central = currentSets(release.values, []).filter((set) => !queues.includes(textAt(set, ['queue']) ?? ''))
@@ -59,7 +59,10 @@ export function accountsOfRoles({ teams }: Pick<HubPods, 'teams'>, release: Rele
   ]
 }
 
-/** Returns the service accounts that their roles do not accept. Pods that use these accounts cannot log in. */
+/**
+ * Returns the service accounts that are not accepted by the role they are meant to use. Pods with these accounts cannot
+ * log in.
+ */
 export function unadmittedAccounts(
   pods: HubPods,
   release: Release,

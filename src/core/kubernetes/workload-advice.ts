@@ -1,5 +1,6 @@
 /**
- * Builds hints for fixing a workload: through the values if the official chart created it, and otherwise with a patch.
+ * Builds hints for fixing a workload. If the official chart created the workload, the hint suggests changing the
+ * chart's values. Otherwise it suggests a patch.
  */
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import type { HubRole } from '../../hub/index.ts'
@@ -9,8 +10,8 @@ import type { ContainerView, GivenOption } from './container-view.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 
 /**
- * Reads an option's value from Vault. Resolves to `undefined` itself, rather than a wrapped `undefined`, if Vault could
- * not be queried.
+ * Reads an option's value from Vault. Resolves to a plain `undefined` if Vault could not be queried, and to a
+ * `Sensitive` that wraps `undefined` if Vault has no value for the option.
  */
 export type StoredOption = (option: string) => Promise<Sensitive<Json | undefined> | undefined>
 
@@ -47,8 +48,9 @@ function patchHint(
 }
 
 /**
- * Returns the problem for a setting that overrides an option in Vault. It compares the two values first, because
- * removing a Fernet key that Vault does not have makes stored secrets unreadable.
+ * Returns the problem for a setting that overrides an option in Vault. The setting's value is first compared with the
+ * value in Vault. If the setting has a Fernet key that Vault lacks, removing the setting would make stored secrets
+ * unreadable.
  */
 export async function hiddenOption(
   { isOfChart }: Pick<AirflowWorkload, 'isOfChart'>,

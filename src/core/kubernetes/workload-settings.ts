@@ -39,7 +39,7 @@ export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     settings.find(({ key }) => key === 'backend_kwargs')?.value ??
     backendKwargs({ ...options, roleId: '-', secretId: sensitive('-') }).reveal()
   const kwargs = JSON.parse(text) as Kwargs
-  // Also accept the address in plenum.yaml, because VAULT_ADDR may be a forwarded port that pods do not use.
+  // Also accept the address in plenum.yaml, because VAULT_ADDR may point to a forwarded port that pods do not use.
   const declared = hub.target.kind === 'remote' ? [hub.target.airflowAddress ?? hub.target.address] : []
   return {
     role,
@@ -97,7 +97,8 @@ export async function settingsProblems(
 }
 
 /**
- * Checks an init container's settings. It uses the backend only for Airflow's own options, which every role may read.
+ * Checks an init container's settings. An init container uses the backend only to read Airflow's own options, and every
+ * role may read those.
  */
 export async function initProblems(
   view: ContainerView,
@@ -283,8 +284,8 @@ function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
 }
 
 /**
- * Compares the pod's AppRole credentials with this machine's. It does not log in with the pod's secret ID, because that
- * may have a limited number of uses, and failed logins can lock the role.
+ * Compares the pod's AppRole credentials with those on this machine. No login is attempted with the pod's secret ID,
+ * because a secret ID may have a limited number of uses, and failed logins can lock the role.
  */
 function credentialProblems(kwargs: Kwargs, { role, credentials }: RoleSettings): ReleaseProblem[] {
   if (kwargs['auth_type'] !== 'approle') return []

@@ -126,8 +126,8 @@ export type FileSource = Optional<{
 }>
 
 /**
- * Parses a pod template file, ignoring the keys without a value that Helm leaves in it. Returns undefined if the file
- * is not a valid pod.
+ * Parses a pod template file. Helm leaves some keys without a value, and those keys are ignored. Returns undefined if
+ * the file is not a valid pod.
  */
 export function parsePodTemplate(yaml: string): Pod | undefined {
   const document = parseDocument(yaml, { version: '1.1', uniqueKeys: false })

@@ -47,7 +47,8 @@ export async function decidePolicies(
     if (wanted.includes(name) || !isGrantPolicy(hub, name)) continue
     const held = grantNamed(hub, name)
     if (change.kind === 'add' && !grants.some(({ project }) => held !== undefined && held.project === project)) continue
-    // Check the policy's text too, because the name could belong to another hub whose name starts with this hub's name.
+    // Check the policy's text as well as its name. The policy could belong to another hub whose name starts with this
+    // hub's name.
     const text = await readPolicy(client, name, signal)
     if (text === undefined || isMarkedPolicy(hub, text)) taken.push(name)
   }

@@ -2,9 +2,9 @@
  * Grants, changes and revokes access for a group from Vault's OIDC provider. The hub's OIDC role lets the group's
  * members log in, and an external identity group has the policies.
  *
- * Vault allows only one identity group per provider group, so one may already exist that Plenum did not create. In that
- * case only this hub's policies are added to it or removed from it. Anyone who may write groups can grant any policy to
- * any user, which is why the `operator` policy does not allow it.
+ * Vault allows only one identity group per provider group, and someone other than Plenum may already have created it.
+ * In that case, Plenum adds or removes this hub's policies and changes nothing else in the group. Anyone who may write
+ * groups can grant any policy to any user, so the `operator` policy does not allow writing groups.
  */
 import { HUB, isMarkedFor, MANAGED_BY, namePrefix, oidcRole } from '../../hub/index.ts'
 import {
@@ -133,8 +133,8 @@ async function decide(found: GroupState, change: AccessChange, callback: string)
 }
 
 /**
- * Returns the step that adds the group to the OIDC role. Vault has no check-and-set for roles, so like the other steps
- * it reads again right before writing.
+ * Returns the step that adds the group to the OIDC role. Vault has no check-and-set for roles, so like the other steps,
+ * this step reads the current state again right before writing.
  */
 async function admissionStep(
   { hub, client, signal, mount, alias, who, role }: GroupState,
@@ -161,8 +161,8 @@ async function admissionStep(
 }
 
 /**
- * Returns the step that removes the group from the OIDC role. The role is kept even without groups, to preserve an
- * administrator's settings, and then accepts no logins.
+ * Returns the step that removes the group from the OIDC role. The role is not deleted when its last group is removed,
+ * so that an administrator's settings are preserved. A role without groups accepts no logins.
  */
 function dismissalStep({ hub, client, signal, mount, alias, who }: GroupState): AccessStep {
   const name = oidcRole(hub)

@@ -1,8 +1,8 @@
 /**
- * Grants, changes and revokes access for one person, who is a user of the hub's own userpass method. Removing a person
- * also removes the cluster administrator with the same name.
+ * Grants, changes and revokes access for one person. A person is a user of the hub's own userpass method. Removing a
+ * person also removes the cluster administrator with the same name.
  *
- * No one else sees a person's password: the initial password is random and is sent only to Vault, which releases it
+ * No one else sees a person's password. The initial password is random and is sent only to Vault, and Vault releases it
  * through the single-use link. A token keeps the policies that it had at login, so every change revokes the person's
  * sessions.
  */
@@ -64,8 +64,8 @@ export interface PersonOutcome {
     | { readonly url: Sensitive<string>; readonly expiresAt: number; readonly vaultAddress: string }
     | undefined
   /**
-   * Whether the person's sessions were revoked. `left` means that the token may not revoke them, and a warning reported
-   * how long they last.
+   * Whether the person's sessions were revoked. `left` means that the token may not revoke them. In that case, a
+   * warning has told the user how long the sessions remain valid.
    */
   readonly sessions: 'ended' | 'left' | undefined
 }
@@ -94,8 +94,8 @@ export async function planPerson(
   const person = new PersonSteps(at, name, Math.ceil(validMs / 1000))
   const logRemoval = () => log({ kind: 'removed-person', name })
   const steps = await person.decide(change, administratorSteps).catch(async (error: unknown) => {
-    // Log the removal even if the person is unknown: an old backup may have been restored, and a newer backup may still
-    // contain the person.
+    // Log the removal even if Vault does not know the person. Vault may have been restored from an old backup, while a
+    // newer backup still contains the person.
     const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
     if (isUnknown && change.kind === 'remove') await logRemoval()
     throw error
@@ -122,8 +122,8 @@ export function planLoggedRemoval(
 }
 
 /**
- * Returns a function that checks whether the current token is a given person's session, or a child token that `plenum
- * ui` created from one.
+ * Returns a function that checks whether the current token belongs to a given person. The token may be the person's
+ * session, or a child token that `plenum ui` created from that session.
  */
 export async function readOwnName({ hub, client, signal }: PeopleVault): Promise<(name: string) => boolean> {
   const own = await unlessDenied(() => lookupSelf(client, signal))
@@ -249,7 +249,10 @@ class PersonSteps {
     return this.#endingSessions(rights, async () => writeUser(client, this.#user, sensitive(await settings()), signal))
   }
 
-  /** Creates the link before changing the password, so that the old password still works if Vault rejects the link. */
+  /**
+   * Creates the link before changing the password, so that the old password still works if Vault refuses to create the
+   * link.
+   */
   async #invite(settings: JsonRecord): Promise<void> {
     const { client, signal } = this.#at
     const password = randomPassword()
@@ -263,8 +266,8 @@ class PersonSteps {
   }
 
   /**
-   * Returns a step that revokes the person's sessions both before and after `write`. Before, because a session could
-   * change the password back. After, to catch a login that happened in between.
+   * Returns a step that revokes the person's sessions both before and after `write`. The first revocation prevents an
+   * existing session from changing the password back. The second ends any session that started in between.
    */
   async #endingSessions(says: readonly string[], write: () => Promise<void>): Promise<AccessStep> {
     const { client, observer, signal } = this.#at
