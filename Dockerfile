@@ -1,4 +1,4 @@
-# Plenum for CronJobs, the agent, sync, the monitor and the web UI. See docs/image.md.
+# Plenum for CronJobs, the agent, sync, the monitor and the web UI. See docs/reference/kubernetes.md#the-container-image.
 FROM node:24.24.0-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./

@@ -24,7 +24,7 @@ export function agent(tools) {
 export function production(tools) {
   for (const server of ['openbao', 'vault'])
     if (runTest('production', { PLENUM_TEST_PRODUCTION: server }, tools, 'openbao'))
-      tools.print(`docs/production.md on ${server}, with the leader killed ten times: no test failed.`)
+      tools.print(`docs/operate/cluster.md on ${server}, with the leader killed ten times: no test failed.`)
 }
 
 /** Runs one test. Returns false if the test was skipped. */

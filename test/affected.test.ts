@@ -23,7 +23,7 @@ it('selects only its own folder for a changed test', () => {
 })
 
 it('selects nothing for docs and unit tests', () => {
-  expect(affected('docs/sync.md', 'src/hub/load.test.ts', 'test/documents.test.ts')).toEqual({
+  expect(affected('docs/reference/sync.md', 'src/hub/load.test.ts', 'test/documents.test.ts')).toEqual({
     folders: [],
     untested: [],
   })

@@ -178,8 +178,8 @@ describe('the error code catalogue', () => {
     expect(explained.filter((code, index) => explained.indexOf(code) !== index)).toEqual([])
   })
 
-  it('matches the tables in docs/errors.md, which `npm run docs` generates', () => {
-    expect(read('docs/errors.md')).toBe(withTables(read('docs/errors.md')))
+  it('matches the tables in docs/reference/errors.md, which `npm run docs` generates', () => {
+    expect(read('docs/reference/errors.md')).toBe(withTables(read('docs/reference/errors.md')))
   })
 })
 
@@ -294,7 +294,7 @@ describe('the manual', () => {
 })
 
 describe('paths', () => {
-  const MAPS = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'docs/glossary.md']
+  const MAPS = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'docs/contributing/glossary.md']
   const files = ['src', 'test', 'scripts', 'bench'].flatMap((folder) =>
     filesBelow(join(root, folder), '').map((path) => `/${relative(root, path)}`),
   )
@@ -410,8 +410,8 @@ describe('docs/decisions', () => {
   })
 })
 
-describe('docs/glossary.md', () => {
-  const lines = read('docs/glossary.md')
+describe('docs/contributing/glossary.md', () => {
+  const lines = read('docs/contributing/glossary.md')
     .split('\n')
     .filter((line) => line.startsWith('|'))
   const cells = lines.map((line) =>

@@ -28,7 +28,7 @@ const MAX_NAME_LENGTH = 80
 /** The author keys in priority order. If a record is too long, later keys are dropped first. */
 const AUTHOR_KEYS = ['via', 'role', 'person', 'token', 'pipeline', 'actor', 'run', 'user', 'machine'] as const
 
-/** Who made a change. `via` is `ui`, `library` or a command such as `set`. docs/history.md describes the other keys. */
+/** Who made a change. `via` is `ui`, `library` or a command such as `set`. docs/reference/entries.md#history describes the other keys. */
 export type Author = { readonly [Key in (typeof AUTHOR_KEYS)[number]]?: string | undefined }
 
 export interface ChangeRecord extends Author {

@@ -259,7 +259,7 @@ export interface Hub {
 /** An error or warning about plenum.yaml. An error prevents the hub from loading, while a warning is only displayed. */
 export interface HubMessage {
   readonly severity: 'error' | 'warning'
-  /** A stable code, documented in docs/errors.md, such as `hub-unknown-key` or `hub-clear-secret`. */
+  /** A stable code, documented in docs/reference/errors.md, such as `hub-unknown-key` or `hub-clear-secret`. */
   readonly code: string
   readonly at: Position
   /**

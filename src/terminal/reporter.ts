@@ -15,7 +15,7 @@ export interface Messages {
   readonly quiet: boolean
   /**
    * Prints a warning to stderr. `-q` suppresses it unless `isUrgent` is set. `code` is the warning's code in
-   * docs/errors.md, if any.
+   * docs/reference/errors.md, if any.
    */
   warn(text: string, hint?: string, code?: string, isUrgent?: boolean): void
   /** Prints an error to stderr, even with `-q`. */

@@ -1,5 +1,5 @@
 /**
- * Lets a program in another language control test servers by sending JSON calls, which docs/testing.md lists. `python/`
+ * Lets a program in another language control test servers by sending JSON calls, which docs/reference/library.md lists. `python/`
  * is one such client. Increment `PROTOCOL` on both sides for any incompatible change.
  */
 import { z } from 'zod'

@@ -1,5 +1,5 @@
 /**
- * Tests each installation method in docs/install.md, from a clone or a git URL through to a project reading a value
+ * Tests each installation method in docs/start/install.md, from a clone or a git URL through to a project reading a value
  * from its hub. The folder names contain a space. Packages come from this machine's npm cache where possible.
  */
 import { execFile, execFileSync } from 'node:child_process'

@@ -7,7 +7,7 @@ import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '..
 
 /**
  * Whether the tests run against the embedded server. OpenBao behaves differently in some cases, which
- * docs/server-api.md lists with the reasons.
+ * docs/contributing/server-api.md lists with the reasons.
  */
 const EMBEDDED = process.env['PLENUM_TEST_VAULT_ADDR'] === undefined
 

@@ -1,6 +1,6 @@
 /**
  * Secrets must not appear in errors, in the audit log or in what the server reports about itself
- * (docs/security-statements.md). These tests plant a known string, the canary, in requests to every route, both in
+ * (docs/contributing/security-statements.md). These tests plant a known string, the canary, in requests to every route, both in
  * values of the wrong type and in secrets that are stored and read. Then they search for it. The routes come from the
  * server and the field names from its source code, so a new route or field is tested without a change to this file.
  */

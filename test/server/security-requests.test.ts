@@ -1,5 +1,5 @@
 /**
- * Tests the security statements about requests (docs/security-statements.md): what a path, verb, header or body must
+ * Tests the security statements about requests (docs/contributing/security-statements.md): what a path, verb, header or body must
  * not be able to do. Runs against the embedded server, OpenBao or Vault (see target.helper.ts). Each test notes where
  * another server responds differently.
  */

@@ -1,5 +1,5 @@
 /**
- * Tests the security statements about logins, tokens and policies (docs/security-statements.md). Runs against the
+ * Tests the security statements about logins, tokens and policies (docs/contributing/security-statements.md). Runs against the
  * embedded server, OpenBao or Vault (see target.helper.ts). Statements covered by a single endpoint's suite are not
  * repeated here.
  */

@@ -109,7 +109,7 @@ export class Access {
 
   /**
    * Stops expecting denials for roles and copies that a restore removed. They are recreated later, and a revocation
-   * does not cover roles or copies created after it (docs/emergency.md).
+   * does not cover roles or copies created after it (docs/operate/incidents.md).
    */
   async forgetMissing(contents: Contents): Promise<void> {
     const { vaults, hub } = this.#world
@@ -125,7 +125,7 @@ export class Access {
 
   /**
    * Stops checking a role's tokens. After `--lift --at-once`, a stolen token works for the rest of its hour
-   * (docs/emergency.md).
+   * (docs/operate/incidents.md).
    */
   forgetTokens(role: string): void {
     for (const issued of this.#issued.values()) if (issued.role === role) issued.token = undefined
@@ -162,7 +162,7 @@ export class Access {
 
   /**
    * Records the originals that an apply deleted. A team can still read older versions of its own entry after the entry
-   * is no longer declared (docs/teams.md).
+   * is no longer declared (docs/guides/team-isolation.md).
    */
   noteDeletions(before: Contents, after: Contents): void {
     for (const [path, { live, marks }] of after)

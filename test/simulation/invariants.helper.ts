@@ -1,4 +1,4 @@
-/** Checks the invariants after each command. docs/reliability.md lists them. */
+/** Checks the invariants after each command. docs/contributing/reliability.md lists them. */
 import { Access } from './access.helper.ts'
 import { CANARY, entriesOf, type Entry, ROTATED, secretAt } from './hub.helper.ts'
 import { type Change, textOf, Values } from './model.helper.ts'

@@ -70,7 +70,7 @@ export class Values {
       if (old === now) continue
       const wasHalfway = this.halfway.delete(path)
       if (now === undefined) continue
-      // Versions are copied oldest first (docs/history.md). An interrupted copy must not be reported as healthy until a
+      // Versions are copied oldest first (docs/reference/entries.md#history). An interrupted copy must not be reported as healthy until a
       // second run finishes it.
       const isMoving = isHalfMoved(this.contents.get(path)?.marks) && this.replaced.has(now)
       if (isCut && (passing.has(now) || isMoving)) {
@@ -78,9 +78,9 @@ export class Values {
         continue
       }
       // In an environment where the rename has not been run, applying the new ID creates a new entry
-      // (docs/commands.md).
+      // (docs/guides/connections-and-variables.md).
       const isNewEntry = !isRename && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
-      // Once a value's versions have been pruned, Plenum remembers it only if it was revoked (docs/replaced-values.md).
+      // Once a value's versions have been pruned, Plenum remembers it only if it was revoked (docs/reference/entries.md#protection-against-old-values).
       const isKnown = this.revoked.has(now) || secretsIn(before, nameAt(path)).includes(now)
       if (this.replaced.has(now) && isKnown && !isNewEntry && !isOrdered(nameAt(path)))
         back.push(`${path} has the replaced value ${now} again`)

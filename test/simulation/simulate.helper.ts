@@ -69,7 +69,7 @@ class Run {
   readonly #interrupted: { readonly actions: Action[]; readonly declared: string }[] = []
   /**
    * Whether a restore is unfinished. Until it finishes, revoked access may work again and `verify` must fail
-   * (docs/backup.md).
+   * (docs/operate/backup.md).
    */
   #isRestoring = false
 

@@ -1,4 +1,4 @@
-/** The short simulation run. docs/reliability.md describes the simulation and how to run it for longer. */
+/** The short simulation run. docs/contributing/reliability.md describes the simulation and how to run it for longer. */
 import { expect, it } from 'vitest'
 import { explore } from './explore.helper.ts'
 import { Violation } from './invariants.helper.ts'

@@ -126,7 +126,7 @@ export class World {
     const contents = await this.vaults.prod.contents(this.hub)
     const entries = entriesOf(alice.declaration)
     await provider.open((name) => contents.get(entries.find((one) => one.name === name)?.path ?? '')?.live ?? {})
-    // An entry that was never rotated or tested raises no alert (docs/rotation.md).
+    // An entry that was never rotated or tested raises no alert (docs/guides/rotation.md).
     await must('rotate --check -e prod')
   }
 

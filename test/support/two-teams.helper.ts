@@ -97,7 +97,7 @@ export class TwoTeams {
     const send = async (path: string, body: object): Promise<boolean> =>
       (await target.request('POST', `${name}/${path}`, { token: this.#tokens.get('ci-barges') ?? '', body })).status <
       300
-    // As docs/teams.md describes, the owner of a shared id may write that id's path in the other team's folder.
+    // As docs/guides/team-isolation.md describes, the owner of a shared id may write that id's path in the other team's folder.
     if (write.kind !== 'catalog' && write.path.includes('/cranes/') && this.#declared.has(idOf(write.path)))
       if (!UNDECLARED.some((id) => id === idOf(write.path))) return false
     if (write.kind === 'delete') return send(`delete/${write.path}`, { versions: [1, 2, 3, 4, 5, 6, 7, 8, 9] })

@@ -1,4 +1,4 @@
-/** The simulation's short run, with prod on HashiCorp Vault and PostgreSQL as the provider. See docs/reliability.md. */
+/** The simulation's short run, with prod on HashiCorp Vault and PostgreSQL as the provider. See docs/contributing/reliability.md. */
 import { expect, it } from 'vitest'
 import { explore } from '../simulation/explore.helper.ts'
 import { startRealServers } from '../simulation/real-servers.helper.ts'

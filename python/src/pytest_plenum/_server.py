@@ -23,7 +23,7 @@ class Server:
         program = shutil.which("plenum")
         if program is None:
             raise PlenumError(
-                "`plenum` is not on PATH. Install Plenum as its docs/install.md describes, or add its folder to PATH."
+                "`plenum` is not on PATH. Install Plenum as its docs/start/install.md describes, or add its folder to PATH."
             )
         self._errors = tempfile.TemporaryFile()  # noqa: SIM115
         try:

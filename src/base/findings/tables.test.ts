@@ -4,7 +4,7 @@ import { withTables } from './tables.ts'
 
 const EMPTY = ['# Errors\n', 'Introduction.\n', ...GROUPS.map(({ title }) => `## ${title}\n`)].join('\n')
 
-describe('the tables of docs/errors.md', () => {
+describe('the tables of docs/reference/errors.md', () => {
   it("are placed under their group's heading", () => {
     const page = withTables(EMPTY)
     expect(page).toContain('\n## Sync\n\n| code | what happened | what to do |\n|---|---|---|\n| `sync-rows-gone` | ')

@@ -31,7 +31,7 @@ export function setUpMonitor(
 export interface MonitoringFilesOptions extends Mail, PreviewOptions {
   /** Default: `monitoring/<environment>` in the hub's folder. */
   readonly out?: string | undefined
-  /** The URL where users can read docs/alerts.md. */
+  /** The URL where users can read docs/reference/alerts.md. */
   readonly runbook: string
   /** Replaces files that differ, saving each previous version as `.old`. */
   readonly force?: boolean | undefined

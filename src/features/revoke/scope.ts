@@ -256,7 +256,7 @@ async function refuseOwnPolicy(session: Session, denials: readonly PolicyDenial[
       'revocation-of-self',
       `this revocation would lock you out, because your own token has policy ${held.policy}`,
       {
-        hint: "run this command with an administrator's token in VAULT_TOKEN; see docs/emergency.md for how to get one",
+        hint: "run this command with an administrator's token in VAULT_TOKEN; see docs/operate/incidents.md for how to get one",
       },
     )
 }

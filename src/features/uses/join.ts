@@ -7,7 +7,7 @@ import { groupBy } from '../../base/collections/groups.ts'
 export type Defined = Pick<Definition, 'kind' | 'id' | 'store'>
 
 export interface Needed extends Pick<Use, 'kind' | 'id'> {
-  /** The states are explained in docs/uses.md. */
+  /** The states are explained in docs/reference/entries.md#finding-the-entries-that-dags-use. */
   readonly state: 'ok' | 'missing' | 'optional' | 'unused' | 'dynamic' | 'unknown'
   readonly definedIn: readonly Definition['store'][]
   readonly uses: readonly Omit<Use, 'kind' | 'id' | 'into' | 'keys'>[]

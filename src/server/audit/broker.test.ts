@@ -1,6 +1,6 @@
 /**
  * Tests that the audit broker writes each entry to every audit device, and rejects a request that no device could
- * record. Numbers such as S44 refer to docs/security-statements.md.
+ * record. Numbers such as S44 refer to docs/contributing/security-statements.md.
  */
 import { describe, expect, it } from 'vitest'
 import { LogicalError } from '../logical/index.ts'

@@ -30,7 +30,7 @@ export function createPlaceholder(type: string): Backend | undefined {
   const handle = (): never => {
     throw new LogicalError(
       'unsupported-path',
-      `this server does not support logging in with the ${type} auth method: use one of the methods listed in docs/server-api.md`,
+      `this server does not support logging in with the ${type} auth method: use one of the methods listed in docs/contributing/server-api.md`,
       'bare',
     )
   }

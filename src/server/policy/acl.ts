@@ -6,7 +6,7 @@
  *
  * Exactly one rule decides. It is the first match among: the exact path, the exact path without a list's trailing
  * slash, the best pattern, and the best pattern without that slash. No other rule is consulted, so a broad grant never
- * overrides a more specific deny (S5 in docs/security-statements.md).
+ * overrides a more specific deny (S5 in docs/contributing/security-statements.md).
  *
  * Invariant: pure. The same policies and request always give the same decision, regardless of policy order. Requests
  * are never stored or modified. Anything unrecognized is denied.

@@ -105,7 +105,7 @@ async function withRootGeneration<T>(
     'cluster-root-refused',
     'this cluster allows only a logged-in administrator to generate a root token',
     {
-      hint: `run \`plenum login --admin\`. If no one can log in, restart the nodes with ${generateRootSetting(cluster)} (docs/cluster-keys.md)`,
+      hint: `run \`plenum login --admin\`. If no one can log in, restart the nodes with ${generateRootSetting(cluster)} (docs/reference/servers.md#cluster-keys-and-administrators)`,
     },
   )
 }

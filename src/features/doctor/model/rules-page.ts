@@ -1,4 +1,4 @@
-/** Generates `docs/doctor-rules.md` from the list of rules and the explanations of their codes. */
+/** Generates `docs/reference/doctor-rules.md` from the list of rules and the explanations of their codes. */
 import { explain } from '../../../base/findings/index.ts'
 import { RULES } from './rules/index.ts'
 

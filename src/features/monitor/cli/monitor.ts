@@ -62,7 +62,7 @@ function report(alerts: readonly Firing[], screen: Screen): number {
     const isSame = next?.name === alert.name && next.notes.join() === alert.notes.join()
     screen.print(screen.calls(alertText(isSame ? { ...alert, notes: [] } : alert)))
   }
-  screen.say(alerts.length === 0 ? 'no alerts' : 'see docs/alerts.md for how to respond to each alert')
+  screen.say(alerts.length === 0 ? 'no alerts' : 'see docs/reference/alerts.md for how to respond to each alert')
   screen.document({ alerts })
   return alerts.length === 0 ? 0 : 1
 }

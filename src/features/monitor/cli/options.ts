@@ -38,7 +38,10 @@ export type MonitorFlags = Flags<typeof MONITOR_OPTIONS>
 export const CONFIG_OPTIONS = {
   '--mail-to <address>': 'email address that receives all alerts (required)',
   '--smtp <place>': { help: 'HOST:PORT of the mail server', default: 'localhost:25' },
-  '--runbook <url>': { help: "URL where your team can read Plenum's alerts documentation", default: 'docs/alerts.md' },
+  '--runbook <url>': {
+    help: "URL where your team can read Plenum's alerts documentation",
+    default: 'docs/reference/alerts.md',
+  },
   '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',
   '--overwrite': { help: 'overwrite files that differ, saving the previous versions as .old', formerly: '--force' },
   ...DRY_RUN,

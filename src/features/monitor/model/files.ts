@@ -16,7 +16,7 @@ function yamlText(value: unknown): string {
   return `# Written by \`plenum monitor config\`.\n${stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false })}`
 }
 
-/** Returns the Prometheus alert rules. `runbook` is the URL where users can read docs/alerts.md. */
+/** Returns the Prometheus alert rules. `runbook` is the URL where users can read docs/reference/alerts.md. */
 export function rulesText(scope: Scope, runbook: string): string {
   const rule = ({ name, minutes, severity, summary }: Omit<Alert, 'when'>, expr: string) => ({
     alert: name,

@@ -20,6 +20,6 @@ export function inviteSteps(hub: OpenHub, name: string, vaultAddress: string, pa
     ...steps,
     `That address is reachable only from this machine, and only while \`${commandLineFor('up', hub)}\` is running. From another machine, ${name} first needs a tunnel:`,
     `  ssh -N -L ${port}:127.0.0.1:${port} THIS-MACHINE`,
-    'For a team, a shared Vault is simpler: see docs/people.md.',
+    'For a team, a shared Vault is simpler: see docs/guides/team.md.',
   ]
 }

@@ -11,7 +11,7 @@ export async function serveTests(options: GlobalOptions, { io }: Screen): Promis
   if (io.stdin.isTTY === true)
     throw usageError(
       'this command expects JSON on stdin from a test framework and cannot be run interactively',
-      'see docs/testing.md',
+      'see docs/reference/library.md',
     )
   const calls = new Calls(() => findHub(options.hub).file)
   const send = (value: object): Promise<void> => writeTo(io.stdout, `${JSON.stringify(value)}\n`)

@@ -41,7 +41,7 @@ export const SERVER_COMMAND = defineCommand({
       name: 'test',
       summary: 'Serve throwaway copies of the hub to a test framework',
       description:
-        "Runs in-memory servers that contain the hub's entries with placeholder values. Reads requests from stdin and writes responses to stdout, one line of JSON each, and exits when stdin is closed. Used by Plenum's pytest plugin. See docs/testing.md for the supported requests.",
+        "Runs in-memory servers that contain the hub's entries with placeholder values. Reads requests from stdin and writes responses to stdout, one line of JSON each, and exits when stdin is closed. Used by Plenum's pytest plugin. See docs/reference/library.md for the supported requests.",
       examples: ['plenum server test < calls.jsonl'],
       run: async (options, screen) => (await import('./server-test.ts')).serveTests(options, screen),
     }),

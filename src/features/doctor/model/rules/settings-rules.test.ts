@@ -6,8 +6,10 @@ import { expect, it } from 'vitest'
 import { examples } from '../examples.helper.ts'
 import { rulesPage } from '../rules-page.ts'
 
-it('lists every rule in docs/doctor-rules.md, which `npm run docs` generates', () => {
-  expect(readFileSync(new URL('../../../../../docs/doctor-rules.md', import.meta.url), 'utf8')).toBe(rulesPage())
+it('lists every rule in docs/reference/doctor-rules.md, which `npm run docs` generates', () => {
+  expect(readFileSync(new URL('../../../../../docs/reference/doctor-rules.md', import.meta.url), 'utf8')).toBe(
+    rulesPage(),
+  )
 })
 
 examples(
