@@ -32,8 +32,8 @@ import { createMemoryStorage, openLmdbStorage, type PhysicalStorage, type Stored
 
 export interface ServerOptions {
   /**
-   * The storage backend. `memory` loses all data when the process exits, and its `content` is the initial data, as
-   * returned by `readStored`.
+   * The storage backend. The `memory` backend loses all data when the process exits. Its `content` option is the
+   * initial data, in the form that `readStored` returns.
    */
   readonly storage:
     | { readonly kind: 'memory'; readonly content?: readonly StoredEntry[] | undefined }
@@ -50,8 +50,8 @@ export interface ServerOptions {
   /** The resources of this process that audit devices may use. The store's folder is always excluded. */
   readonly auditPlace?: Omit<AuditEnvironment, 'keepOut'> | undefined
   /**
-   * The default and maximum lease TTL, in seconds. Both default to 768 hours, as in Vault. If only a shorter maximum is
-   * set, it also becomes the default.
+   * The default lease TTL and the maximum lease TTL, in seconds. If omitted, each is 768 hours, as in Vault. If
+   * `default` is omitted and `max` is shorter than 768 hours, `max` is also used as the default TTL.
    */
   readonly leaseTtl?: { readonly default?: number | undefined; readonly max?: number | undefined } | undefined
   /** The path of the caller's PID file, as reported by `sys/config/state/sanitized`. Default: none. */
@@ -92,9 +92,9 @@ export interface EmbeddedServer extends LocalServer {
   readonly addresses: readonly string[]
   readonly core: Core
   /**
-   * Reloads the certificate, key and client CA of each open TLS listener from the entry in `listeners` with the same
-   * address. Other settings are ignored. Only new connections are affected. A listener keeps its old settings if the
-   * new ones cannot be used.
+   * Reloads the certificate, key and client CA of each open TLS listener. The new values come from the item in
+   * `listeners` that has the same address, and its other settings are ignored. Only new connections are affected. A
+   * listener keeps its old settings if the new ones cannot be used.
    */
   renewTls(listeners: readonly Listener[]): readonly TlsRenewal[]
   /** Finishes requests in progress, then seals and closes the store. */

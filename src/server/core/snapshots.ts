@@ -82,7 +82,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
       installing = done.catch(() => undefined)
       await done
     } finally {
-      // A no-op if the replacement was installed.
+      // Does nothing if the new contents have already been installed in the store.
       await next.discard()
     }
   }

@@ -102,7 +102,8 @@ async function init({ body = {} }: CoreRequest, host: StatusHost): Promise<CoreR
   const made = await host.initialize({
     shares,
     threshold,
-    // Encrypt before anything is stored. If encryption failed afterwards, no one could ever unseal the store.
+    // Encrypt the key shares and the root token before anything is stored. If the store were initialised first and
+    // encryption then failed, no one would receive the shares, so no one could ever unseal the store.
     beforeCommit: async (keys, _, rootToken) => {
       encrypted = await encryptFor(recipients, keys, rootToken)
     },

@@ -42,7 +42,8 @@ export function authenticate(exchange: Exchange, session: Session): void {
 
 export function consumeUse(exchange: Exchange, session: Session): Promise<void> | undefined {
   const { caller } = exchange
-  // Most tokens have unlimited uses, so skip the cost of awaiting a promise for them.
+  // Most tokens have unlimited uses, so there is no use to record. Return no promise for those tokens, to avoid the
+  // cost of awaiting one.
   return caller === undefined || caller.numUses === 0 ? undefined : spendUse(caller, exchange, session)
 }
 
@@ -93,7 +94,10 @@ export function requireMount({ mounted, path }: Exchange): void {
   }
 }
 
-/** Builds Vault 1.16's error, which contains both phrases that clients may match on. */
+/**
+ * Builds the error that Vault 1.16 returns for an invalid token. Clients recognize the error by either of two phrases,
+ * so the message contains both.
+ */
 function badToken(): LogicalError {
   return new LogicalError(
     'permission-denied',

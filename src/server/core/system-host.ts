@@ -190,8 +190,8 @@ function authsPort(mounts: MountTable, tokens: TokenStore, rateLimits: RateLimit
       return mounts.enable({ ...mount, path: `auth/${mount.path}`, class: 'auth' })
     },
     async disable(path) {
-      // Revoke the tokens before removing the mount. In the other order, a crash between the steps would leave them
-      // valid.
+      // Revoke the tokens before removing the mount. If the mount were removed first, a crash between the two steps
+      // would leave its tokens valid.
       const endTokens = (): Promise<void> => tokens.revokeByPath(`auth/${path}`)
       await mounts.disable(`auth/${path}`, 'token credential backend cannot be disabled', endTokens)
       // Revoke again, to catch tokens from logins that were in flight.

@@ -28,8 +28,8 @@ export function parseWrapTtl(header: string): number {
 const OPENS_WRAPPING = /^sys\/wrapping\/(?:unwrap|rewrap)$/
 
 /**
- * Validates the wrapping token before authentication. A client that authenticates with the wrapping token itself then
- * gets a specific error, not a generic 403, if the token was already used.
+ * Validates the wrapping token before the request is authenticated. A client may authenticate with the wrapping token
+ * itself. If that token was already used, this order gives the client a specific error instead of a generic 403.
  */
 export function checkWrappingToken({ path, data, request }: Exchange, session: Session): void {
   if (!OPENS_WRAPPING.test(path)) return
@@ -55,7 +55,10 @@ export async function wrapOutcome(exchange: Exchange, session: Session, outcome:
   return { kind: 'wrapped', info }
 }
 
-/** Returns the accessor of the wrapped token or secret ID, which allows revoking it without unwrapping it. */
+/**
+ * Returns the accessor of the token or secret ID inside the wrapped response. With the accessor, that credential can be
+ * revoked without unwrapping the response.
+ */
 function accessorInside(outcome: Outcome, { mounted }: Exchange): string {
   if (outcome.kind === 'auth') return outcome.auth.accessor
   if (outcome.kind !== 'data' || mounted?.entry.type !== 'approle') return ''

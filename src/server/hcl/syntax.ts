@@ -31,8 +31,8 @@ export interface SyntaxObject {
 }
 
 /**
- * Thrown when the input is neither valid HCL1 nor valid JSON. The position is in `line` and `column`, and also in the
- * message where Vault includes it.
+ * Thrown when the input is neither valid HCL1 nor valid JSON. The position is in `line` and `column`. The message also
+ * contains the position if Vault's message for the same error does.
  */
 export class HclSyntaxError extends Error {
   readonly code = 'hcl-syntax'

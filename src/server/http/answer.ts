@@ -36,7 +36,7 @@ export interface Incoming {
   readonly body: Readable
   /** Closes the connection without sending a response. */
   readonly breakOff: () => void
-  /** The remaining buffer space for request bodies, on connections where several can arrive at once. */
+  /** The remaining buffer space for request bodies. Used on connections where several bodies can arrive at once. */
   readonly budget?: BodyBudget
 }
 
@@ -59,7 +59,10 @@ export interface Answer {
   readonly abandon: boolean
 }
 
-/** Handles one request and returns its response. Rejects only if the client disconnects or on a bug. */
+/**
+ * Handles one request and returns its response. The promise rejects only if the client disconnects or the server has a
+ * bug.
+ */
 export async function respondTo(core: Core, incoming: Incoming, rules: ListenerRules): Promise<Answer> {
   const { listener, faults } = rules
   const source = remoteOf(incoming, listener)
@@ -99,8 +102,8 @@ export async function respondTo(core: Core, incoming: Incoming, rules: ListenerR
     return answerOf(reply instanceof Promise ? await withRequestTimeout(reply, listener) : reply, listener, extra)
   }
   if (kind === 'upload') {
-    // The listener limits how long the upload may take to arrive. Processing it has no timeout, because it can be very
-    // large.
+    // The listener limits how long the upload may take to arrive. There is no timeout for processing the upload,
+    // because it can be very large.
     const reply = await core.handle({ ...request, upload: uploadOf(incoming.body, MAX_UPLOAD_BYTES) })
     // Discard the rest of the body. Otherwise a client that is still sending would see a broken connection instead of
     // the response.
@@ -159,8 +162,8 @@ function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Sourc
 }
 
 /**
- * Waits for the core's reply, or returns 504 after the request timeout. The request may still complete, so the status
- * must be one that clients do not retry automatically (Airflow retries 500, 502 and 503).
+ * Waits for the core's response, or returns 504 after the request timeout. The request may still complete after the
+ * timeout, so the status must be one that clients do not retry automatically (Airflow retries 500, 502 and 503).
  */
 async function withRequestTimeout(
   answer: Promise<CoreReply>,

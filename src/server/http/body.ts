@@ -76,8 +76,8 @@ export class ClientGone extends Error {
 }
 
 /**
- * Decodes a body as JSON regardless of its content type, unless it is declared as a form and does not look like JSON.
- * An empty body yields no data.
+ * Decodes a body as JSON regardless of its content type. The exception is a body that is declared as a form and does
+ * not look like JSON. An empty body yields no data.
  */
 export function decodeBody(bytes: Buffer | 'too-large' | 'crowded', contentType: string): Body {
   if (bytes === 'too-large') return TOO_LARGE

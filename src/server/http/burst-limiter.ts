@@ -1,6 +1,6 @@
 /**
- * A token bucket that limits how often a client may do something costly: a burst of `atOnce`, then `eachSecond` per
- * second. Pure.
+ * A token bucket that limits how often a client may do something costly. It allows a burst of `atOnce` actions, then
+ * `eachSecond` actions per second. Pure.
  */
 export interface BurstLimits {
   readonly atOnce: number

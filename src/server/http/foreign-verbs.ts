@@ -27,7 +27,8 @@ interface VerbSubstitution {
   readonly start: Buffer
   readonly standIn: Buffer
   /**
-   * How many letters the parser consumes before it fails, because known verbs start the same way (LINK, SEARCH, HEAD).
+   * How many letters of the verb Node's parser consumes before it fails. It accepts the first letters because they also
+   * start a verb that it knows (LINK, SEARCH, HEAD).
    */
   readonly taken: number
 }
@@ -86,8 +87,8 @@ class TakenConnection extends Duplex {
   }
 
   /**
-   * Stops reading from the socket, because another connection has taken it over. Pending responses are still written
-   * through this one.
+   * Stops reading from the socket, because another connection has taken the socket over. Pending responses are still
+   * written through this connection.
    */
   stopReading(): void {
     this.wire.off('data', this.#onData)
@@ -101,7 +102,10 @@ class TakenConnection extends Duplex {
     this.destroy()
   }
 
-  /** Returns the foreign verb of the first request. Later calls return `undefined`. */
+  /**
+   * Returns the foreign verb of the connection's first request. Only the first call returns the verb, and later calls
+   * return `undefined`.
+   */
   takeVerb(): ForeignVerb | undefined {
     const verb = this.#verb
     this.#verb = undefined
@@ -178,8 +182,8 @@ export function acceptForeignVerbs(
     })
   })
   /**
-   * Sends the parse error once all complete requests have their responses. If a request broke off in its body, the
-   * error is its response.
+   * Sends the parse error once every complete request has received its response. If the parse error occurred in the
+   * middle of a request's body, the error is sent as the response to that request.
    */
   const refuseInTurn = (error: Error, socket: Duplex): void => {
     if ([...(inProgress.get(socket) ?? [])].some(({ complete }) => complete)) return
@@ -216,14 +220,15 @@ export function acceptForeignVerbs(
 }
 
 /**
- * The `waiting` callback for a connection that has been replaced. It must not be a closure: the first connection lives
- * as long as the socket, so a closure would keep every later connection in memory through the map.
+ * The `waiting` callback for a connection that has been replaced. It must not be a closure. The first connection lives
+ * as long as the socket does, and so does its entry in `waiting`. A closure in that entry would refer to the next
+ * connection, and would therefore keep every later connection in memory.
  */
 const NOOP = (): void => undefined
 
 /**
- * If the rejected request line starts with a foreign verb, returns that verb and the data from that line on, rewritten
- * with a verb that Node accepts.
+ * If the rejected request line starts with a foreign verb, returns that verb and the received data from the start of
+ * that line. In the returned data, the foreign verb is replaced with a verb that Node accepts.
  */
 function foreignRequest({ rawPacket, bytesParsed }: ParseError): { verb: ForeignVerb; first: Buffer } | undefined {
   if (rawPacket === undefined || bytesParsed === undefined) return undefined
@@ -250,8 +255,8 @@ function handOver(before: Duplex, theirs: Listeners, connection: TakenConnection
 }
 
 /**
- * Detaches the first parser from the socket. Removes the server's listeners and calls its `close` listeners, so that
- * Node releases the parser.
+ * Detaches the first parser from the socket. Removes the listeners that the HTTP server added to the socket, and calls
+ * the `close` listeners among them so that Node releases the parser.
  */
 function detachListeners(wire: Socket, theirs: Listeners): void {
   for (const [event, listeners] of theirs) {

@@ -10,7 +10,10 @@ import { cidrsAllow } from '../logical/cidr.ts'
 export interface ForwardedFor {
   /** The addresses and CIDR blocks of the trusted proxies. */
   readonly trusted: readonly string[]
-  /** How many entries to skip from the end of the chain: the number of proxies besides the nearest one. */
+  /**
+   * How many addresses to skip from the end of the X-Forwarded-For chain. This equals the number of proxies, not
+   * counting the one nearest to this server.
+   */
   readonly skipHops: number
   /** How to handle the header when it comes from an untrusted peer. */
   readonly untrusted: 'reject' | 'ignore'

@@ -32,13 +32,16 @@ import { refusal, refusalFor } from './request.ts'
 import { sendStream } from './stream.ts'
 
 /**
- * The maximum number of concurrent requests per connection. Go servers allow 250, and browsers open one connection per
- * 100.
+ * The maximum number of concurrent requests per connection. For comparison, Go servers allow 250, and browsers open one
+ * connection for every 100 requests.
  */
 const MAX_IN_PROGRESS = 100
-/** The maximum size of a decompressed header block. A token is at most half this size. */
+/** The maximum size of a decompressed header block. The longest accepted token takes up at most half of this size. */
 const MAX_HEADER_BYTES = 64 * 1024
-/** The rate limit on a connection's resets and excess requests: a burst size and a rate per second. */
+/**
+ * Limits how often a connection may reset a stream or exceed the limit on concurrent requests. The values are a burst
+ * size and a rate per second.
+ */
 const RESETS = { atOnce: 200, eachSecond: 20 }
 
 /** Node's error codes for frames that nghttp2 rejects. */
@@ -97,7 +100,7 @@ export function enableHttp2(server: SecureServer, options: Http2Options): Http2H
       inProgress: 0,
     }
     session.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
-      // Report only framing errors, not socket errors or errors that the peer reports about itself.
+      // Report only framing errors. Do not report socket errors, or errors that the peer says occurred on its own side.
       if (FRAMING_ERROR_CODES.test(code))
         rules.noteMalformed({ flaw: 'framing', status: 0, code, address: connection.peerAddress })
     })

@@ -26,7 +26,10 @@ export interface TlsSettings {
 interface Limits {
   /** The maximum request body size, in bytes. Default 32 MiB. */
   readonly maxBodyBytes?: number | undefined
-  /** The timeout in ms for receiving a request, and again for handling it. Default 90,000. */
+  /**
+   * The timeout for receiving a request, in ms. The same timeout then applies separately to handling the request.
+   * Default 90,000.
+   */
   readonly requestTimeoutMs?: number | undefined
   /** How long a connection may wait for its next request, in ms. Default 65,000. */
   readonly idleTimeoutMs?: number | undefined

@@ -13,8 +13,8 @@ export type NoteMalformed = (request: Omit<MalformedRequest, 'untold'>) => void
 const REPORT_RATE_LIMIT = { atOnce: 20, eachSecond: 1 }
 
 /**
- * Wraps `tell` in a rate limit. Each report includes the number suppressed since the previous one. `now` returns Unix
- * milliseconds.
+ * Wraps `tell` in a rate limit. Each report includes the number of reports that were suppressed since the previous
+ * report. `now` returns Unix milliseconds.
  */
 export function rateLimitedReporter(tell: (request: MalformedRequest) => void, now: () => number): NoteMalformed {
   const limiter = new BurstLimiter(REPORT_RATE_LIMIT, now())

@@ -12,8 +12,9 @@ export type CanonicalPath =
 
 const PREFIX = '/v1/'
 /**
- * Matches paths that are already canonical (no percent-encoding, dot segments or double slashes), for the fast path.
- * Each character can match in only one way, so even a long mismatch is detected in one pass.
+ * Matches paths that are already canonical (no percent-encoding, dot segments or double slashes), so that they can skip
+ * further processing. Each character can match in only one way, so even a long path that does not match is scanned only
+ * once.
  */
 const PLAIN = /^[\w\-~:@!$&'()*+,;=]+(?:[./][\w\-~:@!$&'()*+,;=]+)*\/?$/
 

@@ -31,8 +31,8 @@ export interface HttpOptions {
    */
   readonly onMalformed?: (request: MalformedRequest) => void
   /**
-   * How long requests in progress may take to finish during shutdown before their connections are closed, in ms.
-   * Default 10,000.
+   * How long requests in progress may take to finish during shutdown, in ms. After this time, their connections are
+   * closed. Default 10,000.
    */
   readonly stopWithinMs?: number
   /** Injects request failures. */
@@ -79,8 +79,8 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpLaye
   const servers: Server[] = []
   const http2Handles: Http2Handle[] = []
   /**
-   * The latest request on each connection. Pipelined requests are chained after it, because Node would otherwise run
-   * them concurrently and out of order.
+   * The latest request on each connection. A pipelined request waits for the previous request to finish, because Node
+   * would otherwise run the requests concurrently and out of order.
    */
   const answering = new WeakMap<object, Promise<void>>()
   const close = async (): Promise<void> => {

@@ -21,8 +21,8 @@ export interface StreamRules {
 }
 
 /**
- * Sends a stream as the response. Rejects if the source throws. If that happens before the first chunk, the caller can
- * still send a different response.
+ * Sends a stream as the response. Rejects if the source throws. If the source throws before its first chunk, the caller
+ * can still send a different response.
  */
 export async function sendStream(sink: Sink, { chunks }: ByteStream, { begin, stallMs }: StreamRules): Promise<void> {
   const bytes = chunks[Symbol.asyncIterator]()

@@ -27,7 +27,7 @@ export interface DurationSummary {
 /** Half the length of the recent window, in ms. */
 export const HALF_WINDOW_MS = 10_000
 const GROWTH = Math.log(1.05)
-/** The histogram's lower bound, in ms. Shorter durations go into the first bucket. */
+/** The histogram's lower bound, in ms. Durations below this bound go into the first bucket. */
 const SHORTEST = 0.001
 const BUCKETS = Math.ceil(Math.log(1e9) / GROWTH)
 

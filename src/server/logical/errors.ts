@@ -64,8 +64,8 @@ export function invalidRequest(text: string, options?: { readonly cause?: unknow
   return new LogicalError('invalid-request', text, 'bare', options)
 }
 /**
- * Creates the error for requests to a KV mount that is being upgraded to version 2. The message is Vault's, because
- * clients match on it to retry.
+ * Creates the error for requests to a KV mount that is being upgraded to version 2. The message is the same as Vault's,
+ * because clients check the message to decide whether to retry.
  */
 export function upgrading(): LogicalError {
   return invalidRequest(

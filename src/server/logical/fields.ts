@@ -56,7 +56,10 @@ export function durationField(data: JsonObject, name: string): number | undefine
   return seconds !== undefined && seconds < 0 ? refuse(name, 'expected a non-negative duration') : seconds
 }
 
-/** Like `durationField`, but allows negative values, for endpoints that reject them with their own message. */
+/**
+ * Like `durationField`, but allows negative values. Used by endpoints that reject negative values with their own error
+ * message.
+ */
 export function signedDurationField(data: JsonObject, name: string): number | undefined {
   const value = fieldOf(data, name)
   if (value === undefined || value === '') return value === '' ? 0 : undefined

@@ -57,8 +57,8 @@ export interface TokenEntry {
  */
 export interface AuthGrant {
   /**
-   * The suffix after the mount path in the token's display name, such as `bob` in `userpass-bob`. If empty, only the
-   * mount path is used.
+   * The part of the token's display name that follows the mount path, such as `bob` in `userpass-bob`. If empty, the
+   * display name is just the mount path.
    */
   readonly displayName: string
   readonly policies: readonly string[]
@@ -216,8 +216,8 @@ export interface Backend {
    */
   exists(path: string, caller?: TokenEntry): boolean | undefined
   /**
-   * Returns the normalized name that this path and body log in as, or `undefined` if the request is not a login.
-   * Implemented by auth methods that count failed logins.
+   * Returns the normalized login name for a request with this path and body, or `undefined` if the request is not a
+   * login. Implemented by auth methods that count failed logins.
    */
   aliasOf?(path: string, data: JsonObject): string | undefined
   /**

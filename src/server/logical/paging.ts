@@ -3,8 +3,8 @@ import type { JsonObject } from '../../base/json/json.ts'
 import { intField, stringField } from './fields.ts'
 
 /**
- * Reads `after` and `limit`. A limit of 0, a negative number or `max` (as many as the policy allows) is returned as 0,
- * meaning no limit.
+ * Reads `after` and `limit`. The returned limit is 0, meaning no limit, if the request has a limit of 0, a negative
+ * number or `max` (which asks for as many entries as the policy allows).
  */
 export function pageFields(data: JsonObject): { readonly after: string; readonly limit: number } {
   const limit = data['limit'] === 'max' ? 0 : (intField(data, 'limit') ?? 0)

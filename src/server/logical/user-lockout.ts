@@ -22,7 +22,7 @@ export const DEFAULT_USER_LOCKOUT: UserLockoutConfig = {
 }
 
 /**
- * The lockout tuning of a mount that sets none of these fields. 0 and `false` mean that the server configuration
+ * The lockout settings of a mount whose lockout has not been tuned. 0 and `false` mean that the server configuration
  * applies.
  */
 export const UNTUNED_USER_LOCKOUT: UserLockoutConfig = { threshold: 0, duration: 0, counterReset: 0, disabled: false }
@@ -58,8 +58,8 @@ export function userLockoutOfType(type: string, settings: UserLockoutSettings): 
 }
 
 /**
- * Returns the lockout settings for a mount. As in Vault, tuning can disable lockout, but cannot enable it if the server
- * configuration disables it.
+ * Returns the lockout settings for a mount. As in Vault, tuning a mount can disable lockout. Tuning cannot enable
+ * lockout if the server configuration has disabled it.
  */
 export function effectiveUserLockout(
   type: string,

@@ -45,7 +45,10 @@ export type DenyReason =
 
 export interface Allowed {
   readonly allowed: true
-  /** True if the caller also has sudo on this path, through the rule or as root. */
+  /**
+   * True if the caller also has sudo on this path, either because the matching rule grants it or because the caller is
+   * root.
+   */
   readonly sudo: boolean
   /** Policies that grant the operation, sorted. */
   readonly grantedBy: readonly string[]
@@ -71,8 +74,8 @@ export interface Acl {
   readonly templated: boolean
   authorize(request: AccessRequest): Decision
   /**
-   * Returns the capabilities on a path, in Vault's order: just `deny` if there are none, and just `root` for root. The
-   * path is matched as for a list request.
+   * Returns the capabilities on a path, in Vault's order. The result is just `deny` if there are no capabilities, and
+   * just `root` for the root policy. The path is matched in the same way as the path of a list request.
    */
   capabilitiesOn(path: string): ReadonlySet<Capability | 'root'>
   /**
@@ -235,8 +238,8 @@ class RuleAcl implements Acl {
   }
 
   /**
-   * Returns true if a `+` pattern grants access under the mount. A grant is ignored if a deny on the whole mount takes
-   * precedence over it.
+   * Returns true if a `+` pattern grants access under the mount. A pattern is ignored if a rule that denies the whole
+   * mount takes precedence over that pattern.
    */
   #segmentsReachBelow(mount: string): boolean {
     const cover = this.#prefixTable.longestOf(mount)

@@ -64,8 +64,8 @@ function matchesAny(rules: readonly JsonValue[], value: JsonValue | undefined): 
 }
 
 /**
- * Matches a glob: `*x*` means contains, `*x` ends with, and `x*` starts with. Anything else, including a lone `*`, must
- * match exactly.
+ * Matches a value against a glob. `*x*` matches a value that contains `x`, `*x` a value that ends with `x`, and `x*` a
+ * value that starts with `x`. Any other glob, including a lone `*`, must equal the value exactly.
  */
 function matchesGlob(rule: string, value: string): boolean {
   if (rule.length < 2) return rule === value

@@ -50,9 +50,9 @@ export function formatPattern(pattern: PathPattern): string {
 }
 
 /**
- * Returns a positive number if `a` is more specific than `b`, and zero only for equal patterns. The winner is decided
- * by, in order: being an exact path, a later first wildcard, no trailing `*`, fewer `+` signs, greater length, and
- * sorting later lexicographically.
+ * Returns a positive number if `a` is more specific than `b`, and zero only for equal patterns. The first of these
+ * criteria that tells the patterns apart decides which is more specific: it is an exact path, its first wildcard comes
+ * later, it has no trailing `*`, it has fewer `+` signs, it is longer, or it sorts later lexicographically.
  */
 export function comparePrecedence(a: PathPattern, b: PathPattern): number {
   return (

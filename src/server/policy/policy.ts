@@ -5,7 +5,7 @@ import type { JsonValue } from '../../base/json/json.ts'
 import type { PathPattern } from './pattern.ts'
 import type { PathTemplate } from './template.ts'
 
-/** The capabilities, in the order that Vault uses before sorting. */
+/** The capabilities, in the order in which Vault lists them before it sorts them. */
 export const CAPABILITIES = ['deny', 'sudo', 'read', 'list', 'update', 'delete', 'create', 'patch', 'scan'] as const
 export type Capability = (typeof CAPABILITIES)[number]
 
@@ -22,8 +22,8 @@ export interface ParameterRules {
 export interface PathRule {
   readonly path: PathPattern | PathTemplate
   /**
-   * If it contains `deny`, it contains nothing else. If empty, the rule grants nothing but still overrides broader
-   * rules.
+   * If the set contains `deny`, it contains nothing else. If the set is empty, the rule grants nothing but still
+   * overrides broader rules.
    */
   readonly capabilities: ReadonlySet<Capability>
   readonly parameters: ParameterRules

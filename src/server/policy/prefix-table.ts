@@ -22,7 +22,7 @@ export class PrefixTable<T> {
     this.#parents = parents
   }
 
-  /** The value of the longest prefix of `text`. */
+  /** Returns the value stored under the longest prefix that `text` starts with. */
   longestOf(text: string): T | undefined {
     let low = 0
     let high = this.#prefixes.length

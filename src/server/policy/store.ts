@@ -47,7 +47,7 @@ interface PolicyStoreOptions {
 const PREFIX = 'acl/'
 /** The maximum length of an encoded policy name, so that the key fits in every storage backend. */
 const MAX_NAME_BYTES = 256
-/** The cache size for parsed policies, and for compiled ACLs of callers without an entity. */
+/** The size limit of two caches: the parsed policies, and the compiled ACLs of callers that have no entity. */
 const MAX_CACHED_POLICIES = 1000
 /** The ACL cache size per entity. An entity uses only a few sets of policies. */
 const MAX_CACHED_PER_SUBJECT = 16
@@ -168,7 +168,8 @@ export class PolicyStore {
   #policies(names: readonly string[]): Policy[] {
     const policies: Policy[] = []
     for (const name of new Set(names.map(normalizePolicyName))) {
-      // Root tokens have exactly `root`. A name that merely normalizes to `root` never grants root access (S3).
+      // A root token has a policy named exactly `root`. A name that becomes `root` only after normalization never
+      // grants root access (S3).
       if (name === ROOT_POLICY && !names.includes(ROOT_POLICY)) continue
       const policy = this.#policy(name)
       if (policy !== NO_POLICY) policies.push(policy)
@@ -218,8 +219,8 @@ function requireKey(name: string): string {
 }
 
 /**
- * Decodes the policy if it is base64. This is unambiguous, because a non-empty policy always contains characters
- * outside base64.
+ * Decodes the policy if it is base64. A plain policy cannot be mistaken for base64, because a non-empty policy always
+ * contains characters outside the base64 alphabet.
  */
 function decodeBase64(text: string): string {
   const compact = text.trim()

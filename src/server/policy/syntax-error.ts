@@ -1,8 +1,9 @@
 import type { Position } from '../hcl/index.ts'
 
 /**
- * Thrown when a policy cannot be parsed. Clients see the message after `failed to parse policy: `. The position is in
- * `line` and `column`, and also in the message where Vault includes it.
+ * Thrown when a policy cannot be parsed. Clients see the message with the prefix `failed to parse policy: `. The
+ * position is in `line` and `column`. The message also contains the position if Vault's message for the same error
+ * does.
  */
 export class PolicySyntaxError extends Error {
   readonly code = 'policy-syntax'

@@ -9,8 +9,8 @@
  */
 
 /**
- * An immutable snapshot of the caller's identity. It is the ACL cache key, so any change to the entity or its groups
- * must create a new object.
+ * An immutable snapshot of the caller's identity. This object is used as a key in the ACL cache, so any change to the
+ * entity or its groups must create a new object.
  */
 export interface TemplateSubject {
   readonly id: string

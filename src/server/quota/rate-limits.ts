@@ -50,7 +50,7 @@ interface Counted {
   readonly limiter: Limiter
 }
 
-/** The storage key of the document, relative to the storage view. */
+/** The storage key of the document that contains all rules, relative to the storage view. */
 const KEY = 'rate-limits'
 const EMPTY_RATE_LIMITS: Document = {
   version: 1,
@@ -141,7 +141,7 @@ export class RateLimits {
     })
   }
 
-  /** Switches to a new document. Unchanged rules keep their counters. */
+  /** Switches to a new version of the rules document. Unchanged rules keep their counters. */
   #take(document: Document): void {
     const before = this.#counted
     this.#document = document

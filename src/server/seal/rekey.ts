@@ -142,8 +142,8 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
   }
 
   /**
-   * Throws if the rekey was cancelled, was completed by another request, or the store was sealed while the shares were
-   * being combined.
+   * Throws if any of the following happened while the shares were being combined: the rekey was cancelled, another
+   * request completed it, or the store was sealed.
    */
   function requireCurrent(current: Attempt, pending: Pending | undefined): void {
     if (attempt !== current || current.pending !== pending) throw invalidRequest('no barrier rekey in progress')
@@ -173,7 +173,8 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
         key.copy(current.pending.key)
         return { kind: 'complete', nonce, keys, verificationNonce: current.pending.nonce, ...pgpStatusOf(pgp) }
       }
-      // Clear the attempt first, so that only one of two concurrently completed quorums changes the key.
+      // Clear the attempt first. If two requests complete a quorum at the same time, only one of them then changes the
+      // key.
       attempt = undefined
       await seal.changeSealKey(key, { shares, threshold })
       return { kind: 'complete', nonce, keys, verificationNonce: '', ...pgpStatusOf(pgp) }

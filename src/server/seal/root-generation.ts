@@ -38,7 +38,10 @@ export interface RootGenerationStep extends RootGenerationStatus {
 /** The root generation operations. On a client error, each method throws a 400 `LogicalError` with Vault's message. */
 export interface RootGeneration {
   status(): RootGenerationStatus
-  /** Starts an attempt. If no one-time password is passed, one is generated and returned only by this call. */
+  /**
+   * Starts an attempt. If no one-time password is passed, a password is generated. This call returns it, and it cannot
+   * be retrieved later.
+   */
   start(otp: string | undefined): RootGenerationStatus & { readonly otp: string }
   /** Starts an attempt whose token is encrypted for a PGP key instead of with a one-time password. */
   startFor(recipient: PgpRecipient): RootGenerationStatus
@@ -93,8 +96,8 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
   async function finish({ nonce, cover, given }: Attempt): Promise<RootGenerationStep> {
     const key = await given.combine()
     try {
-      // While the shares were being combined, the attempt may have been cancelled or completed by another request, or
-      // the store sealed.
+      // While the shares were being combined, the attempt may have been cancelled, another request may have completed
+      // it, or the store may have been sealed.
       if (attempt?.nonce !== nonce) throw invalidRequest('no root generation in progress')
       if (key === undefined || !seal.isKey(key))
         throw invalidRequest('root generation aborted: unable to authenticate: invalid key')
@@ -104,7 +107,8 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
     const { required, pgpFingerprint } = status()
     attempt = undefined
     try {
-      // Test the PGP key first. If it has expired, creating the token would leave a root token that no one received.
+      // Test the PGP key before creating the root token. If the key has expired, the token could not be encrypted, so a
+      // root token would exist that no one had received.
       if (cover.kind === 'pgp') await cover.recipient.encrypt(Buffer.alloc(otpLength))
       const encodedToken = await encode(await createRoot(), cover)
       const done = { started: true, nonce, progress: required, required, otpLength, pgpFingerprint }

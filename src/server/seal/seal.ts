@@ -86,9 +86,9 @@ export interface Seal {
   /** Seals the barrier and discards the shares submitted so far. */
   sealNow(): void
   /**
-   * Compares the seal of other stored data with this store's. Returns `same` if the same shares unseal it, `other` if
-   * it needs different shares, and `none` if Plenum did not seal it.
-   * @throws {SealError} if a newer version of Plenum sealed it, or its seal configuration is damaged
+   * Compares the seal of the store in `other` with the seal of this store. Returns `same` if this store's shares also
+   * unseal the other store, `other` if it needs different shares, and `none` if Plenum did not seal it.
+   * @throws {SealError} if a newer version of Plenum sealed the other store, or its seal configuration is damaged
    */
   relationOf(other: Pick<Storage, 'get'>): 'same' | 'other' | 'none'
   /** Discards cached state after the storage contents have been replaced. Call it while sealed. */
@@ -110,7 +110,10 @@ export type SealErrorCode =
 export class SealError extends CodedError<SealErrorCode> {}
 
 const ROOT_KEY_KEY = 'core/hsm/barrier-unseal-keys'
-/** The term number of the root key record, which is not encrypted with any keyring term. */
+/**
+ * The term number written in the root key record. That record is encrypted with the seal key, so it does not belong to
+ * any of the keyring's terms.
+ */
 const SEAL_TERM = 0
 const KEY_BYTES = 32
 
@@ -118,7 +121,9 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
   let config: SealConfig | undefined
   const given = new Quorum()
   let nonce = ''
-  /** The seal key change in progress, if any. Unsealing waits for it, to avoid using the old root key. */
+  /**
+   * The seal key change in progress, if any. Unsealing waits for the change to finish, to avoid using the old root key.
+   */
   let changing: Promise<unknown> = Promise.resolve()
 
   /** Returns the seal configuration, cached once it exists. After that, only `changeSealKey` changes it. */
@@ -191,7 +196,10 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     await barrier.ready()
   }
 
-  /** Unseals with the submitted shares. They are always consumed, so a wrong combination restarts the attempt. */
+  /**
+   * Unseals with the submitted shares. The shares are consumed even if they are wrong, so the unseal attempt then
+   * starts over.
+   */
   async function unsealWithShares(): Promise<void> {
     const combining = given.combine()
     forgetShares()
@@ -273,7 +281,8 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     relationOf(other) {
       const records = [SEAL_CONFIG_KEY, ROOT_KEY_KEY].map((key) => ({ ours: lower.get(key), theirs: other.get(key) }))
       if (configIn(other) === undefined || records.some(({ theirs }) => theirs === undefined)) return 'none'
-      // Rekeying changes the root key and its record, so identical records mean identical shares.
+      // Rekeying replaces the root key and therefore changes the root key record. If two stores have identical records,
+      // they must have the same shares.
       return records.every(({ ours, theirs }) => isEqual(ours, theirs)) ? 'same' : 'other'
     },
     forget() {

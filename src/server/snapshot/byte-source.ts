@@ -32,7 +32,9 @@ export class ByteSource {
     return Buffer.concat(pieces)
   }
 
-  /** Reads to the end and returns true if only zero padding remains, up to the given number of bytes. */
+  /**
+   * Reads the rest of the stream. Returns true if the rest consists only of zeros and is no longer than `most` bytes.
+   */
   async endsInZeros(most: number): Promise<boolean> {
     let bytes = 0
     for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {

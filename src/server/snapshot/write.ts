@@ -33,7 +33,8 @@ export interface SnapshotSource {
 
 /** Generates the snapshot's chunks on demand. @throws {SnapshotError} */
 export async function* writeSnapshot(source: SnapshotSource): AsyncGenerator<Uint8Array> {
-  // Use the fastest level, because only the keys compress. Encrypted values do not.
+  // Use the fastest compression level, because only the storage keys can be compressed. The values are encrypted, so
+  // they do not shrink.
   const zip = createGzip({ level: 1 })
   const done = pipeline(archiveOf(source), zip)
   // Errors reach the consumer through `zip`, so this rejection can be ignored.
@@ -85,8 +86,8 @@ function wholeFile(name: string, content: Uint8Array, time: number): Buffer {
 }
 
 /**
- * Counts the entries and their total size, which the tar header needs before the content. Yields to the event loop
- * between batches.
+ * Counts the entries and their total size, because the tar header states the size and comes before the content. Yields
+ * to the event loop between batches.
  */
 async function measure(frozen: FrozenStore): Promise<{ readonly entries: number; readonly bytes: number }> {
   let entries = 0

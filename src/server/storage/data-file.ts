@@ -99,8 +99,8 @@ class Pages {
     const first = this.#meta(0, 0)
     const second = this.#meta(1, first.pageSize)
     if (second.pageSize !== first.pageSize) throw this.#corrupt('its two header pages are inconsistent')
-    // LMDB writes the two meta pages alternately, so they must be one transaction apart. Otherwise the latest
-    // transaction could be lost.
+    // LMDB writes the two meta pages alternately, so their transaction numbers must differ by one. Accepting any other
+    // difference could lose the latest transaction.
     const [even, odd] = [first.transaction, second.transaction]
     const inTurns = even === odd - 1n || even === odd + 1n || (even === 0n && odd === 0n)
     if (!inTurns || even % 2n !== 0n) throw this.#corrupt('its two header pages are inconsistent')
@@ -142,8 +142,8 @@ class Pages {
   }
 
   /**
-   * Checks that the keys are ascending and within the parent page's bounds. A branch's first key is skipped, because it
-   * stands for all smaller keys.
+   * Checks that the keys are in ascending order and within the parent page's bounds. The first key of a branch page is
+   * skipped, because it stands for everything below the second key.
    */
   #checkOrder({ keys, page, kind, from, to }: Order): void {
     const known = kind === LEAF ? keys : keys.slice(1)

@@ -53,8 +53,8 @@ export async function writeTransaction(database: Database, writes: readonly Prep
 }
 
 /**
- * Runs a read and reports any failure as corruption. The file was validated when it was opened, so it must have been
- * damaged since.
+ * Runs a read and reports any failure as corruption. The data file was validated when it was opened, so a failure means
+ * that the file has been damaged since then.
  */
 export function readOrFailCorrupt<T>(folder: string, read: () => T): T {
   try {
@@ -72,7 +72,7 @@ const INPUT_OUTPUT_ERROR = 5
 const NO_SPACE: ReadonlySet<unknown> = new Set([
   28 /* ENOSPC */, 122 /* EDQUOT */, 27 /* EFBIG */, -30792 /* MDB_MAP_FULL */,
 ])
-/** If less than this is free, a partial write is attributed to a full disk. */
+/** If the disk has fewer free bytes than this, a partial write is reported as a full disk. */
 const DISK_FULL_THRESHOLD = 4 * 1024 * 1024
 
 /** Converts a failed write into a `StoreError`. lmdb provides the real cause as a promise on its error. */

@@ -34,8 +34,8 @@ export function writeNewFile(path: string, text: string): void {
 }
 
 /**
- * Replaces a file atomically. Only the holder of the store's lock calls this, so an existing temporary file is left
- * over from a crash and can be overwritten.
+ * Replaces a file atomically. Only the process that holds the store's lock calls this function. If the temporary file
+ * already exists, it must therefore be left over from a crash, and can be overwritten.
  */
 export function replaceFile(path: string, text: string): void {
   const draft = `${path}.tmp`

@@ -41,7 +41,10 @@ const DATA_FILE = 'data.mdb'
  * crashes if there is no space for its reader table. A write that might not fit is therefore never started.
  */
 const RESERVE = 512 * 1024
-/** The estimated disk space per byte written, which allows for the pages that LMDB copies up to the root. */
+/**
+ * The estimated disk space needed per byte written. A write needs extra space because LMDB copies every page between
+ * the changed entry and the root of its tree.
+ */
 const COPIES = 2
 
 /**
@@ -95,7 +98,7 @@ function prepare(folder: string, lock: Lock): StoreFolder {
   const format = readFormat(folder)
   const { isNew, version, isDamageAccepted } = format
   if (isNew) replaceFile(join(folder, FORMAT_FILE), formatText('new'))
-  // Any replacement here was left behind by a crash before it was installed.
+  // If the folder contains a replacement, a process crashed before it could install that replacement.
   removeReplacement(folder)
   const file = checkData(folder, format)
   const isSummed = hasSum(format)

@@ -90,7 +90,7 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     try {
       swap()
     } finally {
-      // Reopen the database, which has the new contents, or the old ones if the swap failed.
+      // Reopen the database. It now has the new contents, unless the swap failed and left the old contents in place.
       if (closing === undefined) {
         database = openDatabase(folder)
         group = groupCommits(database)
@@ -239,8 +239,9 @@ function namesBelow(database: Database, prefix: Buffer): string[] {
 }
 
 /**
- * Returns a function that reads the next names under a prefix. It returns fewer than requested at the end. After the
- * first key in a subfolder, the rest of that subfolder is skipped. No LMDB cursor stays open between calls.
+ * Returns a function that reads the next names under a prefix. At the end of the listing, the function returns fewer
+ * names than requested. After the first key in a subfolder, the rest of that subfolder is skipped. No LMDB cursor stays
+ * open between calls.
  */
 function walkNames(database: Database, prefix: Buffer): (most: number) => string[] {
   const { start: first, ...range } = rangeBelow(prefix)

@@ -106,7 +106,8 @@ export class MarkedEntries {
   }
 
   /**
-   * Returns the entry's highest stored revision. A new revision must exceed it, even if the clock has gone backwards.
+   * Returns the entry's highest stored revision. A new revision must be higher than that, even if the clock has gone
+   * backwards.
    */
   #newest(path: string): number {
     const { value, mark } = this.#pair(path)

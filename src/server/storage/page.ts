@@ -1,7 +1,10 @@
 /** Pagination and ordered recursive listing, built on `Storage.list`. Folders are listed only as they are needed. */
 import { compareKeys } from './storage.ts'
 
-/** A page of at most `limit` names that sort after `after`, which need not exist. A limit of 0 means no limit. */
+/**
+ * A page of at most `limit` names that sort after `after`. `after` does not have to be an existing name. A limit of 0
+ * means no limit.
+ */
 export interface Page {
   readonly after: string
   readonly limit: number

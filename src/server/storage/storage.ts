@@ -52,8 +52,8 @@ export class StorageKeyError extends Error {
 }
 
 /**
- * The maximum key length in UTF-8 bytes, which is LMDB's limit with 4 KiB pages. It applies to every backend, so
- * in-memory tests also catch violations.
+ * The maximum key length in UTF-8 bytes, which is LMDB's limit with 4 KiB pages. The limit applies to every backend, so
+ * tests that use in-memory storage also catch keys that are too long.
  */
 export const MAX_KEY_LENGTH = 1978
 

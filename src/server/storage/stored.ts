@@ -20,7 +20,8 @@ export async function readStored(folder: string): Promise<readonly StoredEntry[]
     readStoreFolder(folder, (key, value) => entries.push({ key: key.toString('utf8'), value }))
     return entries
   } catch (error) {
-    // Another process opened the store during the read, so the error is due to concurrent changes rather than damage.
+    // If another process opened the store during the read, the error was caused by that process's changes and not by
+    // damage.
     if (isInUse(folder)) return readWhileInUse(folder)
     throw error
   }

@@ -32,8 +32,8 @@ export class ExpiryIndex {
   }
 
   /**
-   * Returns up to `limit` entries that expire in or before the current second, oldest first. Some may still have a
-   * fraction of a second left.
+   * Returns up to `limit` index entries whose tokens expire in or before the current second, oldest first. Some of
+   * these tokens may still be valid for a fraction of a second.
    */
   due(now: number, limit: number): Due[] {
     const found: Due[] = []

@@ -44,8 +44,8 @@ export class TokenLeases {
   }
 
   /**
-   * Revokes the lease with exactly this ID, or else every lease under this prefix (`auth/approle/login`), which scans
-   * all tokens.
+   * Revokes the lease whose ID is exactly `prefix`. If there is no such lease, scans all tokens and revokes every lease
+   * under the prefix, such as `auth/approle/login`.
    */
   async revokeBelow(prefix: string): Promise<void> {
     const one = this.find(prefix)
@@ -63,8 +63,8 @@ export class TokenLeases {
 }
 
 /**
- * Returns a token's lease ID. The token's path has a trailing slash if it was created by a list request, so that slash
- * is removed.
+ * Returns a token's lease ID. If the token was created by a list request, its path ends in a slash, which is removed
+ * here.
  */
 function leaseIdOf({ path, id }: TokenEntry): string {
   return `${withoutSlash(path)}/${id}`

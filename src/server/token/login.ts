@@ -75,8 +75,8 @@ function displayNameOf(mountPoint: string, name: string): string {
 }
 
 /**
- * Chooses the token type. A mount type of `service` or `batch` always wins. A `default-…` mount type applies only if
- * the role does not set a type.
+ * Chooses the token type. If the mount's token type is `service` or `batch`, it always wins. If the mount's token type
+ * is `default-…`, it applies only if the role does not set a type.
  */
 function typeOf(role: AuthGrant['tokenType'], mount: string): 'service' | 'batch' {
   if (mount === 'service' || mount === 'batch') return mount

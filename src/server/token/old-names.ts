@@ -25,7 +25,7 @@ export function oldNameFields(names: OldNames<string>): Fields {
   )
 }
 
-/** Returns the request's fields, copying each value that was sent only under an old name to its new name. */
+/** Returns the request's fields. If a value was sent only under its old name, it is copied to the new name. */
 export function underNewNames(data: JsonObject, names: OldNames<string>): JsonObject {
   const renamed: JsonObject = Object.assign(Object.create(null) as JsonObject, data)
   for (const [old, name] of Object.entries(names)) {

@@ -99,8 +99,8 @@ export function putRecord(entry: TokenEntry): Write {
 }
 
 /**
- * Returns the writes that store a token. Indexes come first, so a partial write would leave stray index entries rather
- * than a token that cannot be revoked.
+ * Returns the writes that store a token. The index entries come first. If only some of the writes were applied, they
+ * would leave stray index entries rather than a token that cannot be revoked.
  */
 export function insertWrites(entry: TokenEntry, accessorName: string, more: readonly Write[]): Write[] {
   return [

@@ -61,7 +61,8 @@ export class TokenRecords {
   }
 
   /**
-   * Returns a batch token's record. It is cached by salted HMAC, like a service token's, to avoid decrypting it again.
+   * Returns a batch token's record. The record is cached so that the token does not have to be decrypted again. As for
+   * a service token, the cache key is the token's salted HMAC.
    */
   readBatch(token: string, open: () => TokenEntry | undefined): TokenEntry | undefined {
     const name = this.idOf(token)

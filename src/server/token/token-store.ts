@@ -53,8 +53,8 @@ export class TokenStore {
   readonly #expiry: ExpiryIndex
   readonly #turns = new KeyedMutex()
   /**
-   * The IDs of tokens being revoked, which are invalid immediately. The value says whether their descendants are
-   * revoked too.
+   * The IDs of the tokens that are being revoked. These tokens are invalid immediately. Each map value says whether the
+   * token's descendants are revoked too.
    */
   readonly #revoking = new Map<string, 'tree' | 'alone'>()
   readonly #renewals = new Map<string, (entry: TokenEntry) => RenewalTerms>()
@@ -93,8 +93,8 @@ export class TokenStore {
   }
 
   /**
-   * Creates a token. The caller must already have authorized it. For a service token, the writes returned by `beside`
-   * are part of the same commit.
+   * Creates a token. The caller must already have authorized the creation. For a service token, the writes returned by
+   * `beside` are part of the same commit.
    * @throws {LogicalError} 403 if the parent is no longer valid, 400 if a caller-chosen token value already exists
    */
   async create(wanted: NewToken, beside: (id: string) => readonly Write[] = () => []): Promise<IssuedToken> {
@@ -251,7 +251,7 @@ export class TokenStore {
     refuseBatch(entry, 'revoked')
     const { id } = entry
     await this.#whileRevoking(id, 'alone', async () => {
-      // Lock the children too, so that their own updates cannot interleave with this one.
+      // Lock the child tokens too, so that an update to a child cannot interleave with this revocation.
       const inTurns = [id, ...this.#records.children(id)].reduceRight<() => Promise<void>>(
         (next, key) => () => this.#turns.run(key, next),
         async () => {
@@ -363,7 +363,10 @@ export class TokenStore {
     }
   }
 
-  /** Checks that the parent is still valid. It is read again, because the caller's copy may be stale. */
+  /**
+   * Checks that the parent token is still valid. The parent is read again, because the entry that the caller passed may
+   * be stale.
+   */
   #checkParent(parent: TokenEntry | undefined): void {
     if (parent === undefined) return
     const stored = this.#records.read(parent.id)

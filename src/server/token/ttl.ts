@@ -58,7 +58,7 @@ function limitedTtl(request: TtlRequest): Ttl {
   const wanted = request.increment > 0 ? request.increment : request.backendTtl > 0 ? request.backendTtl : mount.default
   const left = secondsUntil(issuedAt + max * 1000, now)
   if (wanted <= left) return requirePositiveTtl(wanted, [])
-  // Warn about the cap only if a specific TTL was requested.
+  // Warn that the TTL was capped only if a specific TTL was requested.
   const asked = request.increment > 0 || request.backendTtl > 0
   return requirePositiveTtl(left, asked ? [exceeded('TTL', wanted, 'TTL', left)] : [])
 }

@@ -57,9 +57,9 @@ export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKi
 }
 
 /**
- * Returns the entries in `stored` that a process with the backend settings `own` can find. With team isolation, a
- * process is not expected to find every entry, so an entry also counts if the process reads the hub's folders and any
- * process in `all` finds the entry.
+ * Returns the entries in `stored` that a process can find with the backend settings `own`. With team isolation, one
+ * process is not expected to find every entry. If the process reads the hub's folders, an entry is therefore also
+ * returned when any of the processes in `all` finds it.
  */
 export function reachableEntries(
   stored: Store,

@@ -50,8 +50,8 @@ export function editCompose(
   }
   kept.push(...keepAnchors(found, toRemove))
   const notes = removeUnusedAnchors(found, toRemove, lineOf)
-  // Removing an entry can make the blank lines after it part of a preceding block scalar. Falling back to a replacement
-  // comment prevents that.
+  // Removing an entry can turn the blank lines after it into part of a preceding block scalar. In that case, fall back
+  // to replacing the entry with a comment, which ends the scalar.
   const modes: readonly TextMode[] = hasComments ? [mode, 'comment'] : ['remove']
   for (const one of modes) {
     const edits = editsOf(text, found, toRemove, one)
@@ -78,8 +78,8 @@ function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] 
 }
 
 /**
- * Cancels the removal of each entry whose value a remaining entry uses through an alias. Returns the entries that are
- * kept.
+ * Cancels the removal of an entry if another entry stays in the file and uses its value through a YAML alias. Returns
+ * the entries that are kept for this reason.
  */
 function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []

@@ -36,8 +36,8 @@ export interface TextRemovals {
 }
 
 /**
- * Returns the edits that remove `targets` from a `.env` file. `needed` maps each variable that another file uses to
- * that file's name.
+ * Returns the edits that remove `targets` from a `.env` file. `needed` lists the variables that other files use, and
+ * maps each one to the name of the file that uses it.
  */
 export function editDotenv(
   text: string,
@@ -77,8 +77,8 @@ export function editDotenv(
 }
 
 /**
- * Returns the variable names that `texts` refer to as `${NAME}` or `$NAME`. Both forms count, because the program that
- * reads the file may expand either.
+ * Returns the names of the variables that the strings in `texts` refer to as `${NAME}` or `$NAME`. Both forms count,
+ * because the program that reads the file may expand either.
  */
 export function mentions(texts: readonly string[]): Set<string> {
   const names = texts.flatMap((text) => [

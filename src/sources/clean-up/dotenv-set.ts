@@ -8,8 +8,8 @@ import { parseDotenv } from '../../hub/index.ts'
 import { statementsOf, valueAt } from './dotenv-statements.ts'
 
 /**
- * Returns the file content with the variable set, appending the variable if it is missing. Returns undefined if no
- * quoting style parses back to the same value.
+ * Returns the file content with the variable set, appending the variable if it is missing. Returns undefined if the
+ * value cannot be quoted in a way that reads back unchanged.
  */
 export function setVariable(text: string, name: string, value: string): string | undefined {
   const { head, old, tail } = cut(text, name)

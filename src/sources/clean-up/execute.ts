@@ -22,8 +22,8 @@ export interface FinishPorts {
   /** The database, opened with write access. Undefined if the plan has no rows. */
   readonly database: RowStore | undefined
   /**
-   * Whether the database was moved or restored to another server after its rows were recorded, which changes its
-   * identity.
+   * Whether the database was moved or restored to another server after the undo record was written. Moving or restoring
+   * a database changes its identity.
    */
   readonly isRestored?: boolean | undefined
   readonly signal?: AbortSignal | undefined

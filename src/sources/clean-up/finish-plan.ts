@@ -35,7 +35,10 @@ export interface FinishTexts {
   readonly files: ReadonlyMap<string, TextFile>
   /** Runs the importers on the text sources again, using `files` instead of the files on disk. */
   readonly reread: (files: ReadonlyMap<string, TextFile>) => readonly Reading[]
-  /** Other files that may refer to the edited files' variables as `${NAME}`, such as compose files next to a `.env`. */
+  /**
+   * Other files that may use `${NAME}` to refer to variables in the edited files. For example, a compose file may use
+   * the variables of the `.env` next to it.
+   */
   readonly readers?: readonly TextFile[] | undefined
 }
 
@@ -139,14 +142,14 @@ export function skippedLocation(
 }
 
 export interface ValueConsumers {
-  /** Code and manifests that may pass the chart's Secrets to pods that they define. */
+  /** Code and manifests that define pods and may pass the chart's Secrets to those pods. */
   readonly podFiles?: readonly CodeFile[]
   /** The services in the available compose files. */
   readonly services: readonly ServiceReader[]
   /** Maps each environment variable that code reads directly to the file that reads it. */
   readonly code: ReadonlyMap<string, string>
-  /** The name patterns passed with `--moved`: variables whose programs now read from Vault. */
+  /** The name patterns passed with `--moved`. The programs that used the matching variables now read from Vault. */
   readonly moved: readonly string[]
-  /** The lookups whose result the clean-up would change. Default: none. */
+  /** The lookups that would return a different result after the clean-up. Default: none. */
   readonly changes?: readonly LookupChange[]
 }

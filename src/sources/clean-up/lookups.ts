@@ -57,7 +57,7 @@ function fromEnvironment({ environment }: AirflowProcess, { kind, id }: Lookup):
   const name = kind === 'environment' ? id : kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)
   const text = environment.get(name)
   if (text === undefined) return undefined
-  // An empty string is a value for a variable, but not for a connection.
+  // Airflow accepts an empty string as the value of a variable, but not as a connection.
   if (kind !== 'connection') return storedVariable(text)
   if (text.reveal() === '') return undefined
   const read = readConnectionText(id, text)
@@ -65,8 +65,8 @@ function fromEnvironment({ environment }: AirflowProcess, { kind, id }: Lookup):
 }
 
 /**
- * Returns one change for each lookup whose result differs between `before` and `after`. For a process that runs no DAG
- * code, only the values that it was explicitly given must stay the same.
+ * Returns one change for each lookup whose result differs between `before` and `after`. If a process runs no DAG code,
+ * the comparison covers only the values that were explicitly passed to that process.
  */
 export function lookupChanges(
   lookups: readonly Lookup[],

@@ -1,6 +1,6 @@
 /**
- * Finds code that still uses a variable from chart values or a compose file, or a key of a Kubernetes Secret, instead
- * of reading from Vault. Pure.
+ * Finds code that does not read from Vault yet, and still uses a key of a Kubernetes Secret or a variable set in chart
+ * values or a compose file. Pure.
  */
 import type { CodeFile } from '../dags/index.ts'
 import type { Part } from '../read/found.ts'
@@ -24,8 +24,8 @@ const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
 }
 
 /**
- * Finds the variables mentioned by scripts, commands or Python code embedded in files of this kind. Maps each variable
- * to its file.
+ * Finds the variables that are mentioned in the scripts, commands or Python code embedded in files of this kind. Maps
+ * each variable to the file that mentions it.
  */
 export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof NO_USE): Map<string, string> {
   const noUse = new RegExp(NO_USE[kind].join('|'), 'gm')
@@ -54,7 +54,8 @@ export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): str
 
 function needsKey({ path, text }: CodeFile, holder: string, key: string): boolean {
   if (!/secret|config_?map/i.test(text)) return false
-  // Other files may contain the rendered name, or use their own placeholder where the name has a Helm template.
+  // The Secret's name may contain a Helm template. Other files may refer to the Secret by its rendered name, or may use
+  // a placeholder of their own in place of the template.
   const name = holder
     .split(/\{\{.*?\}\}/)
     .map((piece) => piece.replaceAll(/\W/g, String.raw`\$&`))

@@ -1,6 +1,6 @@
 /**
- * Decides whether a location in a file is cleaned up automatically, and provides instructions for those that must be
- * cleaned up manually. Pure.
+ * Decides whether Plenum cleans up a location in a file automatically, and provides instructions for the locations that
+ * must be cleaned up manually. Pure.
  */
 import { kindOf } from '../read/compose/file-kind.ts'
 import type { Origin, SourceKind } from '../read/found.ts'

@@ -21,7 +21,10 @@ export interface StillRead {
   readonly text: string
 }
 
-/** Describes who still reads the value at a source location. Returns undefined if all of its users read from Vault. */
+/**
+ * Describes the programs that still read the value from a source location. Returns undefined if every program that uses
+ * the value reads from Vault.
+ */
 export type StillReadOf = (place: Pick<VerifiedLocation, 'entry' | 'origin'>) => StillRead | undefined
 
 /**
@@ -64,8 +67,8 @@ export function stillReadOf(
 }
 
 /**
- * Indexes services by the locations that set their environment variables, and by the variables that those values refer
- * to.
+ * Indexes the services in two ways: by the locations that set their environment variables, and by the variables that
+ * their environment values refer to.
  */
 class ServiceIndex {
   readonly #byPlace = new Map<string, Set<ServiceReader>>()

@@ -20,8 +20,8 @@ export interface Restored {
 export function restored(current: string, file: RecordedFile, digests: Digests): Restored {
   const direct = restoredAsIs(current, file, digests)
   if (direct.left.length === 0) return direct
-  // git may have converted the line endings since the clean-up. Retry with the other style, but keep the file's current
-  // line endings.
+  // git may have converted the line endings since the clean-up. Retry with the other kind of line ending (LF or CRLF),
+  // but keep the file's current line endings in the result.
   const [now, earlier] = current.includes('\r\n') ? ['\r\n', '\n'] : ['\n', '\r\n']
   const ended = (text: string, end: string): string => text.replaceAll(/\r?\n/g, end)
   if (ended(current, now) !== current) return direct

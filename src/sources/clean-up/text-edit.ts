@@ -72,7 +72,10 @@ export function hunksOf(file: TextFile, edits: readonly TextEdit[]): Hunk[] {
 
 type Piece = Omit<TextEdit, 'minus' | 'plus'>
 
-/** Builds one hunk from the leading edits that touch the same or adjacent lines, extended to whole lines. */
+/**
+ * Builds one hunk from the first edit and the following edits that touch the same or adjacent lines. The hunk is
+ * extended to cover whole lines.
+ */
 function gather(bytes: string, pieces: readonly Piece[]) {
   const from = lineStart(bytes, pieces[0]?.start ?? 0)
   let to = from

@@ -164,8 +164,8 @@ function isTargeted({ origin: { place } }: FoundEntry, goals: readonly Goal[], i
 }
 
 /**
- * Returns the goal that removes an overridden value exposed by an edit. Its line numbers refer to the file before the
- * edit.
+ * Returns the goal for removing a value that was overridden until an edit exposed it. The goal's line numbers refer to
+ * the file as it was before the edit.
  */
 function goalUnder(found: FoundEntry, goals: readonly Goal[], planned: PlannedFiles, imported: ImportedValues): Goal[] {
   const { place } = found.origin
@@ -272,7 +272,7 @@ function fileEdit(file: TextFile, { result, hunks, after }: Planned, setters: Re
   }
 }
 
-/** Maps each variable that is still set in a `.env` file after the clean-up to that file. */
+/** Finds the variables that a `.env` file still sets after the clean-up, and maps each one to the file that sets it. */
 function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts): Map<string, TextFile> {
   const others = readers.filter(({ path }) => !files.has(path))
   const now = [...files.values(), ...others].map((file) => planned.get(file)?.after ?? file)
@@ -288,8 +288,8 @@ function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts):
 }
 
 /**
- * Returns a note for each variable that a removed value referred to as `${NAME}` and that a `.env` file still sets,
- * because the secret remains in that file.
+ * A removed value may have referred to another variable as `${NAME}`. Returns a note for each such variable if a `.env`
+ * file still sets it, because the secret then remains in that file.
  */
 function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: ReadonlyMap<string, TextFile>): string[] {
   return [...values].flatMap(([name, value]) => {
@@ -303,7 +303,10 @@ function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: Re
   })
 }
 
-/** The minimum length of a value to search for copies of. Shorter values would cause too many false matches. */
+/**
+ * Plenum searches for leftover copies of a removed value only if the value has at least this length. Shorter values
+ * would cause too many false matches.
+ */
 const MIN_COPY_LENGTH = 8
 
 /**

@@ -112,8 +112,8 @@ export async function writeUndo(
   const path = indexPath(store, record.id)
   const there = await readSecret(store.client, store.mount, path)
   if (there.kind !== 'found') await put(store, path, encodeIndex(index), 0)
-  // The stored parts match ours, or `put` would have thrown. The index may have been updated since it was first
-  // written, so compare only the record size.
+  // The stored parts match the parts of this record, or `put` would have thrown. The index may have been updated since
+  // it was first written, so compare only the record size.
   else if (decodeIndex(there.data.reveal(), record.id).bytes !== bytes.length) throw taken(path)
 }
 

@@ -76,9 +76,9 @@ function editFile(file: TextFile, toRemove: readonly ValuesTarget[], mode: TextM
 }
 
 /**
- * Rewrites each block string that contains a target so that its embedded YAML parses as part of the document. Offsets
- * are preserved: the `|` is replaced with a space, and templates with letters or a comment. Returns the new text and
- * the line numbers of the replaced `|` headers.
+ * Rewrites each block string that contains a target, so that the YAML embedded in the string is parsed as part of the
+ * document. Offsets are preserved: the `|` is replaced with a space, and each template is replaced with letters or a
+ * comment. Returns the new text and the line numbers of the replaced `|` headers.
  */
 function unfolded(text: string, targets: readonly PlacedTarget[]): { text: string; headers: Set<number> } {
   const lineOf = lineCounter(text)

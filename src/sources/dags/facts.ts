@@ -40,7 +40,10 @@ export interface Use extends Step {
   readonly into?: string | undefined
   /** The keys that the code reads from a JSON variable. */
   readonly keys?: readonly string[] | undefined
-  /** Set if the id is passed here to `by`, a project function that performs the read. `how` is then `named`. */
+  /**
+   * Set if this code passes the id to a function in the project, and that function performs the read. `by` is then the
+   * function's name, and `how` is `named`.
+   */
   readonly isWrapped?: boolean | undefined
   /** Set if the id is computed in a function with parameters, so the actual id may be known at its call sites. */
   readonly isOpen?: boolean | undefined
@@ -48,7 +51,10 @@ export interface Use extends Step {
   readonly isInScript?: boolean | undefined
   /** For a write, the location of the string literal that contains the password, URI or secret variable's value. */
   readonly literal?: TextSpan | undefined
-  /** The ids of the DAGs defined in this file or, if there are none, in the files that import it. */
+  /**
+   * The ids of the DAGs defined in this file. If the file defines no DAGs, the ids of the DAGs in the files that import
+   * it.
+   */
   readonly dags: readonly string[]
 }
 
@@ -68,8 +74,8 @@ export interface OwnClient extends Step {
 
 export interface DagFacts {
   /**
-   * The paths of DAG files, plugins and the modules that they import. The other lists cover these files and templates,
-   * and `uses` also covers scripts.
+   * The paths of the DAG files, the plugins, and the modules that they import. The other lists in this type describe
+   * these files and the templates. `uses` also includes uses in scripts.
    */
   readonly files: readonly string[]
   readonly uses: readonly Use[]

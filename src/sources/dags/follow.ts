@@ -199,8 +199,8 @@ export class Follower {
   }
 
   /**
-   * Looks up a name that a module exports. `asking` is the import being resolved. It is excluded so that `from . import
-   * x` in a package refers to the submodule and not to the import itself.
+   * Looks up a name that a module exports. `asking` is the import that is being resolved. The lookup skips that import,
+   * so that `from . import x` in a package resolves to the submodule and not to the import itself.
    */
   #exported(top: Scope | undefined, name: string, asking?: Expression): Value | undefined {
     const found = top && (bound(top, name) ?? this.#starred(top, name))

@@ -25,7 +25,8 @@ export function takesConnection(name: string): boolean {
 }
 
 /**
- * Checks whether a string looks like an id. URLs, templates and sentences are rejected, and they may contain a secret.
+ * Checks whether a string looks like an id. URLs, templates and sentences are rejected. Such strings may contain a
+ * secret.
  */
 export function isId(text: string): boolean {
   return /^[\p{L}\p{N}_.*/-]{1,250}$/u.test(text)

@@ -1,7 +1,7 @@
 /**
  * The operator arguments that Airflow renders as templates, and therefore stores with the DAG. `plenum doctor` checks
- * all of them for secrets. Code edits only write to those in `fields`, which test/airflow/code-edits.test.ts checks
- * against Airflow 2 and 3.
+ * all of these arguments for secrets. Code edits write only to the arguments listed in `fields`.
+ * test/airflow/code-edits.test.ts checks that list against Airflow 2 and 3.
  */
 
 /**
@@ -11,7 +11,10 @@
 type ArgumentType = 'text' | 'texts' | 'script' | 'any'
 
 export interface Operator {
-  /** Arguments that even old providers render as templates, and that the operator does not inspect before rendering. */
+  /**
+   * Arguments that are rendered as templates even by old providers. The operator does not inspect these arguments
+   * before they are rendered.
+   */
   readonly fields?: Readonly<Record<string, ArgumentType>>
   /** Arguments that current providers render as templates but older ones may not. */
   readonly others?: readonly string[]

@@ -45,7 +45,7 @@ class Gatherer {
   readonly #code: Follower
   readonly #here: Value
   readonly #facts: PythonFacts
-  /** Maps each variable read to the keys that are accessed on its result anywhere in the file. */
+  /** For each read of a variable, the keys that the code accesses on the result anywhere in the file. */
   readonly #keys: Map<Expression, string[]>
   readonly #place: (at: number) => FilePosition & { readonly scope: string }
 

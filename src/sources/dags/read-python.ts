@@ -17,8 +17,8 @@ import { firstError, syntaxOf } from './syntax.ts'
 import type { FilePosition } from '../../base/findings/index.ts'
 
 /**
- * In a project with at most this many files, every file is parsed so that all syntax errors are reported, and a second
- * thread is not worth its startup cost.
+ * A project with at most this many files counts as small. In a small project, every file is parsed so that all syntax
+ * errors are reported. No second thread is used, because it would not be worth its startup cost.
  */
 const MAX_SMALL_PROJECT_FILES = 500
 /** The size limit of the cache of parsed imported modules, in source characters. */

@@ -73,8 +73,8 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
 }
 
 /**
- * Returns the location of the string literal that a value is or falls back to, as in `"x"`, `os.getenv("A", "x")` and
- * `a or "x"`.
+ * If a value is a string literal or falls back to one, returns the literal's location. Examples are `"x"`,
+ * `os.getenv("A", "x")` and `a or "x"`.
  */
 function literalOf(code: Follower, value: Value, depth = 0): TextSpan | undefined {
   const found = code.follow(value)

@@ -36,8 +36,8 @@ const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\
 
 /**
  * Returns a function that resolves a module name to its file. Any folder may be on Python's path, so the match nearest
- * to the importing file wins. In a monorepo the module may be anywhere, but names such as `config` are ambiguous, so
- * the project-wide search only considers `airflowModules`.
+ * to the importing file wins. In a monorepo, the module may be anywhere in the project. A search of the whole project
+ * considers only the files in `airflowModules`, because names such as `config` would otherwise be ambiguous.
  */
 export function moduleFinder(
   paths: Iterable<string>,

@@ -1,4 +1,7 @@
-/** Finds the ids that a wrapper function in the project reads or writes when they are passed to it as arguments. */
+/**
+ * Finds the ids that the code passes as arguments to a wrapper function in the project, which then reads or writes
+ * them.
+ */
 import type { Follower, Value } from './follow.ts'
 import { accessesOf, type Reference } from './references.ts'
 import { type Call, type Item, type Scope, UNKNOWN } from './scopes.ts'

@@ -24,7 +24,9 @@ export interface ProjectRules {
   readonly map: readonly ProjectRule[]
   /** The projects declared in plenum.yaml. */
   readonly projects: readonly string[]
-  /** Maps an id to the DAG folder that mentions it, if exactly one does. Built by `mentionsOf`. */
+  /**
+   * Maps an id to the DAG folder that mentions it. Ids that several folders mention are omitted. Built by `mentionsOf`.
+   */
   readonly mentions: ReadonlyMap<string, string>
   /** The fallback project for entries that match nothing. */
   readonly holding: string
@@ -39,8 +41,8 @@ export type Assignment = { readonly project: string } & (
 )
 
 /**
- * Checks whether the user assigned this id explicitly or by a pattern. The catch-all pattern `*` only counts as a
- * default.
+ * Checks whether the user assigned this id to a project, either by naming the id or with a pattern. The catch-all
+ * pattern `*` does not count, because it only sets a default.
  */
 export function isExplicitRule(assignment: Assignment): boolean {
   return 'pattern' in assignment && assignment.pattern !== '*'

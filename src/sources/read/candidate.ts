@@ -28,7 +28,9 @@ import {
 } from './selection.ts'
 import type { Speller, Spelling } from './spelling.ts'
 
-/** The Vault entry that a found value is imported into, either as the whole entry or as one field. */
+/**
+ * The Vault entry into which a found value is imported. The value becomes either the whole entry or one of its fields.
+ */
 export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
   /** Notes that explain the spelling of the id. */
   readonly notes: readonly Note[]
@@ -126,7 +128,8 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
 }
 
 /**
- * Checks whether `--only` and `--except` select an entry. `names` lists every name that those options can match it by.
+ * Checks whether `--only` and `--except` select an entry. `names` lists all the names by which those options can refer
+ * to the entry.
  */
 export function isSelected(
   names: readonly string[],
@@ -243,7 +246,7 @@ function entryOf(
   const targetOf = ({ id, because }: Spelling): Target => {
     const known = declared.get(`${kind}:${id}`)
     const [asked, alias] = found.kind === 'name' ? [found.id, id] : [id, found.id]
-    // Environment variable names contain the id in upper case, so let rules match that spelling too.
+    // The name of an environment variable contains the id in upper case, so let the rules match the upper-case id too.
     const aliases = found.environmentName === undefined ? [alias] : [alias, id.toUpperCase()]
     const home =
       known === undefined

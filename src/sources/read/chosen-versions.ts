@@ -23,7 +23,10 @@ const HINTS = {
   provider: 'check with `airflow providers list`, then pass --provider or correct airflow.provider in plenum.yaml',
 } as const
 
-/** Chooses the versions. Those in `given` take precedence, followed by the first source that specifies a version. */
+/**
+ * Chooses the versions. A version in `given` takes precedence. Otherwise, the version comes from the first source that
+ * specifies one.
+ */
 export function chooseVersions(
   detected: readonly DetectedVersion[],
   given: { readonly airflow: string | undefined; readonly provider: string | undefined },
@@ -77,8 +80,8 @@ function agreed(detected: readonly DetectedVersion[], of: DetectedVersion['of'])
 }
 
 /**
- * Returns the more precise of two versions, or undefined if they conflict. Versions are compatible if one is a release
- * of the other (`2.9.3` and `2.9`), or if Airflow reads secrets the same way in both.
+ * Returns the more precise of two versions, or undefined if they conflict. Two versions are compatible if one is a
+ * patch release of the other (`2.9.3` and `2.9`), or if Airflow reads secrets the same way in both.
  */
 function moreExact(a: string, b: string, of: DetectedVersion['of']): string | undefined {
   if (a.startsWith(`${b}.`) || briefVersion(a, of) === briefVersion(b, of)) return a

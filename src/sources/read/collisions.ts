@@ -80,9 +80,9 @@ export interface Claim {
 }
 
 /**
- * Returns the entries that cannot be imported because their ids conflict, keyed by the `kind:id` of their first id. A
- * declared entry always wins. Otherwise, all entries that differ only in case and have different values are blocked,
- * and if one path is under another, the nested one is blocked.
+ * Returns the entries that cannot be imported because their ids conflict, keyed by the `kind:id` of their first id. An
+ * entry that is already declared always wins. Otherwise, if entries have different values and their ids differ only in
+ * case, all of them are blocked. If one entry's path is under another entry's path, the nested entry is blocked.
  */
 export function idConflictsOf(
   claims: readonly Claim[],

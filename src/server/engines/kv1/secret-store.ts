@@ -57,7 +57,10 @@ export class SecretStore {
     await Promise.allSettled(this.#underWay)
   }
 
-  /** Waits for a commit and then evicts the path, because a read during the commit may have cached the old value. */
+  /**
+   * Waits for a commit and then evicts the path from the cache, because a read during the commit may have cached the
+   * old value.
+   */
   async #forgetting(path: string, commit: Promise<void>): Promise<void> {
     this.#underWay.add(commit)
     try {

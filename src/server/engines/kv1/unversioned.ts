@@ -1,6 +1,7 @@
 /**
- * Gives the version 2 upgrade access to a mount's version 1 secrets. Each is read and then removed in the commit that
- * stores its replacement. Use this only after the mount has stopped serving version 1.
+ * Gives the upgrade to version 2 access to a mount's version 1 secrets. The upgrade reads each secret, then removes it
+ * in the same commit that stores its version 2 replacement. Use this module only after the mount has stopped serving
+ * version 1.
  */
 import {
   MarkedEntries,
@@ -24,7 +25,10 @@ export class UnversionedSecrets {
     return this.#entries.isEmpty()
   }
 
-  /** Iterates over all secret paths. Lists each folder lazily and yields to other requests in between. */
+  /**
+   * Iterates over all secret paths. Lists each folder only when it is reached, and lets other requests run between
+   * folders.
+   */
   paths(): AsyncIterable<string> {
     return inSlices(keysInSlices((folder) => this.#entries.list(folder)))
   }

@@ -187,7 +187,10 @@ function requireCas(result: CasResult): void {
   if (result !== 'ok') throw invalidRequest(CAS_REFUSALS[result])
 }
 
-/** Serializes a patched document and checks that it is still within the size and parser limits. */
+/**
+ * Serializes a patched document, and checks that the result is still within the size limit and the limits of the JSON
+ * parser.
+ */
 function checkedText(document: JsonObject): string {
   const text = stringifyJson(document)
   if (Buffer.byteLength(text) > MAX_DOCUMENT_BYTES) {

@@ -43,7 +43,7 @@ const NOTHING: Unversioned = {
   removal: () => [],
 }
 
-/** Prefixes where a write counts as `create` if the key has no metadata yet. */
+/** The API prefixes under which a write counts as `create` if the key has no metadata yet. */
 const WITH_EXISTENCE_CHECK: ReadonlySet<string> = new Set(['data', 'metadata'])
 
 export function createKv2(options: Kv2Options): Backend {
@@ -165,7 +165,10 @@ const VERBS: Readonly<Record<Exclude<Operation, 'patch'>, string>> = {
   delete: 'delete',
 }
 
-/** Responds to a client that treats the mount as KV version 1, with the warning that the Vault CLI matches on. */
+/**
+ * Responds to a client that treats the mount as KV version 1. The response includes a warning whose text the Vault CLI
+ * recognizes.
+ */
 function invalidPath({ operation, path }: LogicalRequest): LogicalResponse {
   if (operation === 'patch') throw unsupportedOperation()
   const warning =

@@ -43,7 +43,10 @@ type PickVersion = (meta: KeyMetadata) => number | undefined
 
 /** Cache size per mount, in bytes as estimated by `estimateKeyStateBytes`. */
 const CACHE_BYTES = 48 * 1024 * 1024
-/** Number of missing paths to cache. Creating a key looks it up twice: for the policy check and for check-and-set. */
+/**
+ * The number of nonexistent paths to cache. They are cached because creating a key looks up its path twice: once for
+ * the policy check and once for check-and-set.
+ */
 const ABSENT_PATHS = 1024
 
 export class KeyStore {
@@ -83,8 +86,8 @@ export class KeyStore {
   }
 
   /**
-   * Commits a transition and resolves when it is durable. `document` is the value of the version that the transition
-   * added. The writes in `more` go into the same commit.
+   * Commits a transition and resolves once the commit is durable. If the transition adds a version, `document` is that
+   * version's value. The writes in `more` go into the same commit.
    */
   async change(
     path: string,
@@ -177,7 +180,8 @@ function inconsistentKeyError(path: string): KvStorageError {
 }
 
 /**
- * Estimates a key's memory use. Each document counts its JSON, the values parsed for the audit log, and their hashes.
+ * Estimates a key's memory use. For each document, the estimate includes the JSON, the values parsed from it for the
+ * audit log, and the hashes of those values.
  */
 function estimateKeyStateBytes({ meta, documents }: KeyState): number {
   let bytes = 600 + meta.versions.size * 120 + (meta.customMetadata?.size ?? 0) * 200

@@ -39,7 +39,7 @@ export class Upgrade {
     return this.#state === 'done'
   }
 
-  /** Starts the upgrade unless it is running, and resolves when all secrets have been moved. */
+  /** Starts the upgrade unless it is already running, and resolves when all secrets have been moved. */
   run(): Promise<void> {
     this.#running ??= this.#moveAll().finally(() => {
       this.#running = undefined
@@ -55,7 +55,8 @@ export class Upgrade {
     const failure = this.#failure
     this.#failure = undefined
     if (failure !== undefined) throw failure
-    // Save a failure for the next request to report. The request after that restarts the upgrade.
+    // If the upgrade fails, save the error so that the next request can report it. The request after that one restarts
+    // the upgrade.
     this.run().catch((error: unknown) => {
       this.#failure = error instanceof Error ? error : new Error('the upgrade failed', { cause: error })
     })

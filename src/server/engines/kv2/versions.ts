@@ -9,10 +9,10 @@
  */
 
 export interface MountConfig {
-  /** 0 defers to the key's setting. */
+  /** 0 means that the key's own setting applies. */
   readonly maxVersions: number
   readonly casRequired: boolean
-  /** 0 defers to the key's setting. A negative value disables automatic deletion for all keys. */
+  /** 0 means that the key's own setting applies. A negative value disables automatic deletion for all keys. */
   readonly deleteVersionAfter: number
 }
 
@@ -66,8 +66,8 @@ const DEFAULT_MAX_VERSIONS = 10
 export const DEFAULT_CONFIG: MountConfig = { maxVersions: 0, casRequired: false, deleteVersionAfter: 0 }
 
 /**
- * Returns a version's state. A deletion takes effect in the same millisecond, so a read right after a delete cannot see
- * the secret.
+ * Returns a version's state. A version counts as deleted from the exact millisecond of its deletion time, so a read
+ * right after a delete cannot see the secret.
  */
 export function versionState(meta: KeyMetadata, version: number, now: number): VersionState {
   const found = meta.versions.get(version)
@@ -77,8 +77,8 @@ export function versionState(meta: KeyMetadata, version: number, now: number): V
 }
 
 /**
- * Performs the check-and-set test. A deleted latest version is still the current version, so `cas` must equal it and 0
- * does not match.
+ * Performs the check-and-set test. If the latest version has been deleted, it still counts as the current version.
+ * `cas` must then equal that version's number, and a `cas` of 0 fails.
  */
 export function checkCas(meta: KeyMetadata | undefined, config: MountConfig, cas: Cas): CasResult {
   if (cas.kind === 'unset') return config.casRequired || meta?.casRequired === true ? 'cas-required' : 'ok'
@@ -170,16 +170,16 @@ function versionsKept(config: MountConfig, key: KeySettings): number {
 }
 
 /**
- * Returns the oldest version to keep. It advances once the limit is reached, possibly by several versions if the limit
- * was lowered, and never decreases.
+ * Returns the number of the oldest version to keep. This number increases once the key has reached its version limit,
+ * possibly by more than one if the limit was lowered. It never decreases.
  */
 function oldestKept(oldest: number, current: number, kept: number): number {
   return current - oldest >= kept ? current - kept + 1 : oldest
 }
 
 /**
- * Returns the automatic deletion time, using the shorter of the mount's and the key's durations. `undefined` if either
- * disables it or neither sets it.
+ * Returns the automatic deletion time, using the shorter of the mount's and the key's durations. Returns `undefined` if
+ * the mount or the key disables automatic deletion, or if neither sets a duration.
  */
 function deletionTime(from: number, config: MountConfig, key: KeySettings): number | undefined {
   const mount = config.deleteVersionAfter
@@ -190,7 +190,8 @@ function deletionTime(from: number, config: MountConfig, key: KeySettings): numb
 }
 
 /**
- * Returns the next revision. A new key starts at the current time, so a recreated key does not reuse its old revisions.
+ * Returns the next revision. The first revision of a new key is the current time, so a key that is deleted and
+ * recreated does not reuse its old revisions.
  */
 function nextRevision(meta: KeyMetadata | undefined, now: number): number {
   return meta === undefined ? Math.max(1, now) : meta.revision + 1

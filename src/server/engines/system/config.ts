@@ -1,6 +1,7 @@
 /**
- * `sys/config/cors` and `sys/config/auditing/request-headers`: which browser origins may call this server, and which
- * request headers are written to the audit log. Both are empty by default and require sudo.
+ * `sys/config/cors` lists the browser origins that may call this server. `sys/config/auditing/request-headers` lists
+ * the request headers that are written to the audit log. Both lists are empty by default, and both endpoints require
+ * sudo.
  */
 import {
   invalidRequest,

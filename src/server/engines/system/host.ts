@@ -26,7 +26,10 @@ export interface MountConfig {
   readonly allowedResponseHeaders: readonly string[]
   /** Auth mounts only. Empty means `default-service`. */
   readonly tokenType: string
-  /** Auth mounts only, and set only after tuning: `UNTUNED_USER_LOCKOUT` with the tuned values applied. */
+  /**
+   * The mount's lockout settings: `UNTUNED_USER_LOCKOUT` with the tuned values applied. Only auth mounts have this
+   * field, and only after their lockout has been tuned.
+   */
   readonly userLockout?: UserLockoutConfig
 }
 
@@ -39,8 +42,8 @@ export interface MountView {
   readonly accessor: string
   readonly uuid: string
   /**
-   * These three flags matter only with a cluster or an HSM. They are stored and returned but have no effect, as in a
-   * Vault without either.
+   * These three flags matter only with a cluster or an HSM. They are stored and returned but have no effect, just as in
+   * a Vault server that has no cluster and no HSM.
    */
   readonly local: boolean
   readonly sealWrap: boolean
@@ -201,7 +204,7 @@ export interface SystemHost {
   readonly status: StatusPort
   /** `undefined` if the host program has no log. */
   readonly loggers: LoggersPort | undefined
-  /** System-wide lease TTLs in seconds, for tuning reads. */
+  /** The system-wide lease TTLs in seconds, used when a client reads a mount's tune endpoint. */
   readonly leaseTtl: LeaseTtl
   tokenByText(token: string): TokenEntry | undefined
   tokenByAccessor(accessor: string): TokenEntry | undefined

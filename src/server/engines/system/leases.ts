@@ -1,6 +1,6 @@
 /**
- * `sys/leases` and its legacy aliases (`sys/renew`, `sys/revoke`, ...). They share one route table, so that both get
- * the same checks (S17). Leases are implemented in `token/leases.ts`.
+ * `sys/leases` and its legacy aliases (`sys/renew`, `sys/revoke`, ...). They share one route table, so that an alias
+ * gets the same checks as the current path (S17). Leases are implemented in `token/leases.ts`.
  */
 import {
   type Field,
@@ -75,8 +75,8 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
       },
     },
     {
-      // In Vault, `revoke-force` drops a lease even if its backend fails to revoke it. That cannot happen here, so both
-      // paths behave the same.
+      // In Vault, `revoke-force` drops a lease even if the lease's backend fails to revoke it. Such a failure cannot
+      // happen on this server, so `revoke-force` behaves the same as `revoke-prefix`.
       pattern: /(?:leases\/)?revoke-(?:prefix|force)\/(?<prefix>.+?)\/?/,
       about: 'Revokes all leases under a path.',
       fields: { prefix: PREFIX },

@@ -1,6 +1,6 @@
 /**
- * `sys/metrics`: server metrics in Vault's JSON format or the Prometheus text format. Metrics that Vault also has use
- * Vault's names.
+ * `sys/metrics`: server metrics in Vault's JSON format or the Prometheus text format. If Vault has the same metric,
+ * Vault's name for it is used.
  */
 import {
   invalidRequest,

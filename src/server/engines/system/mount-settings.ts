@@ -232,7 +232,7 @@ function shownConfig(config: MountConfig): JsonObject {
   }
 }
 
-/** Builds the tune response, which has the effective TTLs. `mountObject` has the stored ones. */
+/** Builds the tune response, which shows the effective TTLs. `mountObject` shows the TTLs as they are stored. */
 export function tuningObject(view: MountView, system: LeaseTtl): JsonObject {
   const { config, options } = view
   const max = config.maxLeaseTtl === 0 ? system.max : config.maxLeaseTtl

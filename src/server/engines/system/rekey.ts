@@ -1,6 +1,6 @@
 /**
- * `sys/rekey`. Returns raw JSON as Vault does, except for the backup, which uses the response envelope. Unlike in
- * Vault, it requires a token with sudo (S15).
+ * `sys/rekey`. As in Vault, the endpoints return raw JSON, except that the backup endpoint uses the response envelope.
+ * Unlike in Vault, rekeying requires a token with sudo (S15).
  */
 import {
   type Fields,

@@ -14,7 +14,7 @@ interface Migration {
   readonly to: string
 }
 
-/** Maximum number of migration statuses to keep. Clients only poll recent ones. */
+/** The maximum number of migration statuses to keep. Clients only poll the status of recent migrations. */
 const MAX_MIGRATION_STATUSES = 1000
 const BUILT_IN_MOUNT_PATH = /^(?:sys|cubbyhole|identity|auth\/token)\/$/
 

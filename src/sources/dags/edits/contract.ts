@@ -1,4 +1,4 @@
-/** The options and results of `editDagCode`, which only sees names and never values. */
+/** The options and results of `editDagCode`. That function receives the names of secrets but never their values. */
 import type { CodeFile, Use } from '../facts.ts'
 
 export interface EditOptions {
@@ -9,7 +9,8 @@ export interface EditOptions {
   readonly airflow: 2 | 3
   /**
    * The non-empty variables in Airflow's environment that the caller can store in Vault. Reads of other environment
-   * variables are not edited. If both this and `variables` are omitted, the edited code needs no new entries.
+   * variables are not edited. If both this option and `variables` are omitted, the edits are limited to those that need
+   * no new entries in Vault.
    */
   readonly environment?: ReadonlySet<string>
   /** The Airflow variables that the caller can store in Vault. Only these can become fields of a connection. */
@@ -21,9 +22,11 @@ export interface EditOptions {
   readonly holdJinja?: ReadonlySet<string>
   /** The files that may read environment variables, with comments stripped. Default: all files, unmodified. */
   readonly readers?: readonly CodeFile[]
-  /** Returns true for a read that must not be edited. The value that it reads is then not moved either. */
+  /**
+   * Returns true for a read that must not be edited. The value that such a read fetches is not moved to Vault either.
+   */
   readonly stays?: (read: Use) => boolean
-  /** Ids that are already used for other values. Edits never require an entry with one of these ids. */
+  /** Ids that are already used for other values. An edit never asks for a new entry under one of these ids. */
   readonly taken?: { readonly connections: ReadonlySet<string>; readonly variables: ReadonlySet<string> }
 }
 
@@ -57,7 +60,7 @@ export interface ReadLocation {
 export interface CodeEdits {
   /** Only the files that changed, with their new text. */
   readonly files: readonly CodeFile[]
-  /** The reads that were edited. `what` here and `why` in `left` are complete sentences. */
+  /** The reads that were edited. The `what` field, like the `why` field in `left`, is a complete sentence. */
   readonly made: readonly (ReadLocation & { readonly what: string })[]
   readonly left: readonly (ReadLocation & { readonly why: string })[]
   readonly needs: readonly NeededEntry[]

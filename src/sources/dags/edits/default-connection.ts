@@ -1,7 +1,7 @@
 /**
- * Rewrites a DAG that overrides a default connection through the environment so that it sets the connection in
- * `default_args` instead. `default_args` only affects operators, not hooks or subprocesses, so the file must use only
- * known operators.
+ * Rewrites a DAG that overrides a default connection through the environment. The rewritten DAG sets the connection in
+ * `default_args` instead. `default_args` affects operators but not hooks or subprocesses, so a file is rewritten only
+ * if it uses nothing but known operators.
  */
 import type { Node } from '../parser.ts'
 import { fullName, type Module } from './module.ts'

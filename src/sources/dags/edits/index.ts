@@ -47,7 +47,8 @@ export async function editDagCode(files: readonly CodeFile[], options: EditOptio
       return [{ path: file.path, text: spliced(file.text, [...moves, ...ready]) }]
     })
     const broken = edited.filter(({ text }) => parse(text, (root) => root.hasError))
-    // Edits in other files may depend on the rejected edits, so mark these reads as broken and plan everything again.
+    // If an edited file has a syntax error, its edits are rejected. Edits in other files may depend on them, so mark
+    // the reads in the rejected file as broken and plan everything again.
     for (const [use] of broken.flatMap(({ path }) => byFile.get(path) ?? [])) outcomes.set(use, 'broken')
     if (broken.length > 0) continue
     return {
@@ -77,8 +78,8 @@ function decide(
 ): { edits: Map<Use, Edit | StandaloneEdit>; left: Map<Use, Reason>; needs: NeededEntry[] } {
   const values = groupBy([...outcomes.values()].filter(isCandidate), ({ read }) => `${read.kind} ${read.name}`)
   const blockers = new Map([...values].map(([key, value]) => [key, reasonNotMovable(value, files, uses, options)]))
-  // An id that the code already requests may exist in a database that was not read, and a new Vault entry would shadow
-  // it.
+  // If the code already requests an id, that id may exist in a database that Plenum did not read. A new Vault entry
+  // with the same id would shadow the database's entry.
   const asked = (kind: Use['kind']): string[] => uses.filter((use) => use.kind === kind).map(({ id }) => id)
   // `Variable.get("x")` and AIRFLOW_VAR_X refer to the same value, but a plain environment variable X is a different
   // one.

@@ -29,8 +29,8 @@ export type TaskSite = {
   /** The offset of the enclosing task function. */
   readonly scope: number
   /**
-   * The line before which a connection lookup can be inserted to serve this read and later ones. `block` is the offset
-   * of the enclosing block.
+   * The line before which a connection lookup can be inserted, so that this read and later reads can share the lookup.
+   * `block` is the offset of the enclosing block.
    */
   readonly lead: (LineStart & { readonly block: number }) | undefined
 } & (

@@ -20,7 +20,8 @@ const IMPORT_MODULES = {
 } as const
 
 export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3): Splice[] {
-  // A file with Airflow 2 imports runs on both Airflow 2 and 3. Add the same style of import to keep it that way.
+  // A file with Airflow 2 imports runs on both Airflow 2 and 3. Add an Airflow 2 import to such a file, so that it
+  // still runs on both.
   const airflow = module.imports.some(({ dotted }) => /^airflow\.(?:models|hooks|decorators)\b/.test(dotted))
     ? 2
     : version

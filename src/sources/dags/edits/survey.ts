@@ -1,4 +1,4 @@
-/** Determines, for each read that `readDagCode` found, where it can be moved or why it must stay. */
+/** Examines each read that `readDagCode` found, and determines where the read can be moved or why it must stay. */
 import type { CodeFile, Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { defaultConnection } from './default-connection.ts'
@@ -24,7 +24,7 @@ const GENERATED =
   /auto-?generated|@generated|do not (?:edit|modify)|generated (?:file|code|automatically)|(?:#|"""|(?:file|dag|code) (?:is|was)|automatically)\s*generated/i
 const CUSTOM_JINJA =
   /render_template_as_native_obj(?!\s*=\s*False)|jinja_environment_kwargs|template_undefined|user_defined_macros[^]*["'](?:var|conn)["']/
-/** If at least this many files differ only in their strings and numbers, they are assumed to be generated. */
+/** If at least this many files are identical except for their strings and numbers, they are assumed to be generated. */
 const MIN_GENERATED_FILES = 10
 
 export function survey(project: Project, uses: readonly Use[], options: EditOptions): Map<Use, Outcome> {

@@ -23,8 +23,8 @@ export function taskFunctionOf(project: Project, module: Module, node: Node): No
 }
 
 /**
- * Checks whether the node runs directly in the task process. A function that a task passes to other code may run in a
- * pool or on Spark workers instead.
+ * Checks whether the node runs directly in the task process. If a task passes a function to other code, that function
+ * may run in a pool or on Spark workers instead.
  */
 export function runsInTask(project: Project, module: Module, node: Node): boolean {
   const [scope] = scopesOf(node)
@@ -35,7 +35,7 @@ export function runsInTask(project: Project, module: Module, node: Node): boolea
   )
 }
 
-/** Checks whether only Airflow calls the function, which means that it runs once per process. */
+/** Checks whether Airflow is the function's only caller, which means that the function runs once per process. */
 export function startsTask(module: Module, definition: Node): boolean {
   const uses = usesOf(module, definition)
   return isTask(module, definition) || (uses.length > 0 && uses.every((use) => isPythonCallable(module, use)))
@@ -80,7 +80,8 @@ function checkTaskOnly(project: Project, module: Module, definition: Node): bool
     const called = parentAs(parentAs(use, 'attribute', 'object') ?? use, 'call', 'function')
     return isPythonCallable(user, use) || (called !== undefined && runsInTask(project, user, use))
   })
-  // Airflow can also find a hook by its conn_type, and calls these methods from its web server.
+  // Airflow can also find a hook by its conn_type, and calls the two methods matched below from its web server, outside
+  // any task.
   return isAccepted && isUsed && !/\bdef (?:test_connection|get_connection_form_widgets)\b/.test(definition.text)
 }
 

@@ -12,7 +12,7 @@ export interface TemplateSite extends Span {
   /** The chain of keys and attributes that the code accesses on the value. */
   readonly steps: readonly string[]
   readonly quote: string
-  /** The enclosing f-string, if any: the offset of its `f` prefix and its number of braces. */
+  /** The enclosing f-string, if any: the offset of its `f` prefix, and the number of braces that it contains. */
   readonly formatted: { readonly at: number; readonly braces: number } | undefined
 }
 
@@ -137,8 +137,8 @@ function argumentOf(node: Node): Node | undefined {
 }
 
 /**
- * Checks whether the code may read the argument back or run the operator directly, in which case it would see the
- * unrendered template.
+ * Checks whether the code may read the argument back from the operator, or run the operator directly. In both cases,
+ * the code would see the unrendered template.
  */
 const maySeeRawTemplate = (module: Module, call: Node, name: string): boolean =>
   keywordOf(call, 'templates_exts') !== undefined ||

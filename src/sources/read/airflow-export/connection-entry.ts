@@ -100,7 +100,7 @@ function readFields(id: string, node: YamlMap, plain: PlainReading): WrittenConn
   if (dejson !== undefined && node.entries.has('extra')) {
     return refused('the connection has both extra and extra_dejson', 'remove either extra or extra_dejson')
   }
-  // Keep unknown keys so that they are rejected by name later.
+  // Keep unknown keys, so that a later check can reject them and report their names.
   const kept = [...node.entries].filter(([key]) => FIELDS.has(key) || !KNOWN.has(key))
   const entries = new Map<string, YamlItem>(dejson === undefined ? kept : [...kept, ['extra', dejson]])
   const written = readConnectionFields(id, sensitive(compactJson({ ...node, entries }, plain)))
@@ -108,7 +108,10 @@ function readFields(id: string, node: YamlMap, plain: PlainReading): WrittenConn
   return keepingNumbers(withPort(written, entries.get('port')?.node, plain), extraText(extra, plain))
 }
 
-/** Restores a port of 0. Airflow keeps it when importing an export file, but drops it from other JSON. */
+/**
+ * Restores a port of 0. Airflow keeps such a port when it imports an export file, but drops the port when it reads a
+ * connection from any other JSON.
+ */
 function withPort(written: WrittenConnection, port: YamlNode | undefined, plain: PlainReading): WrittenConnection {
   if (written.kind === 'refused' || port?.kind !== 'scalar' || !port.isPlain || plain(port.text) !== '0') return written
   return { ...written, data: written.data.map((fields) => ({ ...fields, port: 0 })) }
@@ -145,7 +148,7 @@ function readExportedUri(id: string, written: Sensitive<string>): WrittenConnect
   return { ...read, notes }
 }
 
-/** Returns a note listing the data that `get_uri` omits, which is the same in Airflow 2.7 to 3.3. */
+/** Returns a note that lists the data that `get_uri` omits. Airflow 2.7 to 3.3 all omit the same data. */
 function uriLosses(data: Sensitive<JsonObject>): Note[] {
   const { port } = data.reveal()
   const lost = ['description', 'capital letters in the connection type', ...(port === undefined ? ['a port of 0'] : [])]

@@ -23,8 +23,8 @@ export type ExportKind = 'connections' | 'variables'
 type Likeness = 'certain' | 'fields' | 'uri' | 'misspelt' | 'none'
 
 /**
- * Returns the kind of entries in a file, or undefined if it is ambiguous. For an empty export, uses `what`, then the
- * file name, then defaults to connections.
+ * Returns the kind of entries in a file, or undefined if the kind is ambiguous. For an empty export, the kind comes
+ * from `what`, or else from the file name, and defaults to connections.
  */
 export function kindOf(
   { format, entries }: Entries,

@@ -18,7 +18,7 @@ import { type VariableFile, variableEntry, variableFile } from './variable-entry
 import { plural } from '../../../base/text/plural.ts'
 
 export interface AirflowExportOptions {
-  /** The kind of entries in the files, used when their content is ambiguous. */
+  /** The kind of entries in the files. Used when a file's content does not show which kind it contains. */
   readonly what?: ExportKind | undefined
 }
 

@@ -24,8 +24,8 @@ export interface VariableFile {
   /** Whether Airflow wrote the file. `.env` and YAML files are written by users, so no data was lost in an export. */
   readonly isExport: boolean
   /**
-   * The number of entries in the form `{"value", "description"}`. A value that is an object with exactly these two keys
-   * is counted too.
+   * The number of entries in the form `{"value", "description"}`. This includes any variable whose own value happens to
+   * be an object with exactly these two keys.
    */
   readonly wrapped: number
   readonly keepsQuotes: boolean
@@ -125,8 +125,8 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
 }
 
 /**
- * Checks whether a string value is itself a quoted JSON string. Before 3.3.2, Airflow only exported such values if the
- * original was quoted twice.
+ * Checks whether a string value is itself a quoted JSON string. Before 3.3.2, Airflow's export removed one level of
+ * quotes, so it wrote such a value only if the stored variable was quoted twice.
  */
 function isQuotedText(node: YamlNode): boolean {
   if (node.kind !== 'scalar' || node.isPlain) return false

@@ -37,8 +37,8 @@ type FieldName = keyof typeof FIELDS
 const KNOWN: ReadonlySet<string> = new Set([...Object.keys(FIELDS), 'conn_id', 'conn_uri', 'conn_extra'])
 
 /**
- * Maps field names that `airflow connections list` prints, and that the Astro CLI ignores, to the names that the CLI
- * expects.
+ * `airflow connections list` prints some fields under names that the Astro CLI ignores. Maps each of those names to the
+ * name that the Astro CLI expects.
  */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   id: 'conn_id',
@@ -78,7 +78,7 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   const uri = fieldText(entry, 'conn_uri')
   if (id === undefined || uri === undefined)
     return refuse(`${id === undefined ? 'conn_id' : 'conn_uri'} must be a string`, 'write the value as a string')
-  // Skip the template's empty entry, which only has an example in conn_extra.
+  // Skip the placeholder entry from the Astro CLI's template, which is empty except for an example in conn_extra.
   if (id.text === '' && uri.text === '' && fields.size === 0) return undefined
   if (id.text === '')
     return refuse('the connection has no conn_id, so the Astro CLI skips it', 'add a conn_id, or remove the connection')
@@ -174,7 +174,8 @@ function unknownKeys({ fields }: Entry): string[] {
 }
 
 function unknownFinding(entry: Entry, id: string | undefined, keys: readonly string[]): Finding {
-  // Only name recognized keys in the message, because any other key may be a fragment of an unquoted value.
+  // The message names a key only if the key is recognized, because any other key may be a fragment of an unquoted
+  // value.
   const known = keys.filter((key) => OTHER_NAMES[key] !== undefined)
   const names = known.map((key) => JSON.stringify(key))
   const others = keys.length - known.length

@@ -19,7 +19,7 @@ interface Values {
   readonly kind: FoundEntry['kind']
   readonly id: string
   readonly where: string
-  /** Maps each plaintext value to the services, builds and hooks that use it. Never leaves memory. */
+  /** Maps each plaintext value to the services, builds and hooks that use it. This map exists only in memory. */
   readonly users: Map<string, Set<string>>
 }
 
@@ -128,7 +128,7 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
   const { unset: hint } = written
   if (hint === undefined) return undefined
   const text = `${IS_UNSET}; the value is not imported`
-  // The value consists of the unset variable alone, so nothing is lost.
+  // If the value consisted of nothing but a reference to the unset variable, no data is lost, so a warning is enough.
   const severity = written.value.reveal() === '' ? 'warning' : 'error'
   return { severity, code, id, text, hint }
 }

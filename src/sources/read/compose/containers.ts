@@ -16,7 +16,7 @@ import { type Setting, settingsOf } from './setting.ts'
 export interface Container {
   readonly name: string
   readonly image: string | undefined
-  /** The service's own `build` section, or that of another service that builds the same image. */
+  /** The service's own `build` section, or the `build` section of another service that builds the same image. */
   readonly build: Build | undefined
   /** Undefined if the service has no build or the Dockerfile is missing. */
   readonly dockerfile: TextFile | undefined
@@ -26,9 +26,12 @@ export interface Container {
   readonly command: string
   /** The variables from the Dockerfile, the env files and the service, applied in that order. Omits unset variables. */
   readonly environment: ReadonlyMap<string, Sensitive<string>>
-  /** Maps each environment variable to the variables that its value refers to in the compose file. */
+  /** For each environment variable, the variables that its value in the compose file refers to. */
   readonly takes: ReadonlyMap<string, readonly string[]>
-  /** The environment variables whose value requires an unset variable. They make docker compose reject the project. */
+  /**
+   * The environment variables whose value refers to a required variable that is not set. Docker compose rejects the
+   * project if there are any.
+   */
   readonly lacking: readonly string[]
   /** The absolute paths of the service's env files. */
   readonly envFiles: readonly string[]

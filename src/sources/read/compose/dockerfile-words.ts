@@ -150,8 +150,8 @@ class Expander {
     const operand = this.expand('}')
     this.#depth -= 1
     const value = this.#variables.get(name)
-    // The result depends on whether the argument is passed or the base image sets the variable, which is only known at
-    // build time.
+    // The result depends on whether the build argument is passed, or on whether the base image sets the variable.
+    // Neither is known until build time.
     if (value === undefined && (this.#variables.has(name) || operator.endsWith('+') || operand === '')) {
       this.unknown.push(name)
       return ''

@@ -96,8 +96,8 @@ class DockerReader {
   }
 
   /**
-   * Sets the variables of one instruction. Their values are expanded with the variables as they were before the
-   * instruction.
+   * Sets the variables of one instruction. A reference in a value expands to what the referenced variable contained
+   * before this instruction.
    */
   #assign(instruction: Instruction, words: readonly string[]): void {
     const { variables, own } = this.#stage
@@ -120,7 +120,8 @@ class DockerReader {
       else if (value.kind === 'malformed') this.#problem('error', instruction, name, value.text)
       // `PATH=$PATH:…` only extends a variable of the base image, so it needs no finding.
       else if (!value.names.includes(name)) {
-        // The message omits the variable names, because they are usually the part of a password that follows a `$`.
+        // The message omits the variable names, because such a name is usually just the part of a password that follows
+        // a `$`.
         const text = 'a $ in the value refers to a variable that is only known at build time'
         this.#problem('warning', instruction, name, text, KEEP_DOLLAR)
       }

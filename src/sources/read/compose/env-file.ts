@@ -126,7 +126,7 @@ class EnvFileParser {
     if (clear === undefined) {
       // Omit the name, because this line may really be part of a secret that starts on an earlier line.
       this.#problem(line, undefined, 'unclosed quote on this line')
-      // The intended end of the value is unknown. Skip only this line, because the following lines may be valid.
+      // It is unclear where the value was meant to end. Skip only this line, because the following lines may be valid.
       this.#read(LINE)
     } else if (clear.kind === 'text' && isRestOfValue(name, clear.text, above)) {
       this.#problem(line, undefined, REST_OF_VALUE)
