@@ -46,7 +46,8 @@ export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<
   const base = typeof found === 'string' ? undefined : found
   const revisions = { base, head: hub, project }
   const { added, existing } = refusalsOf(revisions)
-  // If the target branch's hub is broken, a contested reference may predate this branch, so it only causes a warning.
+  // If the hub on the target branch is broken, a reference that conflicts with another team's may have existed before
+  // this branch. Such a reference therefore only causes a warning.
   const certain = added.filter(({ message }) => found !== 'broken' || message.code !== 'plan-reference-contested')
   for (const { message } of [...existing, ...added.filter((one) => !certain.includes(one))]) {
     const { message: text, ...problem } = problemOf(message)

@@ -57,7 +57,11 @@ const COMMENTS = z.array(
 )
 const PAGE = 100
 
-/** Updates the pipeline's own comment that has the same first line, or adds a new comment. @throws {CommandError} */
+/**
+ * Posts `text` as a comment. If the pipeline has already posted a comment with the same first line, updates that
+ * comment instead.
+ * @throws {CommandError}
+ */
 export async function putComment(env: EnvSource, text: string, signal: AbortSignal): Promise<void> {
   const body = printable(text)
   const call = createApiCaller('write the comment', jobVariable(env, 'PLENUM_COMMENT_TOKEN'), signal)

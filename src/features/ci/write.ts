@@ -31,7 +31,7 @@ export interface WritePipelineOptions {
   readonly repository?: string | undefined
   readonly branch?: string | undefined
   readonly approle?: boolean | undefined
-  /** Returns the files in `written` without writing them. Default: false. */
+  /** If true, no files are written, and `written` lists the files that would be. Default: false. */
   readonly dryRun?: boolean | undefined
   /** Receives warnings about what the CI system cannot store or isolate. */
   readonly observer?: Observer

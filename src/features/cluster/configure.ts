@@ -1,6 +1,7 @@
 /**
- * `plenum cluster config`: generates the cluster's files from the options and the folder's existing description. The
- * files are planned in memory first. `cluster.json` is written last, so the next run finishes an interrupted one.
+ * `plenum cluster config`: generates the cluster's files from the options and from the existing `cluster.json`, if
+ * there is one. The files are planned in memory first. `cluster.json` is written last, so that the next run can finish
+ * an interrupted run.
  */
 import { chmodSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
@@ -239,7 +240,10 @@ function sealOf(
   return { kind, address: addressOf(host), mount, key, hasCa }
 }
 
-/** Returns the two newest seal keys among the files, or the first key to create if there are none. */
+/**
+ * Returns the two newest seal keys in the folder. If the folder has no seal key, returns the first key, which still has
+ * to be created.
+ */
 function firstSealKeys(present: readonly string[]): object {
   const [current = { keyId: '1', keyFile: 'seal.key' }, previous] = present
     .filter((name) => SEAL_KEY_FILE.test(name))

@@ -54,7 +54,10 @@ export async function programForTestCluster(
   return found ?? downloadOpenBao(env, observer, explainMissingProgram(server, env).hint)
 }
 
-/** Returns the server binary, or undefined if it must be downloaded. @throws {CommandError} if that is not possible */
+/**
+ * Returns the server binary, or undefined if it must be downloaded.
+ * @throws {CommandError} if the binary is missing and cannot be downloaded
+ */
 export async function findUnlessDownloadable(server: Server, env: NodeJS.ProcessEnv): Promise<string | undefined> {
   const found = await findProgram(server, env)
   if (found !== undefined || (server === 'openbao' && !env[PROGRAMS.openbao.variable])) return found

@@ -86,8 +86,8 @@ function hintIfMissing({ seal }: ClusterDescription, name: string, { newSealKey 
 }
 
 /**
- * Validates a seal key. The server also accepts raw bytes, but only a key in text form is copied to the nodes' folders
- * unchanged.
+ * Validates a seal key, which must be text. The server also accepts a key of raw bytes, but such a key would not be
+ * copied to the nodes' folders unchanged.
  */
 function sealKey(text: string, file: string): string {
   const key = text.trim()

@@ -96,7 +96,10 @@ async function planMissingFolder(options: LocalClusterOptions): Promise<ClusterF
   return planClusterFiles({ ...options, node: await loopbackNodes(3, FIRST_PORT) })
 }
 
-/** Only warns, because recovering from a lost root token temporarily needs a setting that the check rejects. */
+/**
+ * Reports configuration problems as warnings instead of failing. To recover from a lost root token, the user
+ * temporarily needs a setting that `cluster check` rejects.
+ */
 function warnOfProblems(options: LocalClusterOptions, observer: Observer): void {
   for (const { message, hint, code } of checkClusterFiles(options).problems) warn(observer, message, hint, code)
 }

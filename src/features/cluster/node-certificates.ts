@@ -46,8 +46,8 @@ export function certificateFault({ certificate, key, ca }: NodeTls, names: reado
 }
 
 /**
- * Checks whether `other` was signed by the same CA in `ca` as `certificate`. Also returns true if no CA in `ca` signed
- * `certificate`.
+ * Checks whether `other` and `certificate` were signed by the same CA, which is looked up in the `ca` bundle. Also
+ * returns true if none of the CAs in the bundle signed `certificate`.
  */
 export function hasSameCa(other: X509Certificate, { certificate, ca }: Omit<NodeTls, 'key'>): boolean {
   const issuer = allIn(ca).find((one) => leadsTo(allIn(certificate), [one]))

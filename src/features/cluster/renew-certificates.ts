@@ -1,7 +1,7 @@
 /**
- * Renews the nodes' certificates, one node at a time. Each node's served certificate is compared with the one in its
- * folder, so a second run resumes without any stored progress. A node keeps its private key, so only one file changes,
- * atomically.
+ * Renews the nodes' certificates, one node at a time. The certificate that a node serves is compared with the
+ * certificate in its folder, so a second run can resume without any stored progress. A node keeps its private key, so a
+ * renewal replaces a single file and is atomic.
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
@@ -118,7 +118,10 @@ async function renewNode(
     })
 }
 
-/** Returns the certificate stored in the node's folder, and the one to serve, which is new if a renewal is due. */
+/**
+ * Returns the certificate stored in the node's folder, and the certificate that the node should serve. The second one
+ * is newly issued if a renewal is due.
+ */
 async function currentCertificate(
   folder: ClusterFolder,
   node: ClusterNode,

@@ -18,8 +18,8 @@ export interface Renewal extends RenewedCertificates {
 }
 
 /**
- * Renews certificates and credentials, or only credentials if the cluster has no folder. A failure in one part does not
- * stop the other.
+ * Renews certificates and then credentials. If the cluster has no folder, renews only the credentials. A failure to
+ * renew one of the two does not stop the renewal of the other.
  */
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options

@@ -28,8 +28,8 @@ export interface ListedCredential extends Partial<Issuer> {
   /** The project that owns the credential, or the hub's name if no project does. */
   readonly owner: string
   /**
-   * `missing` is a declared role that does not exist in Vault. `replaced` is a secret ID that still works, but that
-   * this machine has replaced.
+   * `missing` is a declared role that does not exist in Vault. `replaced` is a secret ID that still works, although
+   * this machine has already switched to a new one.
    */
   readonly state: HeldCredential['state'] | 'replaced' | 'missing'
   /** The credential's folder or file on this machine, or the address that serves the certificate. */

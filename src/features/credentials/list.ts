@@ -51,7 +51,10 @@ export interface Holding {
   readonly info: SecretIdInfo | undefined
 }
 
-/** Returns the holdings of the specified roles, or all holdings if `roles` is empty. @throws {CommandError} */
+/**
+ * Returns the credentials on this machine that belong to the specified roles, or all of them if `roles` is empty.
+ * @throws {CommandError}
+ */
 export function selectHoldings(holdings: readonly Holding[], roles: readonly string[]): Holding[] {
   const names = holdings.map(({ credential }) => credential.role)
   const unknown = roles.find((role) => !names.includes(role))
@@ -113,7 +116,8 @@ export async function readHoldings(
   const found = await mapBounded(places, client.pace, async ({ name, declared, role, files }): Promise<Holding[]> => {
     const held = files && readCredentials(files)
     if (files === undefined || held === undefined) return []
-    // Check each role, because its credentials may come from a different Vault if `up` was run against one.
+    // Check each role separately. If `up` was once run against a different Vault, the role's credentials may come from
+    // that Vault.
     await requireOwnServer(hub, endpoint, { role: { name, files } })
     const is = (state: HeldCredential['state'], info?: SecretIdInfo): Holding[] => [
       { name, declared, files, info, credential: { role, folder: files.folder, state, expiresAt: info?.expiresAt } },
@@ -128,8 +132,8 @@ export async function readHoldings(
 }
 
 /**
- * Returns undefined if the error means that the role or its auth method is gone, which also invalidates its secret IDs.
- * Rethrows other errors.
+ * Returns undefined if the error means that the role or its auth method no longer exists. In both cases the role's
+ * secret IDs are invalid. Rethrows other errors.
  */
 export function unlessRoleGone(error: unknown): undefined {
   if (error instanceof VaultError && /does not exist|no handler for route/.test(error.errors.join())) return undefined

@@ -1,7 +1,7 @@
 /**
- * Reports AppRole lockouts. Vault locks a role after a few logins with a retired secret ID, and then rejects its valid
- * secret IDs too. Plenum disables lockout on an auth method that it enables itself. An existing method may be shared,
- * so Plenum only reports its lockouts.
+ * Reports AppRole lockouts. Vault locks a role after a few logins with a retired secret ID, and then rejects the role's
+ * valid secret IDs too. When Plenum enables the auth method itself, it disables lockout. An auth method that already
+ * existed may be shared with others, so Plenum reports lockouts there but does not disable them.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'

@@ -115,7 +115,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           preview(`update Airflow's settings in ${shown(folder)}`)
         else if (isPage && fresh)
           preview(`copy the new secret ID of ${role} to the credential folder of Airflow's API server`)
-        // Settings that are only now being written cannot have been loaded by a client yet.
+        // If this run writes the secret ID into the settings, no client can have loaded it yet.
         if (info !== undefined && !fresh && !(preview !== undefined && isUndelivered(holding))) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
           justReplaced.push({ role, why: 'running clients still use it' })

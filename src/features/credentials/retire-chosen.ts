@@ -92,8 +92,9 @@ export async function retireSecretIds(
       })
       const endTokens = () => unlessDenied(() => revokeTokensOf(at, chosen))
       const take = async (): Promise<void> => {
-        // Revoke the tokens twice. Before destroying the secret IDs, because a second run could not find a destroyed
-        // one. Again afterwards, to catch logins in between.
+        // Revoke the tokens both before and after destroying the secret IDs. The first revocation is needed if this run
+        // is interrupted, because a second run could not find a destroyed secret ID. The second revocation catches any
+        // logins that happened in between.
         await endTokens()
         await logRevocation(
           hub,

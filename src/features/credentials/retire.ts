@@ -1,7 +1,7 @@
 /**
- * Destroys the secret IDs that this machine has replaced, either on evidence that their clients have restarted or when
- * the user confirms it. A secret ID is never destroyed if it was issued elsewhere, or before a working replacement is
- * in all files.
+ * Destroys the secret IDs that this machine has replaced. This requires either evidence that their clients have
+ * restarted, or the user's confirmation. A secret ID that was issued elsewhere is never destroyed. A replaced secret ID
+ * is kept until all files contain a working replacement.
  */
 import { statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
@@ -46,8 +46,8 @@ export interface Retirement {
 }
 
 /**
- * Destroys replaced secret IDs that are provably no longer used. Pass only holdings whose current secret ID works and
- * was not issued in this run.
+ * Destroys replaced secret IDs that are provably no longer used. Pass only roles whose current secret ID works and was
+ * issued before this run.
  */
 export async function retireOnEvidence(
   hub: OpenHub,
@@ -185,7 +185,7 @@ async function warnOfOthers(
       )
 }
 
-/** Returns the replaced secret IDs that still work, and removes the others from the local record. */
+/** Returns the replaced secret IDs that still work. Those that no longer work are removed from the local record. */
 async function replacedOf(
   client: VaultClient,
   holding: Holding,
@@ -214,7 +214,8 @@ async function destroy(
   replaced: readonly Replaced[],
   { observer, signal }: CredentialOptions,
 ): Promise<void> {
-  // Log the revocation first, because a second run could not find a secret ID that is already destroyed.
+  // Log the revocation before destroying the secret ID. If this run is interrupted, a second run could not find a
+  // destroyed secret ID in order to log it.
   await logRevocation(
     hub,
     { client, observer },

@@ -19,8 +19,8 @@ export interface BaselineOptions {
 }
 
 /**
- * Returns the findings that are not in the baseline. With `writeBaseline`, writes the baseline first, but never
- * overwrites a file that is not a valid baseline.
+ * Returns the findings that are not in the baseline. With `writeBaseline`, writes the baseline first. An existing file
+ * is overwritten only if it is a valid baseline.
  */
 export function applyBaseline(
   findings: readonly DoctorFinding[],

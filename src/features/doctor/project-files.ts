@@ -16,7 +16,7 @@ export interface FolderFiles extends ProjectFiles {
   readonly folder: string
   /** The paths that were skipped on purpose. */
   readonly skipped: readonly string[]
-  /** Maps each path that could not be read to the reason. Entries are added as files are read. */
+  /** Maps each unreadable path to the reason why it could not be read. The map grows as files are read. */
   readonly unread: ReadonlyMap<string, string>
 }
 

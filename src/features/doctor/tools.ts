@@ -1,7 +1,7 @@
 /**
- * Runs ruff, gitleaks and hadolint for the checks that they do better. Each runs with Plenum's configuration, so the
- * project cannot make it write files. Only locations and rule descriptions are taken from the output, because the rest
- * may quote a secret.
+ * Runs ruff, gitleaks and hadolint for the checks that they do better than doctor. Each tool runs with Plenum's
+ * configuration, so the project cannot make the tool write files. Only locations and rule descriptions are taken from
+ * the output, because the rest may quote a secret.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -113,8 +113,8 @@ export function pathsOfNew(
 }
 
 /**
- * Checks that a new entry can be written at its path. Returns the entry with any deleted versions that exist at that
- * path.
+ * Checks that a new entry can be written at its path. If Vault has deleted versions at that path, the returned entry
+ * includes them.
  * @throws {CommandError | VaultError}
  */
 export async function requireFreePath(session: Session, entry: Entry): Promise<Entry> {

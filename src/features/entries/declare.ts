@@ -1,6 +1,6 @@
 /**
- * Declares entries that already exist in Vault as `external`, as `plenum add` would have. No values are read or
- * written.
+ * Adds an `external` declaration for entries that already exist in Vault. It is the same declaration that `plenum add`
+ * writes. No values are read or written.
  *
  * Invariant: a declaration always refers to the entry's current path, so it never moves an entry to another team.
  */
@@ -68,7 +68,7 @@ export function declareEntries(
 }
 
 /**
- * Fails if another team has its own entry with the same id as this declared one. An id can be declared only once per
+ * Fails if the id of this declared entry is also used by an entry of another team. An id can be declared only once per
  * hub.
  */
 async function requireNoDuplicateId({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {

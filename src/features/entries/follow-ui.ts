@@ -2,8 +2,8 @@
  * Updates plenum.yaml to match changes made in a local web UI, as `plenum add`, `remove` and `restore` would. The
  * browser writes the values to Vault itself before it requests this update.
  *
- * Invariant: only plain `external: true` declarations are added or removed, and only for entries that the token can
- * write in projects that it can see. No values are read, written or deleted.
+ * Invariant: only plain `external: true` declarations are added or removed. The token must be able to write the entry
+ * and to see the entry's project. No values are read, written or deleted.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'

@@ -133,8 +133,8 @@ function changesOf({ stored }: Entry): StoredChange[] {
 }
 
 /**
- * Returns the version's deletion, but only if it was the newest version at the time. Deleting an older version does not
- * affect clients.
+ * Returns the deletion of a version, if that version was the newest when it was deleted. Deleting an older version does
+ * not affect clients.
  */
 function deletionOf(stored: SecretVersions, one: SecretVersion): StoredChange | undefined {
   const { version, deletedAt: at } = one
@@ -142,7 +142,7 @@ function deletionOf(stored: SecretVersions, one: SecretVersion): StoredChange | 
   if (stored.versions.some((next) => next.version > version && next.createdAt < at)) return undefined
   const trace = traceOfDeletion(stored, one, at)
   // The embedded server's timestamps have only millisecond precision, so a manual deletion can look like an expiry by
-  // coincidence. Require further evidence of a timer.
+  // coincidence. Require further evidence that `delete_version_after` deleted the version.
   const hasTimer = stored.settings?.deleteVersionAfter !== undefined || (at - one.createdAt) % 60_000 === 0
   const isExpired = one.isScheduled === true && (hasTimer || one.isDeletedByRequest === false)
   return { action: isExpired && trace.record === undefined ? 'expired' : 'deleted', version, at, trace }

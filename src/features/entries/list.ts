@@ -25,8 +25,8 @@ export interface ListFilter {
 }
 
 /**
- * Checking field names takes one request per entry, so it is limited to this many of the entries most recently written
- * outside Plenum.
+ * The maximum number of entries whose field names are checked, because each check takes one request. The check covers
+ * the entries that were most recently written outside Plenum.
  */
 const MAX_CHECKED = 200
 

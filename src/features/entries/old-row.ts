@@ -1,7 +1,7 @@
 /**
  * Warns that Airflow may still find an imported entry after it is removed from Vault, because Airflow falls back to its
- * environment and database. An import does not record its source, so only a clean-up's undo record can show that no
- * database row remains.
+ * environment and database. An import does not record where an entry came from. The undo record of a clean-up is
+ * therefore the only evidence that the entry's database row is gone.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'

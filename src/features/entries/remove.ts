@@ -1,7 +1,7 @@
 /**
- * Removes an entry, and undoes a removal. The newest version is soft-deleted in Vault. Copies of the files that
- * declared or overrode the entry, which contain no secrets, are saved in `.plenum/removed/` so that the declaration can
- * be restored too.
+ * Removes an entry, and undoes a removal. The newest version is soft-deleted in Vault. Each file that declared or
+ * overrode the entry is copied to `.plenum/removed/`, so that the declaration can be restored too. These files contain
+ * no secrets.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'

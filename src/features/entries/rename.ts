@@ -131,8 +131,8 @@ export function renameEntry(
           },
           ...copySteps(session, { ...target, copies }, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
-          // Delete all versions at the old path. Older ones often contain the same password, and would stay readable
-          // after a revocation or a transfer to another project.
+          // Delete all versions at the old path. Older versions often contain the current password, and they would stay
+          // readable after the entry is revoked or transferred to another project.
           () => withStore(session, entry, (kv, seen) => remove(kv, seen, 'all')),
         ],
       },
@@ -144,8 +144,8 @@ export function renameEntry(
 }
 
 /**
- * Fails unless the token can write the shared copies under the new id. A team's policies list each copy by id, so other
- * teams would otherwise find neither id until the whole hub is applied.
+ * Fails unless the token can write the entry's shared copies under the new id. A team's policies list each copy by id.
+ * If the copies could not be written, other teams would find the entry under neither id until the whole hub is applied.
  */
 async function requireCopiesWritable(
   { client, mount, signal }: Session,
@@ -184,7 +184,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
 
 interface Target {
   readonly target: Entry
-  /** The target's versions that already contain the first values of the history. */
+  /** The versions at the new path that already contain the first values of the history being copied. */
   readonly present: readonly number[]
 }
 
@@ -209,13 +209,14 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const known = await requireFree(session, kind, id)
   if (known?.declared !== undefined && entry.declared !== undefined) throw entryExistsError(session, known)
   const target = await requireFreePath(session, known?.declared === undefined ? renamed(entry, id) : known)
-  // The target's newest version is deleted, so the current value must be written even if the target had it before.
+  // The newest version at the new path is deleted, so the current value must be written again, even if an earlier
+  // version there contains it.
   return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
 }
 
 /**
- * Checks whether a rename to this entry has started. A rename edits the files first, and marks the target before
- * writing older versions.
+ * Checks whether an earlier run has already started to rename another entry to this one. A rename edits the files
+ * first, and marks the target in its metadata before writing older versions.
  */
 function isBegunByRename({ declared, stored }: Entry): boolean {
   return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
@@ -289,7 +290,7 @@ async function copyHistory(
     if (loss !== undefined) losses.push(loss)
     return newest
   } catch (error) {
-    // Remove a partially copied history, which would serve an old password under the new id.
+    // Remove the versions that were copied so far. Otherwise Vault would serve an old password under the new id.
     if (written.length > 0) await withStore(session, target, (kv) => removeVersions(kv, target.path, written))
     if (!isLostAnswer(error)) throw error
     throw new CommandError(error.code, error.message, {

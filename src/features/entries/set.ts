@@ -25,8 +25,8 @@ export interface FieldValue {
    */
   readonly value: Sensitive<string> | null | ((question: string, isSecret: boolean) => Promise<Sensitive<string>>)
   /**
-   * Whether to parse the value for a key of `extra` as JSON. By default, it is parsed only if the key's value is not a
-   * string.
+   * When setting a key of `extra`, whether to parse the new value as JSON. By default, it is parsed only if the key's
+   * existing value is not a string.
    */
   readonly isJson?: boolean | undefined
 }

@@ -58,7 +58,9 @@ interface Verdict {
 export interface ExplainedLookUp extends Verdict {
   readonly kind: ObjectKind
   readonly id: string
-  /** The error that a task gets, unless the id is defined in its environment or in Airflow's database. */
+  /**
+   * The error that a task gets, unless the id is defined in the task's environment variables or in Airflow's database.
+   */
   readonly message: string | null
   readonly steps: readonly LookupStep[]
 }

@@ -37,8 +37,8 @@ const KINDS: Readonly<Record<ExportFormat, readonly ObjectKind[]>> = {
 export async function exportEntries(hub: OpenHub, options: ExportOptions): Promise<Export> {
   const { format, quoting, project, ids, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  // Use a `change` session so that every read appears in the audit log. It starts a stopped server instead of reading a
-  // copy of its store.
+  // Use a `change` session so that every read appears in the audit log. If the embedded server is stopped, such a
+  // session starts the server instead of reading a copy of the server's store.
   return inSession(hub, { observer, signal, isDryRun: options.dryRun }, 'change', async (session) => {
     const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
     const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))

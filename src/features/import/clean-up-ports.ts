@@ -1,4 +1,4 @@
-/** Provides what a clean-up and its undo need to access: the undo records in Vault, the database and files on disk. */
+/** Gives a clean-up and its undo access to the undo records in Vault, Airflow's database and the files on disk. */
 import { readFileSync } from 'node:fs'
 import type { AirflowDatabase } from '../../airflow/db/index.ts'
 import { type FileAccess, FinishError, type FinishPorts, type UndoStore } from '../../sources/clean-up/index.ts'

@@ -94,7 +94,10 @@ export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpO
   })
 }
 
-/** Returns the label that identifies the sources in undo records: their arguments to `plenum import`. */
+/**
+ * Returns the label that identifies the sources in undo records. It consists of the arguments that select those sources
+ * in `plenum import`.
+ */
 function labelOf({ source, paths }: CleanUpOptions): string {
   return [source, ...paths].join(' ')
 }
@@ -143,8 +146,8 @@ async function cleanUpNow(
   const { entries } = opened.selection
   const { hub } = opened.hub.declaring(entries)
   const kubectl = await requestedKubectl(hub, options, signal)
-  // Airflow will depend on Vault for whatever is removed here, so verify it with Airflow's own role and not the user's
-  // login.
+  // After the clean-up, Airflow can get the removed values only from Vault. Verify them with Airflow's own role, not
+  // with the user's login.
   const proof = await verifyImport(hub, entries, { endpoint, kubectl, requiresReaders: true, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)

@@ -1,7 +1,7 @@
 /**
- * Reads DAG files from `--dags`, or else from Airflow's usual folders. DAGs show the correct case of an id whose source
- * does not preserve case, and which environment variables the code reads. Only DAGs passed with `--dags` are also used
- * to assign entries to projects.
+ * Reads DAG files from `--dags`, or else from Airflow's usual folders. The DAGs show which environment variables the
+ * code reads. They also show the correct letter case of an id, if the id's source does not preserve case. DAGs that are
+ * passed with `--dags` are additionally used to assign entries to projects.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * Requires the user's consent before Plenum connects to a database server, or runs a `_cmd` setting, that is configured
- * in a folder's files.
+ * Requires the user's consent before Plenum connects to a database server or runs a `_cmd` setting, if the server or
+ * setting comes from the files in a folder.
  */
 import { readDsn } from '../../airflow/db/dsn.ts'
 import type { DatabaseTarget } from '../../airflow/db/index.ts'
@@ -44,14 +44,15 @@ function databaseRequest(folder: string, target: DatabaseTarget, env: NodeJS.Pro
     ...variables.map(([name]) => `the variable ${name}`),
     ...(dsn.tls.cert === undefined ? [] : [`the client certificate ${realPath(dsn.tls.cert)}`]),
   ]
-  // Mask variable values in the label, because a file can also put a secret into the host or database name.
+  // Mask the values of environment variables in the label. A file can insert a secret from the user's environment into
+  // the host or database name too.
   const label = variables.reduce((text, [name, value]) => text.replaceAll(value, () => `\${${name}}`), target.label)
   return { folder, kind: 'server', target: label, sends }
 }
 
 /**
- * Returns the user's environment variables whose value appears in the URL. Comparing values finds them no matter how
- * the files passed them along. Short values are ignored, because they could match by chance.
+ * Returns the user's environment variables whose values appear in the URL. Searching by value finds a variable
+ * regardless of how the files inserted it into the URL. Short values are ignored, because they could match by chance.
  */
 function variablesWithin(url: string, env: NodeJS.ProcessEnv): [name: string, value: string][] {
   return Object.entries(env)

@@ -2,8 +2,8 @@
  * Finds files that belong to another environment. For example, `.env.dev` and `.env.prod` set the same variables to
  * different values, and `-e` selects one of them. Pure.
  *
- * Invariant: a file with no environment in its name, such as `.env.local`, belongs to every environment. A lone
- * `.env.prod` also does, if the user has not selected an environment.
+ * Invariant: a file with no environment in its name, such as `.env.local`, belongs to every environment. If the user
+ * has not selected an environment, a lone `.env.prod` also belongs to every environment.
  */
 
 /** Maps common environment names to a canonical name, such as `develop` to `dev`. */
@@ -25,8 +25,8 @@ export interface OtherEnvironmentFile {
 }
 
 /**
- * Returns the files that belong to an environment other than `chosen`. Because `dev` is the default for `-e`, it counts
- * as a choice only if there are files for several environments.
+ * Returns the files that belong to an environment other than `chosen`. `dev` is the default for `-e`, so the user may
+ * not have selected it. It is treated as the user's selection only if there are files for several environments.
  */
 export function otherEnvironmentFiles(names: readonly string[], chosen: string): readonly OtherEnvironmentFile[] {
   const meant = (environment: string): string => ENVIRONMENT_ALIASES.get(environment) ?? environment

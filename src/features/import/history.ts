@@ -51,8 +51,9 @@ export async function importHistory(
 }
 
 /**
- * Must be called after the newest versions are applied. Sets any `delete_version_after` timer that was deferred until
- * then. Warns if an entry's history is incomplete, for example because an earlier import stored the entry without it.
+ * Must be called after the newest versions are applied. Sets `delete_version_after` on the entries for which this
+ * setting was deferred. Warns if an entry's history is incomplete, for example because an earlier import stored the
+ * entry without its older versions.
  */
 export async function finishHistory(
   hub: Hub,

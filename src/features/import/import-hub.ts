@@ -73,7 +73,7 @@ export function openImportHub(
       file === undefined ? [] : [[name, { file, text: readHubFile(file) }] as const],
     ),
   )
-  // Entries that this environment overrides are skipped, so that they do not get declared for all environments.
+  // Skip the entries that this environment overrides, so that the import does not declare them for all environments.
   const overridden = new Set(
     current?.hub.entries.flatMap(({ kind, id, override }) => (override === undefined ? [] : `${kind}:${id}`)),
   )

@@ -72,7 +72,7 @@ export async function importEntries(
       const applied = await apply(hub, last, planning)
       const changes = last.plan.changes.map(({ address }) => address)
       const arrived = arrivedEntries(entries, { applied, leftAlone, planned: changes })
-      // Report the result now, because changes that were not applied may make the next steps fail.
+      // Report the result now. If some changes were not applied, the next steps may fail before the result is shown.
       observer.tell({ kind: 'applied', applied })
       const written = new Set(applied.done.map(({ address }) => address))
       await finishHistory(hub.hub, arrived, written, planning)
@@ -83,7 +83,7 @@ export async function importEntries(
       }
       if (signal.aborted) throw interrupted(applied)
       if (arrived.length === 0) return { applied, leftAlone, proof: [] }
-      // Publish only if plenum.yaml now contains all the declarations in `hub`.
+      // Publish only if every declaration in `hub` has been written to plenum.yaml.
       if (arrived.length === entries.length && options.out === undefined)
         await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target })
       await warnOfNewExpiry(hub, applied, planning)
@@ -116,8 +116,8 @@ export async function checkImport(
 }
 
 /**
- * Writes the entries' older versions, if any, after creating the mount that they need. Returns a new plan, because
- * these writes make the original one outdated.
+ * Writes the entries' older versions, if there are any, and creates the mount first if needed. Returns a new plan,
+ * because these writes make the original plan outdated.
  */
 async function afterHistory(
   hub: OpenHub,

@@ -35,8 +35,8 @@ export function untriedReaders(proof: readonly ArrivalFinding[]): string[] {
 }
 
 /**
- * Checks whether every selected entry is in Vault and was read back correctly. For `untriedReaders`, a read with the
- * user's own login counts.
+ * Checks whether every selected entry is in Vault and was read back correctly. For the roles returned by
+ * `untriedReaders`, a successful read with the user's own login is sufficient.
  */
 export function isImported({ applied, leftAlone, proof }: ImportOutcome): boolean {
   return applied.notDone.length === 0 && leftAlone.length === 0 && isReadBackEqual(proof)

@@ -154,8 +154,8 @@ interface VerifyImportOptions extends OperationOptions {
   /** Used to get tokens for roles that log in with a service account. */
   readonly kubectl?: Kubectl | undefined
   /**
-   * If true, it is an error when a role's platform token is unavailable. By default, the user's own login is used
-   * instead.
+   * If true, verification fails when a role logs in with a token from its platform and that token is unavailable. By
+   * default, the user's own login is used in that case.
    */
   readonly requiresReaders?: boolean
 }

@@ -1,6 +1,6 @@
 /**
- * Finds what still depends on the files that a clean-up is about to edit, as far as can be detected locally: services
- * in nearby compose files, and DAGs that read environment variables.
+ * Finds the services in nearby compose files, and the DAGs that read environment variables. Both may still depend on
+ * the files that a clean-up is about to edit. Only dependencies that are visible on this machine can be found.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
@@ -136,8 +136,9 @@ function opened(paths: readonly string[]): TextFile[] {
 }
 
 /**
- * Returns the folders whose compose files might refer to a file in `folders`, as in `env/db.env` or `../.env`. These
- * are the parent folders up to the working directory, and the direct subfolders of all of them.
+ * Returns the folders whose compose files might refer to a file in `folders`, with a path such as `env/db.env` or
+ * `../.env`. The result contains the parent folders up to the working directory, and the direct subfolders of each of
+ * these folders.
  */
 function foldersNear(folders: readonly string[]): string[] {
   const upwards = (folder: string): string[] =>
@@ -179,7 +180,10 @@ export function variablesIn(files: readonly DagFile[]): Map<string, string> {
   return names
 }
 
-/** Reduces each ENV and ARG instruction to its `$NAME` references, because the names that it sets are not reads. */
+/**
+ * Reduces each ENV and ARG instruction to its `$NAME` references, so that setting a variable is not mistaken for
+ * reading it.
+ */
 function withoutSetNames(dockerfile: string): string {
   return dockerfile.replaceAll(/^[ \t]*(?:ENV|ARG)\s(?:.*\\[ \t]*\r?\n)*.*/gim, (instruction) =>
     (instruction.match(/\$\{?\w+/g) ?? []).join(' '),

@@ -121,9 +121,10 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 }
 
 /**
- * Returns the project for entries that belong to no team. `plenum adopt` stores them in the project `shared` or in a
- * project named after the hub. For `import check` and `import finish`, falls back to the only project that has an `ENV_SECRET`
- * secret. That guess is safe, because values are compared before anything is removed.
+ * Returns the project for entries that belong to no team. `plenum adopt` stores such entries in the project `shared` or
+ * in a project named after the hub. `import check` and `import finish` have a fallback: if exactly one project has an
+ * `ENV_SECRET` secret, they use that project. A wrong guess is harmless, because values are compared before anything is
+ * removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
@@ -183,8 +184,8 @@ export function projectRules(
   const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
   const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
   return {
-    // A rule without a pattern matches everything. Because it is explicit, it takes precedence over assignment by name
-    // or by DAG, but not over the map.
+    // A rule without a pattern matches every entry. Because the user passed it explicitly, it takes precedence over
+    // assignment by name or by DAG. The project map still takes precedence over such a rule.
     rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
     map: rest.length === 0 ? map : [],
     projects,

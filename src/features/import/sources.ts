@@ -204,7 +204,8 @@ export async function findDatabase(
   }
   const home = resolve(airflowHome ?? defaultAirflowHome(options))
   const own = processEnvOf(options)
-  // Settings from the user's own environment variables, or from the Airflow home that they point to, need no consent.
+  // No consent is needed for settings from the user's own environment variables, or from an Airflow home that those
+  // variables specify.
   const isUsers = (where: string): boolean => airflowHome === undefined || own[where] !== undefined
   const run = async (command: string, where: string): Promise<Sensitive<string>> => {
     const isAllowed =

@@ -1,10 +1,10 @@
 /**
- * Opens inputs whose plaintext exists only in memory, and that a clean-up therefore never edits: pipes, and files
- * decrypted with the user's `sops`.
+ * Opens pipes, and files that are decrypted with the user's `sops`. The plaintext of these inputs exists only in
+ * memory, so a clean-up never edits them.
  *
- * A SOPS file specifies the key services that `sops` logs in to. For that reason, only files that the user passed
- * explicitly are decrypted. If a key service is a Vault, consent is required, because it would receive the user's
- * token.
+ * A SOPS file specifies the key services that `sops` logs in to. For that reason, a file is decrypted only if the user
+ * passed it explicitly. If a key service is a Vault, the user must also consent, because that Vault would receive the
+ * user's token.
  */
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'

@@ -76,7 +76,7 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
 export interface CreatedHub {
   /** The files that were created or extended. */
   readonly files: readonly string[]
-  /** The name of the store that an earlier plenum.yaml in this folder used, if that store still exists. */
+  /** The name of the store used by an earlier plenum.yaml in this folder, if the store still exists. */
   readonly earlierStore: string | undefined
 }
 

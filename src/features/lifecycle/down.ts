@@ -23,7 +23,8 @@ export async function bringDown(
 ): Promise<StoppedServer | undefined> {
   const folder = findRun(options)
   const running = await findRunning(folder)
-  // The record of a moved server could come from an untrusted repository, so never send a signal to the PID in it.
+  // Never send a signal to the PID that is recorded for a moved server, because the record could come from an untrusted
+  // repository.
   const moved = running === undefined ? await findMoved(folder) : undefined
   if (moved !== undefined)
     throw new CommandError('store-locked', 'a server that was started before this folder was moved is still running', {

@@ -81,8 +81,8 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
 }
 
 /**
- * Watches the other process's server and restarts it in this process if it exits. Returns a function that stops
- * watching, and also stops the server if this process took it over.
+ * Watches a server that runs in another process. If that server exits, restarts it in this process. Returns a function
+ * that stops watching, and also stops the server if it now runs in this process.
  */
 function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => Promise<void> {
   const watch = new AbortController()

@@ -48,7 +48,10 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
   }
 }
 
-/** Returns the delay before the next refresh. AppRole refreshes less often, because each refresh creates a token. */
+/**
+ * Returns the delay before the login is next refreshed. An AppRole login is refreshed less often than other logins,
+ * because each refresh creates a token.
+ */
 function pauseBefore({ method, expiresAt = Number.POSITIVE_INFINITY }: Identity): number {
   return Math.min(
     method === 'approle' ? MAX_APPROLE_PAUSE_MS : MAX_PAUSE_MS,

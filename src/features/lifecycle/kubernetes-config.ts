@@ -125,8 +125,8 @@ function patchOf(
     {
       containers: container.length === 0 ? ['airflow'] : container,
       initContainers: initContainer,
-      // Set the service account only for teams. The shared processes each have their own account, with different
-      // permissions in the cluster.
+      // Set the service account only for a team's process. Each process that the teams share has its own service
+      // account, with different permissions in the Kubernetes cluster.
       account: purpose.kind === 'team' ? named[0]?.name : undefined,
     },
   )

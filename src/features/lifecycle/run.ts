@@ -94,8 +94,8 @@ export async function runWithAirflow(
 }
 
 /**
- * Detects `airflow standalone`, which stops its components with SIGTERM. If they also receive the terminal's SIGINT,
- * the triggerer or the scheduler hangs (seen in 2.11 and 3.3).
+ * Detects `airflow standalone`, which stops its components with SIGTERM. If the components also receive the terminal's
+ * SIGINT, the triggerer or the scheduler hangs (seen in Airflow 2.11 and 3.3).
  */
 function isStandalone(command: readonly string[]): boolean {
   return command.at(-1) === 'standalone' && basename(command.at(-2) ?? '') === 'airflow'
@@ -112,8 +112,8 @@ function requireReader({ hub }: OpenHub, identity: Identity, project: string | u
   if (privilege !== undefined || grants.some((grant) => counts(grant) && readsValues(grant))) return
   const text = `${describeHolder(identity)} has no role that can read values${project === undefined ? '' : ` in project ${project}`}`
   const hint = `ask the operator of ${hub.name} for the read or edit role; \`plenum whoami\` shows your roles`
-  // Only warn if the login has no Plenum roles, because a Vault administrator may have granted access through other
-  // policies.
+  // If the login has no Plenum roles, warn instead of failing, because a Vault administrator may have granted access
+  // through other policies.
   if (grants.length === 0) return warn(observer, text, hint)
   throw new CommandError('entry-denied', text, { hint })
 }
@@ -139,8 +139,8 @@ async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<s
 }
 
 /**
- * Returns the roles of the logged-in user. The list is empty if no user is logged in, or if the login is privileged and
- * so not limited to its roles.
+ * Returns the roles of the logged-in user. The list is empty if no user is logged in. It is also empty for a privileged
+ * login, whose access is not limited by its roles.
  * @throws {CommandError | VaultError}
  */
 async function ownGrants(hub: OpenHub, signal: AbortSignal): Promise<readonly Grant[]> {

@@ -142,7 +142,7 @@ export async function bringUpHere(
   // The port for containers is derived from the server's port, so the server's port must be determined first.
   const own = hub.target.containers === true ? await portFor(hub, port) : port
   const listen = await containerAddress(hub.target, own)
-  // Check for a missing store now, because `inTurn` would create empty folders in its place.
+  // Check for a missing store now, because `inTurn` would create empty folders at the store's path.
   if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
   // `plenum ui` may have the store open. It releases the store when another command is waiting for it.
   const embedded = await inTurn(hub, { observer, signal }, () => startEmbedded(hub, own, observer, listen))

@@ -1,6 +1,6 @@
 /**
- * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Problems are only warnings,
- * because a user who cannot edit the repository must not be able to fail its pipeline.
+ * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Problems are only warnings.
+ * Otherwise a web UI user who cannot edit the repository could make the repository's pipeline fail.
  */
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'

@@ -26,9 +26,9 @@ import { lookupSelf, noToken, sealStatus, staticToken, type TokenInfo, VaultErro
 import { withClient } from '../../vault/with-client.ts'
 
 export interface LoginOptions extends OperationOptions {
-  /** Obtains a token. `previous` is the method that the user last used to log in to this Vault. */
+  /** Obtains a token. `previous` is the method of the user's last login to this Vault. */
   readonly authenticate: (at: LoginTarget, previous: LoginMethod | undefined) => Promise<SavedSession>
-  /** The caller prints the token, so the next login must not revoke it. */
+  /** Whether the caller prints the token. The next login must not revoke a printed token. */
   readonly isPrinted?: boolean | undefined
 }
 

@@ -68,8 +68,8 @@ export class Monitor {
   }
 
   /**
-   * Runs every check once and returns the firing alerts. The audit logs are checked last, because they must contain the
-   * other checks' requests.
+   * Runs every check once and returns the firing alerts. The audit logs are checked last, because that check expects to
+   * find the other checks' requests in the logs.
    */
   async once(): Promise<Firing[]> {
     await Promise.all([this.#unauthenticatedChecks(), this.#authenticatedChecks()])
@@ -78,8 +78,8 @@ export class Monitor {
   }
 
   /**
-   * Runs the checks until the signal aborts. `onRound` is called after each round, starting once every check has a
-   * result.
+   * Runs the checks until the signal aborts. As soon as every check has a first result, `onRound` is called after each
+   * round.
    */
   async run(onRound: (firing: Firing[]) => void): Promise<void> {
     const { interval, fullEvery, signal } = this.#options

@@ -79,8 +79,8 @@ export async function entriesSection(
 }
 
 /**
- * Returns the `drift` section for a user who cannot apply and whose `.env` may differ from the operator's. Compares
- * only entry versions.
+ * Returns the `drift` section for a user who is not allowed to apply. That user's `.env` may differ from the
+ * operator's, so entry versions are compared instead of values.
  */
 export function driftOfVersions({ changed }: EntryStates): StatusSection {
   return section('drift', null, [

@@ -81,8 +81,8 @@ export async function readStatus(
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
-    // A stopped server needs no login, so a failure is reported as a problem with its store. Web UI users always have a
-    // login.
+    // Reading a stopped server needs no login, so a failure here is reported as a problem with the server's store. The
+    // exception is a web UI user, who always has a login.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
     if (hasLogin) step = 'login'
     await withVault({
@@ -213,7 +213,7 @@ async function membersSection(session: Session, summary: string | null): Promise
 function describeLogin(identity: Identity): string {
   const { grants, source, expiresAt } = identity
   const roles = grants.map(({ right, project = 'all projects' }) => `${right} in ${project}`)
-  // Do not show an expiry for logins that every command repeats.
+  // Do not show an expiry if every command logs in again automatically.
   const isRepeated = source === 'embedded' || (identity.method === 'approle' && source === 'auth')
   const expiry = expiresAt === undefined || isRepeated ? '' : `, expires in ${spanText(secondsUntil(expiresAt))}`
   return `${describeHolder(identity)}${roles.length === 0 ? '' : ` (${roles.join(', ')})`}${expiry}`
@@ -261,8 +261,8 @@ async function credentialsSection(
 async function rotationsSection(session: Session): Promise<StatusSection> {
   const { samples = [] } = await checkRotations(session)
   const found = findingsOf(session, samples)
-  // If the login cannot list the rotation records, the check silently misses rotations that have no rule, so report
-  // that.
+  // Finding an unfinished rotation whose rule was removed requires listing the rotation records. Report it if the login
+  // cannot list them, because the check would silently miss such rotations.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
   if ((await capabilitiesOn(session.client, [records], session.signal))(records, 'list') === false)
     found.push(notChecked(DENIED))
@@ -274,8 +274,8 @@ async function rotationsSection(session: Session): Promise<StatusSection> {
 }
 
 /**
- * Returns the backup section. Backups are required only for a cluster that Plenum set up: a laptop may need none, and a
- * company backs up its own Vault.
+ * Returns the backup section. Backups are required only for a cluster that Plenum set up. A hub on a laptop may not
+ * need backups, and a company that runs its own Vault takes its own backups.
  */
 async function backupSection(session: Session): Promise<StatusSection> {
   const { samples = [] } = await checkBackup(session)

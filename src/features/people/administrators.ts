@@ -1,9 +1,9 @@
 /**
  * Revokes the access of a cluster administrator. This reads the audit log, so it is not available in the web UI.
  *
- * All administrators share one policy, so adding a denial to it would lock them all out. Instead, a revoked
- * administrator loses that policy and gets the hub's personal policy for their name, which contains the revocation.
- * Other users of the mount are not affected.
+ * All administrators share one policy, so adding a denial to that policy would lock out all of them. Instead, the
+ * shared policy is removed from the revoked administrator, who gets the hub's personal policy for their name. The
+ * revocation is stored in the personal policy. Other users of the mount are not affected.
  */
 import { randomBytes } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -35,8 +35,8 @@ export interface AdministratorRemoval extends AccessStep {
 const { mount, policy: POLICY } = ADMINISTRATORS
 
 /**
- * How long after its creation time a token's audit record may appear. Creation times are rounded down to the second,
- * and Vault logs the response after storing the token.
+ * The maximum delay between a token's creation time and its audit record. Creation times are rounded down to the
+ * second, and Vault logs the response after storing the token.
  */
 const LOGGED_WITHIN_MS = 3000
 
@@ -98,8 +98,8 @@ export async function planAdministratorRevocation(
 }
 
 /**
- * Returns the orphan tokens that `name` created. Tokens do not record their creator and the audit log hashes accessors,
- * so tokens are matched to requests by path and time.
+ * Returns the orphan tokens that `name` created. A token does not record its creator, and accessors are hashed in the
+ * audit log. Each token is therefore matched to a logged request by path and time.
  */
 async function createdBy(
   at: OpenHub & AtVault,
@@ -143,7 +143,8 @@ async function revokeAdministrator(
   )
   const orphans = [...new Set([...powerful, ...theirs].map(({ accessor }) => accessor))].filter((one) => one !== own)
   await mapBounded(orphans, client.pace, (accessor) => revokeAccessor(client, accessor, signal))
-  // Lock the user again, because an orphan token could have reset the password before it was revoked.
+  // Lock the user again, because someone could have used an orphan token to reset the password before that token was
+  // revoked.
   await lock()
 }
 

@@ -1,9 +1,9 @@
 /**
  * Finds the invite links that a revoked login created, and invalidates the unused ones.
  *
- * A link outlives its creator's session, and Vault does not record who created it. The audit log does, because creating
- * a link sets another user's password. Replacing that password invalidates the link. Users whose links cannot be traced
- * in the log are listed in a warning.
+ * A link outlives its creator's session, and Vault does not store who created it. The creator can be found in the audit
+ * log, because creating a link sets the invited user's password. Replacing that password invalidates the link. If a
+ * user's link cannot be traced in the log, the user is listed in a warning.
  */
 import { randomBytes } from 'node:crypto'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
@@ -98,9 +98,9 @@ export async function planLinkRemoval(
 type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
 
 /**
- * Classifies a user's invite link from the password writes in the audit log. A replaced link counts as used, because a
- * restore may have reactivated it. A link created by a token or a role is `unknown`, because `maker` may control that
- * token or role.
+ * Classifies a user's invite link from the password writes in the audit log. A link that was replaced is treated as
+ * used, because a restore may have reactivated it. A link created by a token or a role is `unknown`, because `maker`
+ * may control that token or role.
  */
 function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkCreator, isComplete: boolean): LinkState {
   const isBy = ({ who }: AuditRecord, one: LinkCreator): boolean =>

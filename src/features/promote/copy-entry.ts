@@ -1,6 +1,6 @@
 /**
- * Writes one entry of a promotion, in this order: an open promotion record, the versions (with check-and-set), the
- * copies, and the marks.
+ * Writes one entry of a promotion. The writes happen in this order: the promotion record (marked as open), the versions
+ * (with check-and-set), the entry's shared copies, and Plenum's marks in the entry's metadata.
  *
  * Invariant: the record stays open until every version has been verified, so a second run can finish an interrupted
  * promotion.
@@ -76,8 +76,8 @@ async function writeDue(
   const record =
     first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
   const kept = Math.min(1, seen.version)
-  // The loss that `writeHistory` reports is ignored: `readBack` verifies every version, and `onDenied` aborts if a
-  // required setting cannot be written.
+  // If `writeHistory` reports that some history was lost, that can be ignored here. `readBack` verifies every version,
+  // and `onDenied` aborts if a required setting cannot be written.
   const { written } = await writeHistory(kv, seen, {
     current: first && (await newestData(to, target)),
     versions: due.map(({ data }) => data),

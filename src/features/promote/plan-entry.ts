@@ -43,8 +43,8 @@ export interface PromotionStep {
   /** The source versions that are skipped because they are deleted or destroyed. */
   readonly gone: readonly number[]
   /**
-   * Whether older source versions are skipped because the target has its own history or has already replaced one of
-   * them.
+   * Whether some older source versions are skipped. That happens if the target has its own history, or has already
+   * replaced a value that one of those versions contains.
    */
   readonly leavesHistory: boolean
   /** The fields that will change in the target's existing value. */
@@ -117,8 +117,8 @@ function promotionSkipReason(
   }
   if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`
   if (!isLive(source.stored)) return `deleted in ${from.environment}`
-  // Never promote a copy: teams write the copies of their shared entries, so a team could disguise a copy as an
-  // original in another team's folder.
+  // Never promote a shared copy. Teams write the copies of the entries that they share, so a team could disguise a copy
+  // as an original entry in another team's folder.
   if (from.copies.has(source.path)) return `only a copy of another entry in ${from.environment}`
   if (isOfOtherHub(source, from)) return 'belongs to another hub'
   return target.declared === undefined && needsDeclaration(from.hub, source) ? 'no longer declared' : undefined
@@ -129,8 +129,8 @@ function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
 }
 
 /**
- * Whether an earlier promotion of the entry was interrupted. A new single-version entry is written without an open
- * record, so it is recognised by having no metadata.
+ * Whether an earlier promotion of the entry was interrupted. A new entry with a single version is written without an
+ * open promotion record. In that case, the sign of an interruption is that the entry has no metadata.
  */
 function isUnfinished(target: Entry, from: string): boolean {
   const marks = target.stored?.customMetadata ?? {}
@@ -159,8 +159,8 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   const follows = versionOf(target)
   const marks = target.stored?.customMetadata ?? {}
   const record = recordIn(marks, from.environment)
-  // Read only the versions that might be written. After an interrupted promotion, that includes the versions it wrote,
-  // which show where it stopped.
+  // Read only the source versions that might be written. After an interrupted promotion, also read the versions that
+  // were already promoted, because they show where that promotion stopped.
   const after = follows === 0 ? 0 : (record?.source ?? Number.POSITIVE_INFINITY)
   const listed = (source?.stored?.versions ?? []).filter(
     ({ version }, index, all) => index === all.length - 1 || (version > after && (!newest || record?.isOpen === true)),

@@ -109,8 +109,8 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   await setUp(to, settings)
-  // Publish before copying the entries, because a retry that finds no entries left to copy returns without writing
-  // anything.
+  // Publish before copying the entries. If the run were interrupted after copying, a retry would find nothing left to
+  // copy and would return without publishing.
   if (ids.length === 0) await publishHub(to.hub, { ...to, project })
   const result = await copyAll(work, from.environment, to)
   if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)

@@ -1,8 +1,9 @@
 /**
  * Adapts an entry's versions to match its declaration for the target environment.
  *
- * Invariant: an apply in the target would not change the latest version. If either environment overrides a field, or
- * the target's files give it a different value, every version gets the target's value for that field.
+ * Invariant: after the promotion, an apply in the target would not change the latest version. Every version therefore
+ * gets the target's value for a field if either environment overrides that field, or if the target's files give the
+ * field a different value.
  */
 import { randomBytes } from 'node:crypto'
 import { entryData, entryFoldersOf, sourceField } from '../../core/apply/index.ts'

@@ -18,7 +18,10 @@ import { denied } from '../../core/entries/refusals.ts'
 export interface Side extends Session {
   /** All entries that the token can see, by path. */
   readonly entries: ReadonlyMap<string, Entry>
-  /** The visible entries by `kind:id`. An id has several entries if it has not yet been moved to its declared path. */
+  /**
+   * The visible entries by `kind:id`. One id can have several entries if an entry has not yet been moved to its
+   * declared path.
+   */
   readonly byAddress: ReadonlyMap<Address, readonly Entry[]>
   /** The paths of the declared copies. */
   readonly copies: ReadonlySet<string>
@@ -27,7 +30,10 @@ export interface Side extends Session {
 }
 
 export interface SideOptions extends EntryOptions {
-  /** The environment to read the `VAULT_*` variables from. Defaults to the one that the hub was opened with. */
+  /**
+   * The process environment that provides the `VAULT_*` variables. Defaults to the process environment that the hub was
+   * opened with.
+   */
   readonly env?: NodeJS.ProcessEnv
 }
 

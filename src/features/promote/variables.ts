@@ -1,8 +1,8 @@
 /**
- * Decides which of several environments the `VAULT_*` variables and `~/.vault-token` apply to. Pure.
+ * Decides which of several environments may use the `VAULT_*` variables and `~/.vault-token`. Pure.
  *
- * Invariant: these credentials are sent to at most one server, and the variables never change an environment's address.
- * That server is the one in VAULT_ADDR, or else the only one that is not embedded.
+ * Invariant: the variables never change an environment's address, and these credentials are sent to at most one server.
+ * That is the server in VAULT_ADDR or, without that variable, the only server that is not embedded.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readVaultEnvironment } from '../../vault/index.ts'

@@ -45,7 +45,8 @@ function limited(uses: readonly IndexedUse[], { places, names }: typeof CERTAIN)
   const kept: IndexedUse[] = []
   let left = names
   for (const use of uses.slice(0, places)) {
-    // Stop instead of adding a use with empty `dags`, which would mean that no DAG includes the file.
+    // Stop when no more DAG names fit. A use with an empty `dags` list would wrongly suggest that no DAG includes the
+    // file.
     if (left <= 0) break
     kept.push({ ...use, dags: use.dags.slice(0, left) })
     left -= use.dags.length

@@ -77,7 +77,7 @@ async function publish(session: Session, project: string | undefined, planned: P
 
 /**
  * Reads the indexes to update and their change lists. The change lists are read before the entries, so that clients
- * refetch any entry that changes in between.
+ * refetch any entry that changes between the two reads.
  */
 async function readTargets(session: Session, project: string | undefined) {
   const { hub, client } = session
@@ -102,8 +102,8 @@ async function readTargets(session: Session, project: string | undefined) {
 }
 
 /**
- * Groups entries and copies by project, using the key `undefined` for no project. An undeclared entry is assigned by
- * its folder, its mark or its id prefix.
+ * Groups entries and their shared copies by project. Those without a project have the key `undefined`. The project of
+ * an undeclared entry is determined from its folder, the mark in its metadata or its id prefix.
  */
 function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
   const unseen = new Set(hidden)

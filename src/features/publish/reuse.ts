@@ -38,8 +38,8 @@ export function reusableReads(
   { plan, actual }: Planned,
   earlier: readonly Earlier[],
 ): Map<string, SecretVersions> {
-  // An entry that changed while the plan awaited approval appears in a change list, or has an index row that differs
-  // from the plan's read.
+  // An entry may have changed while the plan awaited approval. Such an entry either appears in a change list, or has an
+  // index row that differs from what the plan read.
   const news = earlier.map(({ index, changed }) => changed.filter(({ since }) => since > (index?.changesSeen ?? 0)))
   if (news.some(({ length }) => length >= MAX_CHANGES)) return new Map()
   // The owning project's row takes precedence over the row of a team that the entry is shared with.

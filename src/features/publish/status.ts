@@ -44,8 +44,8 @@ function mergeStatus(
 }
 
 /**
- * Whether a previously checked section was skipped this time, for example by a pipeline with fewer permissions than the
- * operator. A section with a problem never counts as skipped.
+ * Whether a section that was checked before was skipped this time, for example by a pipeline with fewer permissions
+ * than the operator. A section that reports a problem is never treated as skipped.
  */
 function knowsLess(now: StatusSection, before: StatusSection): boolean {
   return now.state === 'not-checked' && before.state !== 'not-checked'

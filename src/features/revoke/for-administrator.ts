@@ -31,8 +31,9 @@ export interface RevocationStart {
 }
 
 /**
- * Returns shell code that stops unless the revocation is still pending. Lifting restores a policy's original text, so
- * only the pending record reveals that a script is outdated.
+ * Returns shell code that exits unless the revocation is still pending. Lifting a revocation restores the policy's
+ * original text, so the script cannot tell from the policy that it is outdated. It must check the record of the pending
+ * revocation instead.
  */
 function requirePending({ hub }: OpenHub, id: string): string {
   const path = `${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`

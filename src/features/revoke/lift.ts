@@ -27,12 +27,12 @@ export interface Revocation {
   readonly of: string
   readonly at: number
   /**
-   * The earliest time at which the revocation can safely be lifted. Undefined if it stopped before revoking all
-   * credentials.
+   * The earliest time at which the revocation can safely be lifted. Undefined if the revocation stopped before all
+   * credentials were revoked.
    */
   readonly safeAt: number | undefined
   readonly policies: readonly string[]
-  /** Set in a confined hub while the administrator's script, or the follow-up `plenum revoke`, has not run yet. */
+  /** Set in a confined hub until both the administrator's script and the follow-up `plenum revoke` have run. */
   readonly isPending?: true
 }
 
@@ -42,7 +42,10 @@ export interface LiftOptions extends Omit<AccessOptions, 'url'>, PreviewOptions 
 }
 
 export interface Lifted extends AccessChanged {
-  /** Set if no policy had a denial yet, so that only the pending revocation was removed. */
+  /**
+   * Set if the revocation was still pending and no policy had a denial yet. In that case, lifting just removed the
+   * record of the pending revocation.
+   */
   readonly isWithdrawn?: true
   /** The commands that issue new credentials. */
   readonly next: readonly string[]

@@ -1,6 +1,6 @@
 /**
- * Reads the hub's current policies from Vault, to determine which revocations they contain and what they allowed
- * before.
+ * Reads the hub's current policies from Vault, to determine which revocations they contain and what they allowed before
+ * those revocations.
  */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -67,7 +67,10 @@ export function rightsIn(texts: readonly string[]): Rights {
   }
 }
 
-/** Returns the names of the active revocations. `finished` omits those that stopped before revoking all credentials. */
+/**
+ * Returns the names of the active revocations. If `which` is `finished`, omits the revocations that stopped before all
+ * credentials were revoked.
+ */
 export async function revokedNames(session: Session, which: 'all' | 'finished'): Promise<string[]> {
   const denials = denialsOf(await readHubPolicies(session))
   const unfinished = denials.flatMap(({ of, safeAt }) => (which === 'finished' && safeAt === undefined ? of : []))

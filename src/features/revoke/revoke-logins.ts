@@ -56,8 +56,8 @@ export async function revokeLoginCredentials(
   const role = await readRole(client, mount, name, signal)
   const lingersMs = role?.['token_type'] === 'batch' ? (Number(role['token_max_ttl']) || DEFAULT_MAX_TTL) * 1000 : 0
   if (role === undefined || kind === 'platform') return { secretIds: 0, lingersMs }
-  // Replace the role ID, because failed logins lock it. An attacker or a forgotten process with the old ID could
-  // otherwise lock the role repeatedly.
+  // Replace the role ID, because Vault's lockout applies to a role ID. Otherwise an attacker or a forgotten process
+  // could keep locking the role with failed logins.
   if (!isDrill && !keepsRoleId) await writeRoleId(client, mount, name, randomUUID(), signal)
   const secretIds = await listSecretIds(client, mount, name, signal)
   if (!isDrill)

@@ -69,8 +69,8 @@ const LEFT_TO_ADMINISTRATOR =
   'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
 const WEEK_MS = 7 * 86_400_000
 /**
- * Converts a drill's duration into an estimate for a real run, which adds about one write per read, each taking about
- * twice as long as a read.
+ * Converts a drill's duration into an estimate for a real run. A real run adds about one write for each read, and a
+ * write takes about twice as long as a read.
  */
 const DRILL_FACTOR = 3
 /** Extra time added to the batch token expiry, to allow for logins in progress and for clock skew between nodes. */
@@ -136,8 +136,8 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
 }
 
 /**
- * Writes the denials and revokes the credentials in `scope`. `pendingId` comes from `addPending`. Without it, the
- * returned `commands` only indicate that an administrator is needed and are not meant to be run.
+ * Writes the denials and revokes the credentials in `scope`. `pendingId` comes from `addPending`. If `pendingId` is
+ * omitted, the returned `commands` must not be run: they merely indicate that an administrator is needed.
  */
 export async function blockAccess(
   session: Session,

@@ -188,8 +188,8 @@ async function combinedRightsOf(
 }
 
 /**
- * Adds every path at which Vault stores the entry's id to its copies, because the local plenum.yaml may be older or
- * newer than the applied one.
+ * Finds the other paths at which Vault stores an entry with the same id, and adds them to the entry's `copies`. The
+ * declared paths are not enough, because the local plenum.yaml may be older or newer than the one that was applied.
  */
 function withStoredPaths(
   { hub, client, mount, signal }: Session,

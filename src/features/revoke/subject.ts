@@ -103,8 +103,8 @@ export async function findSubject(
     })),
   ]
   const found = known.filter(({ of }) => isCalled(session, of, name))
-  // A match with a kind prefix takes precedence over entries. Otherwise a team could make its own name ambiguous by
-  // storing an entry called `project:<its name>`.
+  // If the name has a kind prefix and matches a project, role or person, do not look for an entry with that name.
+  // Otherwise a team could make its own name ambiguous by storing an entry called `project:<its name>`.
   const entry = found.length > 0 && name.includes(':') ? undefined : await entryNamed(session, name)
   if (entry !== undefined)
     found.push({ of: `${entry.kind}:${entry.id}`, cut: [], owns: ({ path }) => path === entry.path })

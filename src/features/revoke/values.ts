@@ -35,9 +35,9 @@ export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
 }
 
 /**
- * Lists the fields that still contain a revoked value, such as `password of connection broker`, in the entries that
- * this token can read. `except` lists revocations whose entries to skip, such as `connection:broker` or
- * `project:trading`.
+ * Lists the fields that still contain a revoked value, such as `password of connection broker`. Searches the entries
+ * that this token can read. `except` lists revocations, such as `connection:broker` or `project:trading`, and the
+ * entries of those revocations are skipped.
  * @throws {CommandError | VaultError}
  */
 export async function fieldsWithRevokedValues(session: Session, except: readonly string[] = []): Promise<string[]> {

@@ -120,7 +120,7 @@ async function checkOne(
     await recordLogin(session, entry, result.status)
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    // For `by: hand`, recording the result is the only effect, so failing to record it is an error.
+    // With `by: hand`, a check does nothing except record the result, so a failure to record the result is an error.
     if (by === 'hand' || !problem?.code.endsWith('-denied')) throw error
     warn(session.observer, `the result for ${name} was not recorded: ${problem.message}`)
   }
@@ -149,8 +149,8 @@ export function expiringFix(name: string): string {
 }
 
 /**
- * Returns instructions for fixing a stale login. A database user cannot change its own password without the current
- * one, and after a restore from backup, no version in Vault may contain the current password.
+ * Returns instructions for fixing a stale login. A database user needs its current password in order to change it.
+ * After a restore from backup, the current password may be missing from every version in Vault.
  */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
   const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``

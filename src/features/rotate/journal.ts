@@ -1,9 +1,9 @@
 /**
- * Stores a rotation's record and values in Plenum's own folder in Vault, which only the operator can read.
+ * Stores a rotation's record and values in Plenum's own folder in Vault, which only the `operator` role can read.
  *
- * Invariant: only one process works on a rotation at a time. It writes its identity into the record with check-and-set
- * at every stage. Another process can take over if the holder has exited or has been silent for longer than a stage can
- * take.
+ * Invariant: only one process works on a rotation at a time. At every stage, that process writes its identity into the
+ * record with check-and-set. Another process can take over if the first one has exited, or has been silent for longer
+ * than a stage can take.
  */
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
@@ -85,8 +85,8 @@ export class Journal {
   }
 
   /**
-   * Fails if the entry has an unfinished rotation, whose record is stored under the entry's current id. Passes if the
-   * token cannot read the record.
+   * Fails if the entry has an unfinished rotation, because the rotation's record is stored under the entry's current
+   * id. Does not fail if the token cannot read the record.
    * @throws {CommandError | VaultError}
    */
   static async requireFinished(session: Session, entry: Named): Promise<void> {

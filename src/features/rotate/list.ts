@@ -63,8 +63,8 @@ export function orphanFix(name: string): string {
 }
 
 /**
- * Returns an entry's rotation state. A value that was never rotated is dated from the entry's first version, because
- * later versions may have changed only other fields.
+ * Returns an entry's rotation state. If the entry was never rotated, the value's age is counted from the entry's first
+ * version, because later versions may have changed only other fields.
  */
 export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRecord): Rotation {
   const { kind, id, project = '', stored } = entry
@@ -92,8 +92,9 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
 }
 
 /**
- * Whether the entry or its rule changed after the rotation wrote the new value. Any later version counts, because only
- * reading it would show whether the old value was restored. The rotation's next run does that.
+ * Whether the entry or its rule changed after the rotation wrote the new value. Any later version of the entry is
+ * treated as a change, because the metadata does not show whether that version restored the old value. The rotation's
+ * next run reads the version to find out.
  */
 function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): boolean {
   const [written] = open?.written ?? []
@@ -108,8 +109,8 @@ function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): 
 const MAX_WAIT_MS = 8 * 86_400_000
 
 /**
- * Whether an unfinished rotation has stalled. Outside the `wait` stage, a process on another machine does not count as
- * running, because it may have crashed while tasks are failing.
+ * Whether an unfinished rotation has stalled. Except in the `wait` stage, a process on another machine is not assumed
+ * to be running. It may have crashed, and tasks may be failing as a result.
  */
 function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
   if (open === null) return false

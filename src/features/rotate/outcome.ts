@@ -19,8 +19,8 @@ export interface Rotation {
   /** The next stage of an unfinished rotation. */
   readonly stage: Stage | null
   /**
-   * Whether the rotation has stalled: it is unfinished, and no process is known to be working on it or to have a reason
-   * to wait.
+   * Whether the rotation has stalled: it is unfinished, no process is known to be working on it, and there is no known
+   * reason to wait.
    */
   readonly isStopped: boolean
   /**
@@ -54,8 +54,8 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
    */
   readonly begin?: 'due' | 'anew' | undefined
   /**
-   * With `teams: apart`, a revoked project whose use of the same database user must not block rotating another
-   * project's entry.
+   * With `teams: apart`, the project that was revoked. If it uses the same database user as another project's entry,
+   * that entry is still rotated.
    */
   readonly revokedProject?: string | undefined
   /** Waits until the old value can be retired. */

@@ -100,8 +100,8 @@ const REVOKED =
   "the timer's role has lost its access, possibly through `plenum revoke rotate`: run `plenum revoke` to list the revocations, and undo one with --lift"
 
 /**
- * Returns the hint for a timer that was denied access. The timer's policy always covers the rotation records, even if
- * it is outdated, so an unreadable record suggests that the role was revoked.
+ * Returns the hint for a timer that was denied access. Even an outdated policy allows the timer to read the rotation
+ * records. If the timer cannot read a record, its role has probably been revoked.
  */
 async function deniedTimerHint(session: Session, entry: Pick<Rotation, 'kind' | 'id'>): Promise<string> {
   return (await Journal.peek(session, entry)) === undefined ? REVOKED : OUTDATED_POLICY
@@ -121,8 +121,8 @@ async function rotateDueIn(session: Session & PreviewOptions, options: RotateOpt
     } catch (error) {
       const { problems, status } = describeFailure(error)
       if (options.signal.aborted || status === 2) throw error
-      // Whatever made the provider refuse the rotation may also break the current login, so test it and let the monitor
-      // see the result.
+      // Whatever made the provider refuse the rotation may also have broken the current login. Test that login, so that
+      // the monitor sees the result.
       const isRefused = problems.some(({ code }) => code === 'rotation-provider')
       if (isRefused && (await Journal.peek(session, { kind, id }))?.open === null) toTest.push(`${kind}:${id}`)
       for (const one of problems)

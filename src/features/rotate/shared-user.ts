@@ -1,4 +1,7 @@
-/** Prevents changing the password of a database user that another entry or setting in the hub also uses. */
+/**
+ * Prevents a rotation from changing a database user's password if another entry or setting in the hub logs in as the
+ * same user.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
@@ -20,9 +23,9 @@ interface Other {
 }
 
 /**
- * Fails if the database user is shared, and otherwise returns notes for the user. Entries of `revokedProject` are
- * ignored when rotating another team's entry. Otherwise the revoked team could block the rotation of a password shared
- * with it by storing that password in its own entry.
+ * Fails if the database user is shared. Otherwise returns notes to display. When another team's entry is rotated, the
+ * entries of `revokedProject` are ignored. Without this exception, a revoked team could copy a shared password into its
+ * own entry and so block the rotation of that password.
  * @throws {ProviderError | CommandError | VaultError}
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {
@@ -56,7 +59,7 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
   ]
 }
 
-/** Reads the hub's other entries. Fails if an entry that probably contains a database login cannot be read. */
+/** Reads the hub's other entries. Fails if an entry cannot be read and probably contains a database login. */
 async function readOthers(
   session: Session,
   { entry: own }: Subject,

@@ -54,8 +54,8 @@ export class Stages {
   }
 
   /**
-   * Runs the checks of `begin` or `resume` and reports what would follow them. Returns the reason if an unfinished
-   * rotation cannot continue yet.
+   * Runs the checks of `begin` or `resume`, and reports what the rotation would do next. If an unfinished rotation
+   * cannot continue yet, returns the reason.
    */
   async preview(report: Preview): Promise<RotationHalt | undefined> {
     const { open } = this.#journal.record
@@ -135,7 +135,8 @@ export class Stages {
     try {
       return await check(idle ?? old.login)
     } catch (error) {
-      // With an admin, the rejected login is the admin's, so the entry is marked stale only when there is no admin.
+      // If the rule has an admin, the login that was rejected is the admin's and not the entry's. Mark the entry as
+      // stale only if the rule has no admin.
       if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
@@ -185,8 +186,8 @@ export class Stages {
     const { subject, change } = await this.#readState(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
-      // Mark the entry itself as untested: if it is renamed before the rotation finishes, this mark moves with it, but
-      // the rotation record does not.
+      // Mark the entry as untested in its own metadata. If the entry is renamed before the rotation finishes, this mark
+      // moves with the entry, but the rotation record does not.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
       return this.#advanceTo(open, 'test')
@@ -227,8 +228,8 @@ export class Stages {
   }
 
   /**
-   * Rethrows an error from logging in with the entry's current value, first marking the entry stale if the provider
-   * rejected the value.
+   * Rethrows an error from logging in with the entry's current value. If the provider rejected the value, first marks
+   * the entry as stale.
    */
   async #failStale(session: Session, { entry }: Subject, error: unknown): Promise<never> {
     if (error instanceof RejectedError && this.#options.preview === undefined)

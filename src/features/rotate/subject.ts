@@ -133,8 +133,8 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
 }
 
 /**
- * Adds the mark that an interrupted run did not get to write. Without it, the version that the run wrote would look
- * like a change made outside Plenum.
+ * Marks the version as written by Plenum, if an interrupted run wrote the version but not the mark. Without the mark,
+ * the version would look like a change made outside Plenum.
  */
 async function finishMark(session: Session, { entry, content }: Subject, rotated: readonly string[]): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}

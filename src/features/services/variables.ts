@@ -16,8 +16,8 @@ export interface Variable extends ServiceField {
 const MAX_VARIABLE_BYTES = 64 * 1024
 
 /**
- * Variable names that are rejected. Otherwise, write access to a secret would allow a user to control which code a
- * program loads or which servers it trusts.
+ * Variable names that are rejected. Otherwise, a user with write access to a secret could control which code a program
+ * loads or which servers the program trusts.
  */
 const RESERVED = [
   /^(?:LD|DYLD|GLIBC|GCONV|BASH|OPENSSL|XDG|NPM_CONFIG|CORECLR|DOTNET|LUA|PYTHON|PERL|VAULT|BAO|PLENUM)_/,

@@ -102,8 +102,8 @@ function asApplied({ external, metadata }: DesiredEntry): Stored {
 }
 
 /**
- * Reports entries that someone else wrote last as drift, because an unchanged reference does not show that their value
- * is unchanged.
+ * Reports an entry as drift if its latest version was written outside Plenum. The entry's value may have changed even
+ * though its reference has not.
  */
 function withDrift(plan: Plan, stored: Compared['stored']): Plan {
   const drifted = plan.changes.flatMap(({ action, kind, address, fields }): Drift[] => {

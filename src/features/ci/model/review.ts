@@ -48,13 +48,19 @@ export type SharingChange = {
   readonly to: Sharing
 }
 
-/** A project's reference to a source that another project used on the target branch but no longer uses. */
+/**
+ * A project's reference to a variable or file that another project has stopped using. The other project still uses it
+ * on the target branch.
+ */
 export type Takeover = Omit<ReferenceChange, 'before' | 'kind'> & { readonly from: string }
 
 export interface Review {
   readonly references: ReferenceChange[]
   readonly takeovers: Takeover[]
-  /** New `external` entries. An import or sync will store the value with that id under the project. */
+  /**
+   * The entries that are newly declared as `external`. An import or sync will store the value that has the entry's id
+   * under the declaring project.
+   */
   readonly claims: { readonly address: Address; readonly project: string }[]
   readonly moves: Move[]
   readonly sharing: SharingChange[]
@@ -109,8 +115,8 @@ export function reviewOf({ base, head, project }: Revisions): Review {
 }
 
 /**
- * Finds references to a variable or file that another team has stopped using. They are no longer rejected, although the
- * source may still contain the other team's value.
+ * Finds references to a variable or file that another team has stopped using. Plenum no longer rejects such a
+ * reference, although the variable or file may still contain the other team's value.
  */
 function takeoversOf(base: ResolveOptions, head: ResolveOptions): Takeover[] {
   const uses = unlistedUses(head.hub)

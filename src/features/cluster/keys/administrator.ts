@@ -40,8 +40,8 @@ export interface AdministratorOptions {
   /** The administrator's login name. Default: `admin`. */
   readonly admin?: string | undefined
   /**
-   * Returns the administrator's password. Called only when needed. `isNew` means that the password may be set rather
-   * than checked, so it should be confirmed against typos.
+   * Returns the administrator's password. Called only when the password is needed. If `isNew` is true, the result may
+   * become the new password, so the user should confirm it to catch typos.
    */
   readonly password: (isNew: boolean) => Promise<Sensitive<string>>
 }
@@ -53,9 +53,9 @@ export function administrator(name: string = DEFAULT_ADMIN): UserPlace {
 }
 
 /**
- * Returns the steps that set up the administrator. An existing administrator is changed only with a root token, which
- * is how a lost password is reset. A revoked or removed administrator is restored only if specified by name, never by
- * default.
+ * Returns the steps that set up the administrator. Changing an existing administrator requires a root token, and is the
+ * way to reset a lost password. A revoked or removed administrator is restored only if the user specifies the name
+ * explicitly.
  */
 export async function administratorSteps(
   at: Hardening,

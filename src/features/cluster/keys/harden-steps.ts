@@ -45,8 +45,8 @@ export interface OidcClient {
 }
 
 /**
- * High enough to stop only a runaway loop and not real traffic, even behind a load balancer where all clients share one
- * address.
+ * The default rate limit is meant to stop a runaway loop. It is high enough for real traffic, even behind a load
+ * balancer where all clients share one address.
  */
 const DEFAULT_RATE = 5000
 
@@ -75,7 +75,10 @@ export async function auditSteps({ client, described, observer, signal }: Harden
   )
 }
 
-/** Runs the normal plan without entries, which covers the mount, AppRole, policies and roles. It deletes nothing. */
+/**
+ * Runs the normal planner without any entries, so the plan covers the mount, AppRole, policies and roles. The plan
+ * deletes nothing.
+ */
 export async function accessStep({ hub, client, observer, signal }: Hardening): Promise<AccessStep> {
   const how = { access: accessOf(hub.hub, hub.target), resolved: [], client, observer, signal }
   const plan = await compareWithVault(hub, { ...how, overwrite: false, partial: true })
@@ -121,8 +124,9 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
 }
 
 /**
- * Disables lockout on the AppRole method. Secret IDs cannot be guessed, and failed logins with a retired one would lock
- * out its replacement. The setting is left alone if the method also has roles that are not Plenum's.
+ * Disables lockout on the AppRole auth method. Secret IDs cannot be guessed, and failed logins with a retired secret ID
+ * would lock out the clients that use the new one. The setting is left alone if the auth method also has roles that are
+ * not Plenum's.
  */
 export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const { client, methods, signal } = at
@@ -135,7 +139,9 @@ export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   )
 }
 
-/** Returns the step that sets the rate limit. An existing limit is changed only if `asked` specifies another. */
+/**
+ * Returns the step that sets the rate limit. An existing limit is changed only if `asked` specifies a different limit.
+ */
 export async function limitStep({ client, signal }: Hardening, asked: number | undefined): Promise<AccessStep> {
   const present = await readRateLimit(client, signal)
   const rate = asked ?? present?.rate ?? DEFAULT_RATE

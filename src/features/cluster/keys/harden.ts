@@ -105,7 +105,8 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
       ...options,
       approve,
     })
-    // Probe each node, so that a later access review can distinguish an idle standby from a missing audit log.
+    // Send a request to each node, so that every node's audit log has a record. Otherwise a later access review could
+    // not tell whether a standby was idle or its audit log is missing.
     if (changed.outcome === 'changed') await probeNodes(hub, signal)
     for (const { message, hint, code } of rootProblems(otherRoots)) warn(observer, message, hint, code)
     return { ...changed, issued, rootEnded: isRoot && changed.outcome === 'changed' }

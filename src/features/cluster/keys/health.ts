@@ -100,8 +100,8 @@ export function recoveryProblems(nodes: readonly NodeState[]): Problem[] {
 
 export function memberProblems(nodes: readonly NodeState[], members: readonly RaftMember[]): Problem[] {
   const isMember = ({ address }: NodeState): boolean => members.some((member) => member.address === address)
-  // The addresses may not be comparable: plenum.yaml may list the nodes under other hostnames, or list only a load
-  // balancer.
+  // The addresses in plenum.yaml cannot always be compared with those of the cluster's members: plenum.yaml may list
+  // the nodes under other hostnames, or list only a load balancer.
   const isComparable = nodes.length > members.length && nodes.some(isMember)
   return [
     ...members.flatMap(({ name, isHealthy, isVoter, lag }) => [
@@ -130,8 +130,9 @@ export function memberProblems(nodes: readonly NodeState[], members: readonly Ra
 }
 
 /**
- * Reports standbys that were behind the leader in `before` and have stored nothing since, according to `after`. A node
- * with a full disk keeps responding, and the leader reports it as healthy while it is only a few entries behind.
+ * Reports standbys that have stopped storing raft log entries: they were behind the leader in `before`, and have made
+ * no progress in `after`. This check is needed because a node with a full disk keeps responding, and the leader reports
+ * the node as healthy until it is more than a few log entries behind.
  */
 export function stalledProblems(before: readonly NodeState[], after: readonly NodeState[]): Problem[] {
   const wanted = before.find(({ state }) => state === 'active')?.logIndex ?? 0
@@ -146,8 +147,8 @@ export function stalledProblems(before: readonly NodeState[], after: readonly No
 }
 
 /**
- * Reports nodes that still use the old CA. The member list needs a token, which is not sent during a CA change, so a
- * restarted standby counts as rejoined only once it knows the leader.
+ * Reports nodes that still use the old CA. Reading the member list requires a token, and Plenum sends no token during a
+ * CA change. A restarted standby is therefore considered to have rejoined only when it reports a leader.
  */
 function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
   if (!nodes.some(({ hasOldCa }) => hasOldCa === true)) return []

@@ -49,7 +49,10 @@ export interface InitOptions extends NodesOptions {
   readonly threshold?: number | undefined
   /** The holder of the root token. Default: the first holder. */
   readonly rootHolder?: string | undefined
-  /** Called as soon as the keys exist. It must display or save the message of every `unwritten` file. */
+  /**
+   * Called as soon as the keys exist. For every file that has `unwritten` set, this function must display or save the
+   * encrypted message.
+   */
   readonly handOut: (files: readonly KeyFile[]) => void
 }
 
@@ -95,7 +98,8 @@ export async function previewInit(hub: OpenHub, options: InitInput): Promise<str
   const { split, holders, rootHolder, cluster, first } = await planInit(hub, options)
   checkKeyFolder(cluster.keys)
   const isNew = first.seal?.initialized !== true
-  // A cluster that initialised itself creates recovery keys only after a login, so fail if there is none.
+  // A cluster that initialised itself creates recovery keys only for a logged-in client, so fail if the user has no
+  // login.
   if (!isNew) tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint })
   const shares = `${split.shares} ${shareKindOf(first)} key shares and a threshold of ${split.threshold}`
   const files = [
@@ -141,8 +145,8 @@ async function readHolder(given: string): Promise<Recipient[]> {
 }
 
 /**
- * Returns the node to initialise. Every node must respond, because an unreachable node may already be initialised,
- * which would result in two clusters.
+ * Returns the node to initialise. Every node must respond, because an unreachable node may already be initialised.
+ * Initialising another node would then create a second cluster.
  */
 async function findFirst(cluster: FoundCluster): Promise<NodeState> {
   const hasShares = ({ seal }: NodeState): boolean => seal?.initialized === true && seal.shares > 0

@@ -59,12 +59,12 @@ export interface NodeState {
   readonly error?: VaultError
 }
 
-/** Needed because a frozen node accepts connections but never responds. */
+/** The timeout for a request to one node. A frozen node accepts connections but never responds. */
 export const NODE_TIMEOUT_MS = 10_000
 
 /**
- * Finds the cluster's nodes. plenum.yaml may list only a load balancer, so the nodes in the cluster's folder are used
- * if the folder describes the same cluster.
+ * Finds the cluster's nodes. If the cluster's folder describes the same cluster as plenum.yaml, the nodes are taken
+ * from the folder, because plenum.yaml may list only a load balancer.
  */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   if (hub.target.kind === 'embedded')

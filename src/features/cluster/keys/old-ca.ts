@@ -31,8 +31,9 @@ export async function readStatesWithOldCa(cluster: FoundCluster): Promise<NodeSt
 }
 
 /**
- * Checks whether a node serves a certificate from the old CA, by comparing it with the certificate in the node's
- * folder. Needed when the client trusts both CAs and so rejects neither.
+ * Checks whether a node serves a certificate from the old CA, by comparing the served certificate with the one in the
+ * node's folder. The comparison is needed when the client trusts both CAs, because the client then accepts either
+ * certificate.
  */
 export function isOfOldCa({ described }: FoundCluster, address: string, served: PeerCertificate): boolean {
   const node = described?.nodes.find((one) => one.address === address)

@@ -1,6 +1,6 @@
 /**
- * Gets a root token, either from the file that `init` wrote or, once that token is revoked, from a quorum of key
- * shares.
+ * Gets a root token from the file that `init` wrote. If that token has been revoked, generates a new one from a quorum
+ * of key shares.
  */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
@@ -65,7 +65,10 @@ export function previewNewRootToken(hub: OpenHub, options: ShareOptions): Promis
   })
 }
 
-/** Runs `generate` with each endpoint until one is available. `generate` returns undefined if it needs more shares. */
+/**
+ * Calls `generate` with `sys/generate-root-token`, or with `sys/generate-root` if the first endpoint is not available.
+ * `generate` returns undefined if it needs more shares.
+ */
 async function withRootGeneration<T>(
   hub: OpenHub,
   options: ShareOptions,

@@ -39,7 +39,7 @@ export interface ClusterStatus extends ClusterDetails, Verdict {
   readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex'>[]
 }
 
-/** How long to wait for a lagging standby. A healthy standby stores a new entry within half a second. */
+/** How long to wait for a lagging standby. A healthy standby stores a new raft log entry within half a second. */
 const CATCH_UP_MS = 3000
 
 const UNSEEN: Problem = {
@@ -178,7 +178,7 @@ async function readClusterDetails(
 
 /**
  * Adds details of the certificate that the node serves. Skips a node that does not respond over trusted TLS, because
- * its state already reports that.
+ * the node's state already reports that problem.
  */
 async function withCertificate(cluster: FoundCluster, node: NodeState): Promise<SeenNode> {
   const { address, error, hasOldCa = false } = node

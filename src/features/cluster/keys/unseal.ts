@@ -39,8 +39,8 @@ export interface Unsealed {
 }
 
 /**
- * How long to let a node join by itself before it is told where to join. A node with `retry_join` tries every two
- * seconds.
+ * How long a node may try to join the cluster by itself before Plenum tells it which node to join. A node with
+ * `retry_join` tries every two seconds.
  */
 const OWN_JOIN_MS = 5000
 
@@ -140,7 +140,7 @@ function sharesLacking({ state, seal }: NodeState): number {
 }
 
 /**
- * Runs `work` on one node and only warns if Vault returns an error, so that the other nodes are still unsealed. The
+ * Runs `work` on one node. An error from Vault only causes a warning, so that the other nodes are still unsealed. The
  * final state check reports the node if it is still not serving.
  */
 async function tryAt(

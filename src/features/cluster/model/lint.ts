@@ -1,6 +1,6 @@
 /**
- * Lints a cluster's files: each node's configuration with `node-rules.ts`, the nodes against each other, and the files
- * that start the nodes.
+ * Lints a cluster's files. It checks each node's configuration against `node-rules.ts`, compares the nodes'
+ * configurations with each other, and checks the files that start the nodes.
  */
 import type { Finding } from '../../../base/findings/index.ts'
 import { HclSyntaxError, parseSyntax } from '../../../server/hcl/index.ts'

@@ -147,8 +147,8 @@ const UNSAFE_SETTINGS: readonly (readonly [readonly string[], string, boolean, s
 ]
 
 /**
- * Vault and OpenBao use different settings to allow rekey and generate-root without a token, and each ignores the
- * other's.
+ * Vault and OpenBao use different settings to allow rekey and generate-root without a token. Each server ignores the
+ * other server's setting.
  */
 const VAULT_UNAUTHENTICATED_SETTING = 'enable_unauthenticated_access'
 const OPENBAO_UNAUTHENTICATED_SETTINGS = {

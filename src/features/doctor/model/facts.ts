@@ -10,15 +10,15 @@ import type { FilePosition } from '../../../base/findings/index.ts'
 export interface ProjectFiles {
   readonly paths: readonly string[]
   /**
-   * Reads the file, without caching. Returns undefined if it is binary, too large or unreadable. The implementation
-   * must report those cases.
+   * Reads the file, without caching. Returns undefined if the file is binary, too large or unreadable. The
+   * implementation is responsible for reporting such files.
    */
   read(path: string): string | undefined
   /** Returns false for a file that git ignores and does not track. */
   isShared(path: string): boolean
   /**
-   * Checks whether a file or folder exists. The path may be absolute or outside the project. If omitted, `paths` is
-   * used instead.
+   * Checks whether a file or folder exists. The path may be absolute or outside the project. If this method is not
+   * implemented, `paths` is searched instead.
    */
   exists?(path: string): boolean
   /** Checks whether git would ignore this file. The file does not need to exist. */
@@ -150,8 +150,8 @@ export interface ManagedFacts {
 export interface FileFacts {
   readonly settings: Setting[]
   /**
-   * Settings in ConfigMaps, Kustomize generators, and kubectl and helm arguments. They are only checked for committed
-   * secrets.
+   * Settings in ConfigMaps, Kustomize generators, and kubectl and helm arguments. Doctor checks them for committed
+   * secrets and nothing else.
    */
   readonly nestedSettings: Setting[]
   readonly services: Service[]
@@ -196,7 +196,7 @@ export interface FileFacts {
 
 /** All facts about a project. The lists inherited from `FileFacts` exclude inactive files such as `*.bak`. */
 export interface Facts extends FileFacts {
-  /** Facts from inactive files such as `*.bak`. They are only checked for committed secrets. */
+  /** Facts from inactive files such as `*.bak`. Doctor checks them for committed secrets and nothing else. */
   readonly unused: FileFacts
   /** The Airflow version, such as `2.11.2` or `3.3`. Undefined if no file specifies it. */
   readonly airflow: string | undefined

@@ -1,6 +1,6 @@
 /**
- * Suppresses findings that have a `# plenum: ignore CODE, CODE -- reason` comment on the same line, or on its own line
- * directly above.
+ * Suppresses findings that have a `# plenum: ignore CODE, CODE -- reason` comment. The comment must be on the finding's
+ * line, or alone on the line directly above.
  */
 import { type DoctorFinding, findingOf } from './rule.ts'
 

@@ -99,8 +99,8 @@ function change(
   const memory: RetryState = {
     processEnv: options.processEnv,
     async once(enter) {
-      // With --json or a redirected stderr, the user could type a value but not confirm it, so require confirmation
-      // first.
+      // With --json or a redirected stderr, the user could type a value but could not be asked to confirm it. Require
+      // the confirmation in advance, before any value is typed.
       if (screen.io.stdin.isTTY === true && !screen.interactive && !dryRun)
         await confirmOrFail('save a value', options, screen)
       return (memory.typed ??= await enter())

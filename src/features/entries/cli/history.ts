@@ -34,7 +34,7 @@ async function listVersions(options: HistoryFlags, screen: Screen, name: string)
     ageOf(at, Date.now()),
     ...writerCells(namePrefix(hub.hub), writer, Number.POSITIVE_INFINITY),
   ]
-  // Each run of versions that were copied together gets a single "copied" row above it.
+  // Consecutive versions that were copied together get a single "copied" row above them.
   const copyRows = (index: number): string[][] => {
     const isWithNext = (at: number): boolean => isSameCopy(versions[at]?.copied, versions[at + 1]?.copied)
     const { version, copied } = versions[index] ?? {}

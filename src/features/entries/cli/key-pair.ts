@@ -1,6 +1,6 @@
 /**
- * Reads the private key and passphrase of a Snowflake connection. The key is stored as base64-encoded PEM, which the
- * Snowflake provider accepts since 6.3.0 and which is the only format that several of those releases accept.
+ * Reads the private key and passphrase of a Snowflake connection. The key is stored as base64-encoded PEM. The
+ * Snowflake provider has accepted this format since 6.3.0, and several releases since then accept no other format.
  */
 import { createPrivateKey } from 'node:crypto'
 import { join } from 'node:path'

@@ -54,8 +54,8 @@ function reportStillRead(places: readonly SkippedLocation[], screen: Screen): vo
 }
 
 /**
- * Warns if no compose service configures Airflow's secrets backend, which is why its connections and variables are not
- * removed.
+ * Warns if no compose service configures Airflow's secrets backend. In that case, the clean-up does not remove
+ * Airflow's connections and variables.
  */
 export function warnIfBackendUnset(services: readonly ServiceReader[], screen: Screen): void {
   const airflow = services.filter(({ mayRunAirflow, variables }) => mayRunAirflow && variables.some(isForAirflow))

@@ -43,7 +43,10 @@ export async function finishCommand(
   })
 }
 
-/** Returns the options with which `import undo` finds the same database. A URL is omitted, as it may have a password. */
+/**
+ * Returns the options that `import undo` needs to find the same database. A database URL is omitted, because it may
+ * contain a password.
+ */
 function databaseFlagsOf(source: ImportSource, [folder = '.']: readonly string[], options: ImportOptions): string[] {
   const { dsn, writeDsn, airflowHome, schema, processEnv = {} } = options
   const flag = (name: string, value: string | undefined) => (value === undefined ? [] : `${name} ${shellQuote(value)}`)
@@ -72,8 +75,8 @@ function reportCleanUpEvent(event: CleanUpEvent, flags: readonly string[], scree
 }
 
 /**
- * Warns about an interrupted clean-up of another source or database, which can be resumed only by running the command
- * for that source.
+ * Warns about an interrupted clean-up of another source or database. To resume that clean-up, the user must run the
+ * command for its source.
  */
 function warnAboutOtherCleanUp({ id, source, database }: UndoIndex, screen: Screen): void {
   const databaseLabel = database === undefined ? '' : `, ${database.label},`

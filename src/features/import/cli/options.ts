@@ -1,4 +1,4 @@
-/** The options of `plenum import` and its subcommands, in the groups that help shows them in. */
+/** The options of `plenum import` and its subcommands, grouped as in the help output. */
 import { parsePort, parseVersion } from '../../../terminal/arguments.ts'
 import { withAll } from '../../../terminal/parameters.ts'
 import { DATABASE, DRY_RUN, KUBECTL, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'

@@ -13,7 +13,7 @@ import type { AirflowConfigFlags } from './options.ts'
 
 /**
  * Checks the auth methods that the roles use. Returns false if `--setup` was passed and a method is still not set up.
- * If `preview` is set, it receives the changes and none is made.
+ * If `preview` is set, the changes are passed to `preview` instead of being made.
  */
 export function prepareAuthMethods(
   hub: OpenHub,

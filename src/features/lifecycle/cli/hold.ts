@@ -26,7 +26,10 @@ export async function holdOnDemand(
   return holdServer(hub, { observer, signal })
 }
 
-/** Prints the plan that `holdOnDemand` would apply, and returns all of its changes. Empty if it would do nothing. */
+/**
+ * Prints the plan that `holdOnDemand` would apply, and returns all the changes that it would make. The list is empty if
+ * `holdOnDemand` would do nothing.
+ */
 export async function previewOnDemand(options: HubOptions, signal: AbortSignal, screen: Screen): Promise<string[]> {
   const hub = await hubToHold(options)
   if (hub === undefined) return []

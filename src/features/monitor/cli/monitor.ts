@@ -41,7 +41,8 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
     if (once) return report(await watch.once(), screen)
-    // Restarting the monitor would not fix a problem in the hub, so /healthz reports only that the process is alive.
+    // Restarting the monitor would not fix a problem in the hub, so /healthz reports nothing except that the process is
+    // alive.
     const status = { health: () => ({ status: 'ok' as const }), metrics: () => watch.metrics() }
     const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
     if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)

@@ -12,10 +12,16 @@ const GRACE_MS = 120_000
 
 export class ForwardedLogins {
   readonly #successes = new Map<string, number>()
-  /** The failures that await a decision, keyed by request so that a retried pass adds no duplicates. */
+  /**
+   * The failed logins that are not yet known to be rejected or forwarded. They are keyed by request, so that a retried
+   * pass adds no duplicates.
+   */
   readonly #held = new Map<string, AuditRecord>()
 
-  /** Tracks a record. Returns true if it is a failure that may have been forwarded, which `refused` resolves later. */
+  /**
+   * Tracks an audit record. Returns true if the record is a failed login that may have been forwarded. `refused` later
+   * returns the record if the login was in fact rejected.
+   */
   holds(record: AuditRecord): boolean {
     if (record.isLogin) this.#successes.set(keyOf(record, 0), record.time)
     if (record.mayBeForwarded !== true) return false
@@ -23,7 +29,10 @@ export class ForwardedLogins {
     return true
   }
 
-  /** Returns the held failures that got no matching success within the grace period. Each is returned only once. */
+  /**
+   * Returns the tracked failed logins for which no matching successful login was logged within the grace period. Each
+   * one is returned only once.
+   */
   refused(now: number): AuditRecord[] {
     const refused: AuditRecord[] = []
     for (const [key, record] of this.#held) {

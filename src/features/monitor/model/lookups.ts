@@ -2,8 +2,8 @@
  * Counts Airflow's lookups in audit records. Pure.
  *
  * Airflow ignores any Vault failure and falls back to its environment variables and database. Every lookup that gets no
- * value from Vault is therefore a possible fallback. It also counts as a failure, unless it was only a miss for an
- * undeclared name.
+ * value from Vault is therefore counted as a possible fallback. Such a lookup is also counted as a failure, unless it
+ * simply found nothing for an undeclared name.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import {

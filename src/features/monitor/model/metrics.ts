@@ -47,7 +47,8 @@ export interface Sample {
 /** The result of one monitor check. */
 export interface Checked {
   /**
-   * The measured samples. Absent if the check could observe nothing, in which case the previous samples are retained.
+   * The measured samples. Absent if the check could not measure anything, in which case the previous samples are
+   * retained.
    */
   readonly samples?: readonly Sample[]
   /** Describes what the check could not observe. Any gap marks the check as failed, but its samples are still used. */

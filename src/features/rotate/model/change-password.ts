@@ -1,8 +1,8 @@
 /**
  * Changes a database password, and restores the old password if tasks could not log in with the new one.
  *
- * Invariant: the session that made the change stays open until a test login succeeds. Behind a pooler that cannot pick
- * up the new password, no other session could undo the change.
+ * Invariant: the session that made the change stays open until a test login succeeds. If the database is behind a
+ * pooler that does not pick up the new password, this is the only session that can undo the change.
  */
 import { codeOf, type ServerDsn, type Session } from '../../../airflow/db/index.ts'
 import { type DatabaseServer, failureIn, run } from './database-server.ts'
@@ -18,8 +18,8 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
   const user = admin && next.login
   const replacing = ({ value }: Credential) => (admin === undefined ? value.reveal() : undefined)
   const salt = await attempt(server.logIn(old))
-  // Track whether the old password worked: an admin can also rotate a stale login, and a stale password must not be
-  // restored.
+  // Track whether the old password worked. With an admin connection, a rotation can also replace a stale password, and
+  // a stale password must not be restored.
   const oldWorked = !(salt instanceof ProviderError)
   // If an earlier change succeeded but its response was lost, only the new password works. The old password is tried
   // first, because a failed login can lock the account.

@@ -1,4 +1,7 @@
-/** Logs in to the database of a rotated connection, as its user or its admin. Every failure is a `ProviderError`. */
+/**
+ * Logs in to the database of a rotated connection, as the connection's user or as the admin. Every failure is a
+ * `ProviderError`.
+ */
 import {
   AirflowDatabaseError,
   type Failure,
@@ -11,8 +14,8 @@ import type { Dialect } from './dialect.ts'
 import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
 /**
- * The maximum number of retries for a fresh pooled connection. Higher than the number of idle server connections in a
- * typical pool.
+ * The maximum number of retries to get a newly opened server connection from a pooler. It is higher than the number of
+ * idle server connections in a typical pool.
  */
 const MAX_POOLED = 200
 

@@ -59,8 +59,8 @@ export interface Dialect {
    */
   change(session: Session, user: string | undefined, change: PasswordChange): Promise<Statements>
   /**
-   * Returns alternative ways to restore a password, to try in order. The first and last alternatives are the most
-   * likely to work. `salt` comes from a login made before the change.
+   * Returns alternative ways to restore a password. The caller tries them in order. The ways that are most likely to
+   * work are placed first and last in the list. `salt` comes from a login made before the password was changed.
    */
   undo(
     session: Session,
@@ -73,7 +73,10 @@ export interface Dialect {
    */
   readonly pooling?: {
     now(session: Session): Promise<string>
-    /** If the session's server connection is older than `since`, closes it, which makes the call reject. */
+    /**
+     * Closes the session's server connection if it was opened before `since`. In that case, the returned promise
+     * rejects.
+     */
     requireNewerThan(session: Session, since: string): Promise<void>
   }
 }

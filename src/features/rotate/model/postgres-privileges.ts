@@ -3,8 +3,8 @@ import type { Session } from '../../../airflow/db/index.ts'
 import type { Users } from './dialect.ts'
 
 /**
- * The query for what user $1 has and user $2 lacks. `acts` is the role that a session assumes at login (`ALTER ROLE …
- * SET role`), or else the user itself.
+ * The query for the privileges that user $1 has and user $2 lacks. `acts` is the role that a session assumes at login
+ * (`ALTER ROLE … SET role`), or the user itself if no such role is set.
  */
 const MISSING = `
 WITH setting AS (

@@ -14,7 +14,8 @@ export const POSTGRES: Dialect = {
   change: async (_, user, { password }) => ({ sql: [alterRole(user, scramVerifier(password))] }),
   async undo(session, user, { login, password, salt }) {
     const scram = { sql: [alterRole(user, scramVerifier(password, salt))] }
-    // A pooler that stores a SCRAM verifier can log in only while the server has the same one, salt included.
+    // A pooler that stores a SCRAM verifier can log in only if the server has exactly the same verifier, including the
+    // salt.
     if (salt !== undefined) return [scram]
     const md5 = { sql: [alterRole(user, `md5${createHash('md5').update(`${password}${login}`).digest('hex')}`)] }
     const [setting] = await session.query('SHOW password_encryption')
@@ -40,7 +41,7 @@ export const POSTGRES: Dialect = {
 }
 
 /**
- * Returns the SQL that sets the password. It begins a new transaction in the same message, so that a pooler does not
+ * Returns the SQL that sets the password. The same SQL string also begins a new transaction, so that a pooler does not
  * reassign the server connection.
  */
 function alterRole(user: string | undefined, verifier: string): string {

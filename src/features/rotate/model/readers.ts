@@ -34,8 +34,8 @@ export class Readers {
   }
 
   /**
-   * Returns the clients that have not read the new value. Returns undefined if the records do not include the
-   * rotation's own write, which means that they are outdated or from another Vault.
+   * Returns the clients that have not read the new value. Returns undefined if the audit records do not include the
+   * rotation's own write, because the records are then outdated or from another Vault.
    */
   behind(): string[] | undefined {
     return this.#sawWrite ? [...this.#hasNew].flatMap(([reader, hasNew]) => (hasNew ? [] : reader)) : undefined

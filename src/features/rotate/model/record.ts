@@ -1,8 +1,8 @@
 /**
  * The rotation record that Vault stores for each entry. Pure.
  *
- * The record contains no secrets, so monitoring due dates does not require access to any. The values are stored
- * separately.
+ * The record contains no secrets, so due dates can be monitored without access to secrets. The old and new values are
+ * stored separately.
  */
 import { z } from 'zod'
 
@@ -25,7 +25,10 @@ export interface OpenRotation {
   readonly rule: string
   /** The version of the journal's `values` secret that contains the old and new values. */
   readonly values: number
-  /** The versions written to the entry and its copies. Empty until they have the new value. */
+  /**
+   * The versions that the rotation wrote to the entry and its shared copies. Empty until the new value has been written
+   * to them.
+   */
   readonly written: readonly Written[]
   /** A later version of the entry that was confirmed to still contain the new value. */
   readonly confirmed?: number | undefined

@@ -39,9 +39,10 @@ export function loginsIn(fields: Connection): Login[] {
 }
 
 /**
- * Compares two logins with the same user name. `same` is certain enough to block a rotation: they use the same server,
- * or the same password on another port of the same host (as with a pooler). `maybe` means the same password on a
- * different host, which may be an alias for the same server.
+ * Compares two logins with the same user name.
+ * - `same`: they use the same server, or they use the same password on different ports of one host (as with a pooler).
+ *   This is certain enough to block a rotation.
+ * - `maybe`: they use the same password on different hosts, which may be aliases for one server.
  */
 export function compareLogins(own: Login, other: Login): 'same' | 'maybe' | undefined {
   const engines = new Set([own.engine, other.engine].filter((one) => one !== undefined))

@@ -211,7 +211,7 @@ class PrivateFile {
   }
 }
 
-/** Fails where `new PrivateFile(path)` would, without creating the file. @throws {CommandError} */
+/** Throws the same errors as the `PrivateFile` constructor, but does not create the file. @throws {CommandError} */
 function requireNewFile(path: string): void {
   requireWritable(path)
   if (lstatSync(path, { throwIfNoEntry: false }) !== undefined)

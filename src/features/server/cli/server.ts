@@ -86,7 +86,8 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
         stdout: (text) => writeTo(screen.io.stdout, text),
         allowPrefix: auditPrefix,
         reserveBytes: serving.auditReserve,
-        // An in-memory server does not need to reserve disk space to keep auditing when the disk is full.
+        // Reserved disk space keeps the audit log working when the disk is full. An in-memory server does not need this
+        // reserve.
         holdReserve: storage.kind !== 'memory',
       },
       leaseTtl,

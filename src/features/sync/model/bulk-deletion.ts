@@ -1,11 +1,12 @@
 /**
  * Detects bulk deletions that may be unintentional. Pure.
  *
- * If the database is reset, restored from an older backup or swapped for another, it looks as if all its rows were
- * deleted. This is told apart from manual deletion by how many rows disappear at once and how few remain unchanged.
+ * If the database is reset, restored from an older backup or swapped for another database, it looks as if all its rows
+ * were deleted. Sync distinguishes these cases from manual deletion by how many rows disappear at once and how few
+ * remain unchanged.
  *
  * Invariant: a pass applies a bulk deletion only after the user has confirmed that exact set of deletions. Until then
- * it writes nothing at all, because the database's other rows may be wrong too.
+ * the pass writes nothing at all, because the database's other rows may be wrong too.
  */
 import { createHash } from 'node:crypto'
 import type { Step } from './follow.ts'
@@ -17,9 +18,9 @@ import type { Step } from './follow.ts'
 export const MAX_UNCONFIRMED_DELETIONS = 5
 
 /**
- * Returns whether the deletions need confirmation: there are more than `MAX_UNCONFIRMED_DELETIONS`, or at least two that make up over three
- * quarters of all entries. `inSync` is the number of rows that match Vault, which is evidence that the database is
- * still the same one.
+ * Returns whether the deletions need confirmation. They do if there are more than `MAX_UNCONFIRMED_DELETIONS`, or if
+ * there are at least two and they affect over three quarters of all entries. `inSync` is the number of rows that match
+ * Vault. Matching rows are evidence that the database has not been swapped.
  */
 export function isBulkDeletion(gone: number, inSync: number): boolean {
   return gone > MAX_UNCONFIRMED_DELETIONS || (gone > 1 && gone > 3 * inSync)

@@ -89,8 +89,9 @@ function wordsOf({ items }: Tree): string {
 }
 
 /**
- * Returns the name-value pairs of a compose map or list. Compose passes a bare name through from the host, or omits it
- * if it is unset there, so a bare name is treated as a reference and not as an empty value.
+ * Returns the name-value pairs of a compose map or list. A name without a value is treated as a reference, not as an
+ * empty value. Compose takes the value of such a variable from the host, and omits the variable if the host does not
+ * set it.
  */
 function pairsOf({ entries, items }: Tree): { name: string; value: string; at: FilePosition }[] {
   const passedOn = (name: string): string => `\${${name}?}`

@@ -44,7 +44,7 @@ export function readDockerfile(file: string, text: string, into: FileFacts): voi
 }
 
 /**
- * Limits the expanded length of a variable, which could otherwise double with each line. Variables are only expanded
- * for images, versions and users, which are short.
+ * Limits the length of an expanded variable, which could otherwise double with each line. The limit is safe because
+ * doctor expands variables only to find images, versions and users, which are all short.
  */
 const MAX_NAME_LENGTH = 1000

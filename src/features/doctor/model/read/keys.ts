@@ -1,6 +1,6 @@
 /**
- * Reads name-value pairs that are only checked for committed secrets: those in ConfigMaps, Kustomize files, and
- * `kubectl` and `helm` commands.
+ * Reads the name-value pairs in ConfigMaps, Kustomize files, and `kubectl` and `helm` commands. Doctor checks these
+ * pairs for committed secrets and nothing else.
  */
 import { classifyName, isSecretName } from '../../../../airflow/detect/index.ts'
 import { SENSITIVE_OPTIONS } from '../../../../airflow/index.ts'
@@ -12,7 +12,7 @@ import { CHART_KEYS, SETTING } from './chart.ts'
 import { cfgSettings, settingName } from './settings-files.ts'
 import type { Tree } from './tree.ts'
 
-/** Names that have a dedicated rule, which knows where the secret is in the value. */
+/** Matches the names that are checked by a dedicated rule. That rule knows which part of the value is the secret. */
 const HAS_RULE =
   /^AIRFLOW_CONN_|^VAULT_(?:TOKEN|SECRET_ID)$|^AIRFLOW_.*(?:FERNET_KEY|SECRET_KEY|JWT_SECRET|SQL_ALCHEMY_CONN|BROKER_URL|RESULT_BACKEND|BACKEND_KWARG\w*)$/
 

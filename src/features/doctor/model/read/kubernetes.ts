@@ -166,8 +166,8 @@ function readVariables(
 }
 
 /**
- * Yields every `password` or `pass` value in any chart. Skips those under a key such as `existingSecret`, where the
- * value is the name of a key in a Secret.
+ * Yields every `password` or `pass` value in any chart. Values under a key such as `existingSecret` are skipped,
+ * because they are not passwords: they name a key in a Kubernetes Secret.
  */
 function* passwordsUnder(tree: Tree, path: string): Generator<Password> {
   for (const [key, child] of tree.entries) {

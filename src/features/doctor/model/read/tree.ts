@@ -59,7 +59,8 @@ export function documentsOf(file: string, text: string, unread: LocatedText[]): 
 }
 
 /**
- * Returns the first error, positioned in `file`. Expects findings whose `where` has a line and column but no file name.
+ * Returns the first error among `findings`, with its position in `file`. The `where` of each finding must have a line
+ * and column but no file name.
  */
 export function firstError(file: string, findings: readonly Finding[]): LocatedText[] {
   return findings

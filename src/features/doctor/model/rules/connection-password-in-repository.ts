@@ -90,8 +90,11 @@ const HINTS = {
 }
 
 /**
- * Returns `note` if the password is probably a dummy or the name of a secret: plain lowercase words, for a local host,
- * that include a word such as `password` or are in a development file. Passwords in sample files are always notes.
+ * Returns `note` if the password is in a sample file, or is probably a dummy or the name of a secret. The latter is
+ * assumed if all of these hold:
+ * - The password consists of plain lowercase words.
+ * - It is for a local host.
+ * - It includes a word such as `password`, or it is in a development file.
  */
 function levelOf(password: string, host: string, at: FilePosition): Level | undefined {
   const value = withDefaults(password)

@@ -1,6 +1,7 @@
 /**
- * Finds connections that DAGs use but that are not defined. Most projects define connections outside their files, so
- * the rule applies only if there is a hub, the database was read, or the files define nearly all connections.
+ * Finds connections that are used by DAGs but never defined. Most projects define connections outside their files, so
+ * the rule applies in only three cases: the project has a hub, Airflow's database was read, or the project's files
+ * define nearly all connections.
  */
 import { connectionTypeOf, fallsBackToMachineIdentity, objectOfName } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'

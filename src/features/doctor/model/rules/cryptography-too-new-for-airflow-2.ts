@@ -1,4 +1,7 @@
-/** Airflow 2 does not cap the version of the `cryptography` package, but cannot use its Fernet key with version 51. */
+/**
+ * Airflow 2 cannot use its Fernet key with version 51 of the `cryptography` package, but does not set an upper limit on
+ * the package's version.
+ */
 import { imageVersion } from '../../../../sources/read/detected-version.ts'
 import { noteInSample } from '../places.ts'
 import { soleService } from '../managed.ts'

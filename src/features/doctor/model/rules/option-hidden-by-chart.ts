@@ -1,6 +1,6 @@
 /**
- * Finds options in Vault that the official Helm chart overrides. The chart sets some environment variables by default,
- * and Airflow gives them precedence.
+ * Finds Airflow options that are stored in Vault but overridden by the official Helm chart. The chart sets some
+ * environment variables by default, and Airflow gives those variables precedence over Vault.
  */
 import { hiddenOptions, BUILT_IN_VARIABLES_KEY, variableOfOption } from '../../../../core/kubernetes/chart.ts'
 import { isSample, placeName } from '../places.ts'
