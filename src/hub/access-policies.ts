@@ -25,9 +25,10 @@ export function namePrefix(hub: Pick<Hub, 'name'>): string {
 }
 
 /**
- * Returns Airflow's rules. Airflow may read any path in the connection and variable folders, declared or not, so that a
- * missing secret is a 404 and Airflow tries the next backend. A 403 would make it log an error and, since provider
- * 4.8.1, log in again needlessly. The backend never lists paths or reads metadata, so nothing else is granted.
+ * Returns the rules for Airflow's role. Airflow may read any path in the connection and variable folders, whether or
+ * not the path is declared. A missing secret then results in a 404, and Airflow tries its next secrets backend. A 403
+ * would make Airflow log an error and, since provider 4.8.1, log in again needlessly. Airflow's Vault backend never
+ * lists paths or reads metadata, so nothing else is granted.
  *
  * `teams` lists the team folders that Airflow may read. `undefined` means the common folder.
  */
@@ -96,8 +97,8 @@ export function ciRules(hub: Hub, writable: readonly string[], roleSettings: rea
 
 /**
  * Returns the rules for `plenum sync`, which mirrors Airflow's database. Sync may write connections and variables, and
- * soft-delete those that it created. It has no access to service secrets, policies or roles. It may create its own key
- * but never replace it.
+ * soft-delete the ones that it created. It has no access to service secrets, policies or roles. It may create the key
+ * for its digests, but never replace that key.
  */
 export function syncRules(hub: Hub): PolicyRule[] {
   const { mount, connections, variables } = hub.vault
@@ -112,12 +113,12 @@ export function syncRules(hub: Hub): PolicyRule[] {
 }
 
 /**
- * Returns the rules for the hub's operator: CI's permissions plus those that CI must not have. The operator can rewrite
- * its own policy, so it is effectively a Vault administrator, and these rules only guard against mistakes.
- * `confinement.ts` turns them into a real limit.
+ * Returns the rules for the `operator` role, which has CI's permissions plus the permissions that CI must not have. The
+ * operator can rewrite its own policy, so it is effectively a Vault administrator, and these rules only guard against
+ * mistakes. In a confined environment, `confinement.ts` turns the rules into an enforced limit.
  *
  * The operator may not remove a mount or an auth method, or delete metadata (`destroy` removes the data but leaves the
- * metadata). The one exception is the metadata of undo records, which belong to Plenum.
+ * metadata). As the one exception, it may delete the metadata of undo records, because those records belong to Plenum.
  */
 export function operatorRules(hub: Hub): PolicyRule[] {
   const { mount } = hub.vault
@@ -161,8 +162,8 @@ export function operatorRules(hub: Hub): PolicyRule[] {
 }
 
 /**
- * Returns the rules for roles of auth methods other than AppRole. CI gets read access only, because anyone who can
- * write such a role could allow themselves to log in with it.
+ * Returns the rules for accessing the roles of auth methods other than AppRole. CI may read these roles but not write
+ * them, because anyone who can write such a role could allow themselves to log in with it.
  */
 export function platformRoleRules(hub: Hub, mounts: readonly string[], rights: 'read' | 'write'): PolicyRule[] {
   return mounts.flatMap((mount): PolicyRule[] => [
@@ -222,7 +223,9 @@ export const MOUNT_RULES: readonly PolicyRule[] = [
 
 export const SOURCE = 'a value is copied from here'
 
-/** Returns read rules for the Vault paths outside `folders` that entries copy values from. */
+/**
+ * Returns the rules for reading the Vault paths from which entries copy values. Paths inside `folders` are left out.
+ */
 export function sourceRules(hub: Hub, folders: readonly string[]): PolicyRule[] {
   const { vault, entries } = hub
   const sources = entries.flatMap(({ project, fields }) =>
@@ -262,8 +265,8 @@ export const CI_ON_ENTRIES: EntryPermissions = [
 ]
 
 /**
- * CI's permissions plus `patch` on metadata. Sync updates its record of an entry key by key, so that concurrent writers
- * do not overwrite each other's keys.
+ * CI's permissions plus `patch` on metadata. Sync uses `patch` to update individual keys in an entry's metadata, so
+ * that concurrent writers do not overwrite each other's keys.
  */
 const SYNC_ON_ENTRIES: EntryPermissions = CI_ON_ENTRIES.map((rights) =>
   rights.api === 'metadata'

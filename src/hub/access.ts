@@ -59,7 +59,10 @@ export interface HubAccess {
   /** The HCL text of each policy, by name. */
   readonly policies: ReadonlyMap<string, string>
   readonly roles: readonly HubRole[]
-  /** Roles that only CI jobs can log in with. They get no credential files and are not verified. Default: none. */
+  /**
+   * Roles that are reserved for CI jobs. Plenum writes no credential files for these roles and does not verify them.
+   * Default: none.
+   */
   readonly pipelineRoles?: readonly VaultRole[]
   /** The API paths of the policies and roles that the hub's policies may refer to. Set only with `confined: true`. */
   readonly confinedTo?: readonly string[] | undefined
@@ -70,8 +73,8 @@ export function vaultRoles({ roles, pipelineRoles = [] }: Pick<HubAccess, 'roles
 }
 
 /**
- * Returns the first line of every policy that Plenum writes for this hub. The hub name is quoted so that one hub's line
- * is never a prefix of another's.
+ * Returns the first line of every policy that Plenum writes for this hub. The hub name is quoted so that the line for
+ * one hub is never a prefix of the line for another hub.
  */
 export function POLICY_MARK(hub: Pick<Hub, 'name'>): string {
   return `# managed by plenum: hub "${hub.name}"`
@@ -123,8 +126,8 @@ export function withoutCopies(hub: Hub, paths: readonly string[]): Hub {
 const NO_COPY = '# no copy, because another team has an entry there: '
 
 /**
- * Returns `access` without the permissions that team pipelines would have on the copies at `paths`. Each excluded path
- * is listed in a comment in the pipeline's policy, because the pipeline cannot read the path to check it.
+ * Returns `access` without the permissions that team pipelines would have on the copies at `paths`. A pipeline cannot
+ * read an excluded path to check it, so each excluded path is listed in a comment in the pipeline's policy.
  */
 export function withoutCopiesAt(hub: Hub, access: HubAccess, paths: readonly string[] = []): HubAccess {
   if (paths.length === 0) return access
@@ -146,8 +149,8 @@ export function excludedCopies(policy: string): string[] {
 }
 
 /**
- * Returns the HCL text, by policy name, of the user policies for one project or all projects. `plan` compares them with
- * Vault only in a confined environment.
+ * Returns the HCL text of the user policies for one project or all projects, keyed by policy name. `plan` compares
+ * these policies with Vault only if the environment is confined.
  */
 export function grantPolicies(
   hub: Hub,
@@ -251,8 +254,8 @@ export function layoutPolicies(hub: Hub): readonly [common: string, shared: stri
 }
 
 /**
- * Builds the policy text of a role. `mounts` lists the non-AppRole auth mounts that have client roles, and
- * `pipelineMounts` those that have only pipeline roles.
+ * Builds the policy text of a role. `mounts` lists the auth mounts, other than AppRole, that have roles for clients.
+ * `pipelineMounts` lists the auth mounts whose roles are all pipeline roles.
  */
 function textOf(
   hub: Hub,

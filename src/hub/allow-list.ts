@@ -30,8 +30,8 @@ export function isOutsidePath(hub: Hub, project: string, path: string): boolean 
 }
 
 /**
- * Returns the error for a `vault` reference that project `name` may not use, or undefined. Runs only the checks that do
- * not depend on other entries.
+ * Returns an error if project `name` may not use this `vault` reference, and undefined otherwise. Checks that depend on
+ * other entries are not run here.
  */
 export function outsideRefusal(hub: Hub, name: string, path: string): Complaint | undefined {
   const project = hub.projects.find((one) => one.name === name)
@@ -55,8 +55,8 @@ export function listsVaultPath({ allow }: Pick<Project, 'allow'>, path: string):
 }
 
 /**
- * Checks whether the `allow` list covers a file. Symbolic links in a listed path inside the repository are not
- * followed, because the team may have committed them.
+ * Checks whether the `allow` list covers a file. If a listed path is inside the repository, symbolic links in that path
+ * are not followed, because the team may have committed the links.
  */
 export function listsFile({ hub, files }: Sources, { allow }: Pick<Project, 'allow'>, path: string): boolean {
   const real = realPath(path, files)

@@ -1,6 +1,6 @@
 /**
- * Decides which references a project may use, based only on the files. A project file is only as trusted as the team
- * that writes it, yet the pipeline that applies it has access to every team's values.
+ * Decides which references a project may use. The decision depends on the files alone. References must be restricted
+ * because a team writes its own project file, but the pipeline that applies the file has access to every team's values.
  */
 import {
   isBelow,

@@ -16,7 +16,10 @@ export interface Catalog {
   readonly airflow: { readonly version: string; readonly provider: string }
   readonly vault: Hub['vault']
   readonly teams: 'together' | 'moving' | 'apart'
-  /** The required prefix of the ids that the project's users may add. `''` allows any id, and `null` allows none. */
+  /**
+   * When the project's users add an entry, its id must start with this prefix. `''` allows any id, and `null` allows
+   * none.
+   */
   readonly newIds: string | null
   /**
    * The number of parts. Vault rejects entries over 1 MB, so a large catalog is split into parts that differ only in
@@ -46,8 +49,8 @@ export function catalogPath(hub: string, vaultName: string, part = 1): string {
 }
 
 /**
- * Returns the name of the catalog copy that only a hub-wide apply writes. Project names never start with `_`, so no
- * team's policy covers this copy.
+ * Returns the name of the applied catalog, a copy of the project's catalog that is written only when the whole hub is
+ * applied. The name starts with `_`. Project names never do, so no team's policy covers this copy.
  */
 export function appliedCatalogName(vaultName: string): string {
   return `_applied/${vaultName}`

@@ -1,10 +1,11 @@
 /**
  * Validates a stored catalog so that the web UI can safely act on it. Pure, and also runs in the browser.
  *
- * With `teams: apart`, a team's pipeline writes its own catalog, and users with more permissions read it.
+ * Validation is needed because with `teams: apart`, a team's pipeline writes the team's catalog, and users with more
+ * permissions than that team read it.
  *
- * Invariant: every original entry in the result is in the folders of the project that the catalog was stored under.
- * This module does not check whether the project may write a copy.
+ * Invariant: each catalog is stored under one project, and every original entry in the validated catalog is in that
+ * project's folders. For the copies of an entry, this module does not check whether the project may write them.
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'
@@ -13,7 +14,7 @@ import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
 
-/** Facts about a catalog that come from sources that no team can write to. */
+/** Trusted facts about a catalog. They come from sources that teams cannot modify. */
 export interface TrustedCatalogContext extends Pick<Catalog, 'project' | 'vaultName' | 'vault' | 'teams'> {
   /** The Vault names of all projects. */
   readonly vaultNames: ReadonlySet<string>
@@ -60,7 +61,10 @@ export function parseCatalog(json: string): StoredCatalog {
   return { owner, airflow: { version, provider }, vault: folders, teams, newIds, parts, entries }
 }
 
-/** Returns the catalog without its invalid entries and copies, which are listed in `ignored`. @throws {CatalogError} */
+/**
+ * Returns the catalog without its invalid entries and copies. The removed items are listed in `ignored`.
+ * @throws {CatalogError}
+ */
 export function trustCatalog(
   { owner, airflow, newIds, parts, entries }: StoredCatalog,
   { vaultNames, ...place }: TrustedCatalogContext,

@@ -8,7 +8,10 @@ import type { Author, ChangeRecord } from './change-records.ts'
 export interface Attribution {
   /** `role NAME`, a person, or the display name of a token. */
   readonly by: string | null
-  /** `server`: Vault recorded `by`. `reported`: it comes from the change record, which Vault does not check. */
+  /**
+   * Where `by` comes from. `server` means that Vault recorded the name. `reported` means that the name comes from the
+   * change record, which Vault does not verify.
+   */
   readonly source: 'server' | 'reported' | null
 }
 
@@ -16,8 +19,8 @@ export interface Attribution {
  * Determines the author of a change. `recorded` is the name that Vault recorded: a token's display name or `role NAME`.
  */
 export function attribute(recorded: string | undefined, { role, person, token }: Author = {}): Attribution {
-  // Vault's record may hide the role: all AppRole roles share one display name, and `plenum up` uses the root token on
-  // the operator's behalf.
+  // The name that Vault recorded may not identify the role: all AppRole roles share one display name, and `plenum up`
+  // uses the root token on the operator's behalf.
   const mayBeRole = recorded === undefined || recorded === 'root' || /^(?:\S+-)?approle$/.test(recorded)
   if (role !== undefined && mayBeRole) return { by: `role ${role}`, source: 'reported' }
   if (recorded !== undefined) return { by: recorded, source: 'server' }

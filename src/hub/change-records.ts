@@ -1,10 +1,10 @@
 /**
  * A change record says who wrote or deleted a version, with which command, and which fields changed. The writer stores
- * it in the entry's custom metadata, so it is self-reported and unverified. Pure.
+ * the record in the entry's custom metadata, so the record is self-reported and unverified. Pure.
  *
- * Invariant: a record applies only to the version whose number and Vault timestamp it contains. Custom metadata has no
- * check-and-set and other programs copy it, so a record may be lost or misplaced, but it is never attributed to another
- * write.
+ * Invariant: each record contains a version number and that version's Vault timestamp, and applies only if both match.
+ * A record may be lost or misplaced, because custom metadata has no check-and-set and other programs copy it. Even
+ * then, the record is never attributed to a different write.
  */
 import { CHANGE_PREFIX, type CustomMetadata, isChangeRecord } from './marks.ts'
 import { MAX_METADATA_KEYS, MAX_METADATA_VALUE_BYTES } from './metadata-limits.ts'
@@ -118,7 +118,8 @@ export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: 
   const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
   const { at, by } = origin
   if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)
-  // Cap the time, because another server's clock may be ahead and a record must not make a value look newer than it is.
+  // Limit the origin's time to the time of this event. The server that recorded the origin may have a clock that is
+  // ahead, and a record must not make a value look newer than it is.
   const first = { at: Math.min(at, event.at), ...(isName(by) ? { by: printable(by) } : {}) }
   return { ...recordIn(stored), origin: { ...recordIn(origin), ...first } }
 }
@@ -156,7 +157,10 @@ export function withoutRecords(marks: CustomMetadata): CustomMetadata {
   return Object.fromEntries(Object.entries(marks).filter(([key]) => !isChangeRecord(key)))
 }
 
-/** Replaces the change records in `marks` with those in `source`, keeping as many of the newest as fit. */
+/**
+ * Replaces the change records in `marks` with the records in `source`. If they do not all fit, the newest ones are
+ * kept.
+ */
 export function withRecordsOf(marks: CustomMetadata, source: CustomMetadata): CustomMetadata {
   const others = Object.entries(withoutRecords(marks))
   const timeOf = (text: string): number => Number(parse(text)['at']) || 0

@@ -2,10 +2,10 @@
  * Restricts the hub's policies for an environment with `confined: true`, where only the Vault administrator writes
  * policies and roles. Pure.
  *
- * Invariant: outside the KV mount, a confined policy can only read the hub's policies and roles and manage their secret
- * IDs. It grants no Vault-wide listing, and it refers to each policy and role by its full name, because `plenum-a-*`
- * would also match the hub `a-b`. The operator's stored policy therefore doubles as the list of the hub's policies and
- * roles.
+ * Invariant: outside the KV mount, a confined policy allows only two things: reading the hub's policies and roles, and
+ * managing the secret IDs of those roles. It grants no Vault-wide listing. It refers to each policy and role by its
+ * full name, because the pattern `plenum-a-*` for the hub `a` would also match the hub `a-b`. As a result, the
+ * operator's policy in Vault also serves as the list of the hub's policies and roles.
  */
 import { mayRead, namePrefix, POLICIES, ROLES } from './access-policies.ts'
 import type { Hub, VaultTarget } from './hub.ts'
@@ -66,7 +66,8 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
       return [rule]
     if (!capabilities.includes('read')) return []
     if (!('exact' in path)) for (const one of own) if (one.startsWith(start)) readable.add(one)
-    // A policy from another team layout is not in `own`, but must be readable to confirm that it was deleted.
+    // A policy that belongs to a different `teams` setting is not in `own`. It must still be readable, so that Plenum
+    // can confirm that it was deleted.
     if ('exact' in path && (known.has(start) || start.startsWith(`${POLICIES}/${namePrefix(hub)}`))) readable.add(start)
     return []
   })
@@ -74,8 +75,9 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
 }
 
 /**
- * Returns the operator's rules for the secret IDs of the hub's AppRole roles. The operator can revoke but not issue
- * secret IDs for `backup`, which reads other teams' secrets, and for `renew`, which is for Plenum's own clusters.
+ * Returns the operator's rules for the secret IDs of the hub's AppRole roles. For two roles, the operator can revoke
+ * secret IDs but cannot issue them. The `backup` role reads other teams' secrets, and the `renew` role is meant for
+ * Plenum's own clusters.
  */
 export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
   const notIssued = [TIMER.backup, TIMER.renew].map((timer) => `${ROLES}/${timerRoleName(hub, timer)}`)
@@ -102,8 +104,8 @@ export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
 }
 
 /**
- * Returns the names directly under `folder`, such as `sys/policies/acl`, for which a stored policy has an exact-path
- * rule.
+ * Returns the names that a stored policy refers to by exact path directly under `folder`, for example under
+ * `sys/policies/acl`.
  */
 export function namesIn(policy: string, folder: string): string[] {
   const paths = [...policy.matchAll(/^path "([\w./-]+)\/([\w.-]+)" \{$/gm)]

@@ -2,8 +2,9 @@
  * Summarizes a connection as its type, host and port, for users who browse entries without reading their values. Pure,
  * and also runs in the browser.
  *
- * Invariant: a summary includes only the scheme, hostname and port of `host`, because the rest of a URL may be secret.
- * Like a change record, a stored summary applies only to the version whose number and timestamp it contains.
+ * Invariant: if `host` is a URL, the summary includes only its scheme, hostname and port, because the rest of the URL
+ * may be secret. Like a change record, a stored summary contains a version number and timestamp, and applies only if
+ * both match.
  */
 import { isFalsy, type JsonObject, normalizeConnType } from '../airflow/connection.ts'
 import { isSecretHost } from '../airflow/detect/hosts.ts'
@@ -98,7 +99,10 @@ export function readSummaryRecord(marks: CustomMetadata, { version, at }: Writte
     : undefined
 }
 
-/** Drops invalid fields from a stored summary, which anyone who can change the entry may have written. */
+/**
+ * Drops invalid fields from a stored summary. The summary is untrusted, because anyone who can change the entry may
+ * have written it.
+ */
 export function checkedSummary({ type, host, port }: Readonly<Record<string, unknown>>): ConnectionSummary {
   return {
     type: typeof type === 'string' && TYPE.test(type) ? type : undefined,

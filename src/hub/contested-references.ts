@@ -1,7 +1,7 @@
 /**
- * Finds contested references. A reference is contested if a project with its own file and no `allow` list uses an
- * environment variable, file or Vault path that another project also uses. The files alone do not show which team owns
- * the source, so ownership is decided by what was applied earlier.
+ * Finds contested references. A reference is contested if another project also uses its source (an environment
+ * variable, file or Vault path), and the referring project has its own file but no `allow` list. The files alone do not
+ * show which team owns the source, so Plenum decides ownership from earlier applies.
  */
 import {
   ALLOW_KEY,
@@ -32,8 +32,8 @@ export interface Contest extends ReferenceUse {
   /** Other projects' references to the same source. */
   readonly rivals: readonly ReferenceUse[]
   /**
-   * The other parties that use the source, list it under `allow`, or are declared in the referenced file: `project
-   * cranes`, `plenum.yaml`.
+   * The other parties with a claim to the source, such as `project cranes` or `plenum.yaml`. A party has a claim if it
+   * uses the source, lists the source under `allow`, or is declared in the referenced file.
    */
   readonly others: readonly string[]
   /**
@@ -52,7 +52,10 @@ export function referenceUses(entries: readonly DeclaredEntry[]): ReferenceUse[]
   )
 }
 
-/** Returns the references in project files that no `allow` list restricts. Empty unless the hub has `teams: apart`. */
+/**
+ * Returns the references in the files of projects that have no `allow` list. Returns an empty list unless the hub has
+ * `teams: apart`.
+ */
 export function unlistedUses(hub: Hub): ReferenceUse[] {
   if (hub.teams !== 'apart') return []
   const unlisted = new Set(hub.projects.flatMap(({ name, file, allow }) => (file && allow === undefined ? name : [])))

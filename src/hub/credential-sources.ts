@@ -1,6 +1,6 @@
 /**
- * Identifies the environment variables and files that contain Plenum, Vault or CI runner credentials. Matching is
- * case-insensitive, because GitHub secret names and macOS paths are.
+ * Identifies the environment variables and files that contain credentials of Plenum, Vault or a CI runner. Matching is
+ * case-insensitive, because GitHub secret names and macOS paths are case-insensitive.
  */
 import { dirname, isAbsolute, join, sep } from 'node:path'
 import type { EnvSource } from './dotenv.ts'
@@ -54,8 +54,8 @@ const NAMED_BY: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * Normalizes a variable name so that names that a pipeline may set from the same secret compare equal. On GitHub,
- * `GITHUB_X` is set from `PLENUM_GITHUB_X`.
+ * Normalizes a variable name. Two names have the same normalized form if a pipeline may set both from the same secret.
+ * For example, on GitHub, `GITHUB_X` is set from `PLENUM_GITHUB_X`.
  */
 export function variableKey(name: string): string {
   return name.toUpperCase().replace(/^PLENUM_(?=GITHUB_)/, '')

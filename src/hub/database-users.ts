@@ -10,8 +10,8 @@ export const DATABASE_OPTIONS: readonly string[] = [
 ]
 
 /**
- * Checks whether `other`, a connection or Airflow's database URL, may use the same database user as `rotated`. If true,
- * only its stored value can rule that out.
+ * Checks whether `other`, a connection or Airflow's database URL, may use the same database user as `rotated`. If this
+ * returns true, the caller must read the stored value of `other` to find out whether the user really is the same.
  */
 export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEntry): boolean {
   const { by, users = [] } = rotated.rotate ?? {}

@@ -50,8 +50,8 @@ export interface Declaration {
   /** The added entries, as `kind:id`. */
   readonly added: readonly string[]
   /**
-   * The skipped entries, as `kind:id`. Each either differs only in case from an entry that has a value in the file, or
-   * has a path nested with another entry's.
+   * The skipped entries, as `kind:id`. An entry is skipped if its id differs only in case from the id of an entry that
+   * has a value in the file. It is also skipped if its path is above or below the path of another entry.
    */
   readonly left: readonly string[]
 }
@@ -183,7 +183,10 @@ function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value
  */
 class Declarations {
   readonly #addresses = new Set<string>()
-  /** The non-external entries, in lower case. Only external entries may have ids that differ only in case. */
+  /**
+   * The addresses of the non-external entries, in lower case. Ids that differ only in case are allowed for external
+   * entries, but not for these.
+   */
   readonly #valued = new Set<string>()
   /** The folders that contain at least one entry. */
   readonly #above = new Set<string>()

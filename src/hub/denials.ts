@@ -1,7 +1,7 @@
 /**
- * Reads and writes the block that `plenum revoke` appends to a policy: deny rules under a header line that identifies
- * the revocation. The block is the only record of a revocation, so any client that can replace the policy can also see
- * that it is revoked. Pure.
+ * Reads and writes the revocation block that `plenum revoke` appends to a policy. The block consists of a header line
+ * that identifies the revocation, followed by deny rules. It is the only record of a revocation, so any client that can
+ * replace the policy can also see the revocation. Pure.
  *
  * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. A block therefore
  * lists exact paths, or repeats the exact patterns of the rules that allow access.
@@ -16,7 +16,10 @@ export interface Denial {
   readonly isWhole: boolean
   /** The time of the revocation in Unix ms, according to Vault's clock. */
   readonly at: number
-  /** When the last token that could not be revoked expires. Absent until the credentials have been revoked. */
+  /**
+   * The time by which all tokens that could not be revoked will have expired. Absent until the credentials have been
+   * revoked.
+   */
   readonly safeAt?: number | undefined
 }
 
@@ -40,8 +43,8 @@ export function denialsIn(policy: string | undefined): Denial[] {
 }
 
 /**
- * Appends a revocation block to a policy. An earlier block for the same revocation is replaced, but its rules are kept.
- * `patterns` use Vault's path syntax.
+ * Appends a revocation block to a policy. If the policy already has a block for the same revocation, the new block
+ * replaces it and includes its rules. `patterns` use Vault's path syntax.
  */
 export function withDenial(policy: string, denial: Denial, patterns: readonly string[]): string {
   const earlier = [...policy.matchAll(BLOCK)].flatMap(([block, head = '']) =>

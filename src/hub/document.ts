@@ -50,7 +50,10 @@ export interface HubDocument {
 
 const NO_FILES: ReadonlyMap<string, string> = new Map()
 
-/** Stops aliases from expanding into gigabytes. Far more nodes than any real hub has. */
+/**
+ * Limits the number of nodes, so that YAML aliases cannot expand into gigabytes. The limit is far above the size of any
+ * real hub.
+ */
 const MAX_NODES = 1_000_000
 
 /** A text and its parsed YAML document. It is shared between callers and must not be modified. */
@@ -162,7 +165,8 @@ class NodeReader {
         this.#isRefused = true
         this.#findings.errorAt(this.#start(key), [...this.#path], BAD_KEY)
       } else if (value === null) {
-        // The message omits the key, because it is usually the rest of an unquoted value that contains a comma.
+        // The message does not quote the key. Such a key is usually part of an unquoted value, which YAML has split at
+        // a comma.
         const isGlued = isScalar(key) && key.type === 'PLAIN' && name.includes(':')
         this.#findings.errorAt(this.#start(key), [...this.#path], isGlued ? MISSING_SPACE : NO_COLON)
       } else if (slots.get(name)?.key === key) {

@@ -28,7 +28,10 @@ export interface DotenvValue {
   readonly earlier: readonly number[]
   /** The source of each `${NAME}` expansion in the value, in order. */
   readonly references: readonly DotenvReference[]
-  /** The earlier assignments that `references` expanded to, even if a later line overrides them. Default: none. */
+  /**
+   * The earlier assignments whose values were substituted for `references`. An assignment is included even if a later
+   * line overrides it. Default: none.
+   */
   readonly expands?: readonly DotenvValue[]
 }
 
@@ -195,8 +198,9 @@ interface WrittenReference {
 }
 
 /**
- * Finds `${NAME}` and `${NAME:-fallback}` from left to right. Caches the positions of the next brace and colon, because
- * a regular expression would rescan from every `${` and take a minute on a line with thousands of unclosed ones.
+ * Finds `${NAME}` and `${NAME:-fallback}` from left to right, caching the positions of the next brace and the next
+ * colon. A regular expression would rescan the line from every `${`, which takes a minute on a line with thousands of
+ * unclosed `${`.
  */
 function* referencesIn(value: string): Generator<WrittenReference> {
   let [brace, colon, at] = [-1, -1, 0]

@@ -1,8 +1,8 @@
 /**
  * Defines which keys in plenum.yaml may have an empty value. Pure.
  *
- * Keys such as `password`, `teams` and an environment's `env_files` may not. Treating a forgotten value as omitted
- * would change what is stored or who can read it.
+ * Keys such as `password`, `teams` and an environment's `env_files` must not be empty. If the user forgot the value of
+ * such a key, treating the key as omitted would change what is stored or who can read it.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { isMapping } from './value.ts'

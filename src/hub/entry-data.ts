@@ -42,8 +42,8 @@ export function flattenData(kind: Kind, data: Sensitive<Record<string, Json>>): 
 }
 
 /**
- * Checks whether a connection field is empty. Airflow ignores empty fields, so they are not stored, except inside
- * `extra`.
+ * Checks whether a connection field is empty. Airflow ignores empty fields, so Plenum does not store them. Empty values
+ * inside `extra` are still stored.
  */
 export function isEmpty(value: Json): boolean {
   return value === null || value === '' || (isJsonObject(value) && Object.keys(value).length === 0)

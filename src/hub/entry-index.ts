@@ -3,9 +3,10 @@
  * reading values or making one request per entry, and includes data that only the CLI can compute. This module also
  * runs in the browser.
  *
- * The index is stored under the project's catalog as `{ "json": "…" }`, so the same policy rules cover it. Unlike the
- * catalog, it contains no text from plenum.yaml that could be a value. With `teams: apart` each team writes its own
- * index, so clients use only the rows for paths that they already know, and never act on a row.
+ * The index is stored under the project's catalog as `{ "json": "…" }`, so the catalog's policy rules also cover it.
+ * Unlike the catalog, the index contains no text from plenum.yaml that could be a value. With `teams: apart`, each team
+ * writes its own index, so clients do not trust it. They ignore rows whose paths they do not already know, and never
+ * act on a row.
  */
 import { catalogFolder } from './catalog-format.ts'
 import type { ChangeRecord } from './change-records.ts'
@@ -26,12 +27,13 @@ export interface EntryIndex {
   readonly project: string | null
   readonly owner: string | null
   readonly at: number
-  /** The version of the project's change list just before the entries were read. */
+  /** The version that the project's change list had just before the entries were read for this index. */
   readonly changesSeen: number
   /** When `uses` was collected from the DAG code. Null if no apply has found any DAG code. */
   readonly usesAt: number | null
   /**
-   * The number of DAG code files that could not be read or parsed. If above 0 (the default), `uses` may be incomplete.
+   * The number of DAG code files that could not be read or parsed. Default: 0. If it is above 0, `uses` may be
+   * incomplete.
    */
   readonly unreadFiles?: number | undefined
   /**
@@ -57,21 +59,30 @@ export interface EntryIndex {
  */
 export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' | 'newest'> {
   readonly sharedBy: string
-  /** When `newest` was last checked. A team's pipeline is not allowed to check it, and keeps the previous row. */
+  /**
+   * When `newest` was last checked. A team's pipeline has no permission to check `newest`, so it keeps the row from the
+   * previous index.
+   */
   readonly checkedAt: number
 }
 
-/** The index row of a declared or undeclared entry. Entries that the index's publisher could not see have no row. */
+/**
+ * The index row of a declared or undeclared entry. An entry has no row if the client that published the index could not
+ * see it.
+ */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
   /** The newest version. Absent if the entry has never had a value in Vault. */
   readonly newest?: IndexedVersion | undefined
-  /** The copies that are missing, differ from `newest` or were written by someone else. Absent if not checked. */
+  /**
+   * The entry's copies that are missing, differ from `newest` or were written by someone else. Absent if the copies
+   * were not checked.
+   */
   readonly staleCopies?: readonly string[] | undefined
   readonly rotation?: IndexedRotation | undefined
   readonly uses?: readonly IndexedUse[] | undefined
   /** The totals, set only if `uses` was truncated. `possibleDags` counts the DAGs whose uses all have `isPossible`. */
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
-  /** True if `plenum uses` would report the id as missing if the entry had no value. */
+  /** True if the entry is needed: without a value, `plenum uses` would report its id as missing. */
   readonly isNeeded?: true | undefined
 }
 
@@ -91,7 +102,7 @@ export interface IndexedVersion {
   readonly expiresAt?: number | undefined
   /** The name that Vault recorded for the writer. */
   readonly by?: string | undefined
-  /** The change record. `fields` is omitted for version 1 and in the origin. */
+  /** The change record. `fields` is omitted from the record of version 1, and from the record's `origin`. */
   readonly record?: ChangeRecord | undefined
   /** True if the `plenum-version` metadata key refers to this version. */
   readonly isMarked: boolean

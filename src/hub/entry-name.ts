@@ -1,4 +1,4 @@
-/** Formats entry names for the commands that hints suggest. */
+/** Formats entry names for use in the commands suggested by hints. */
 import { shellQuote } from '../airflow/index.ts'
 
 interface Named {

@@ -98,7 +98,8 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   const key = String(path.at(-1))
   const kind = mappingAt(parent)
   if (kind !== undefined && isMisspelt(key, kind, valueAt(plain, parent))) return
-  // Skip this error if entries are declared at the top level: their own error already suggests `projects`.
+  // Skip this error if entries are declared at the top level, because the error about those entries already suggests
+  // `projects`.
   if (
     kind === 'hub' &&
     key === 'projects' &&

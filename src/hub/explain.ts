@@ -27,8 +27,8 @@ export function docPath(path: readonly PropertyKey[]): DocPath {
 
 function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findings): void {
   const value = valuePlaceAt(path)
-  // The part of the value that the schema reports depends on which form it considers the closest match, so explain the
-  // whole value instead.
+  // The schema reports a different part of the value depending on which form it considers the closest match. Ignore the
+  // reported part and explain the whole value.
   const at = value === undefined ? path : path.slice(0, value.depth)
   const raw = valueAt(plain, at)
   if (raw === undefined) {
@@ -47,8 +47,8 @@ function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findin
 type FieldKind = 'text' | 'port' | 'secret' | 'credential'
 
 /**
- * For a path to (or into) a value that may be a reference, returns the kind of field and the length of the path to the
- * whole value. Returns undefined for any other path.
+ * If the path leads to (or into) a value that may be a reference, returns the kind of field and the length of the path
+ * to that whole value. Returns undefined for any other path.
  */
 function valuePlaceAt(path: DocPath): { readonly place: FieldKind; readonly depth: number } | undefined {
   const [top, , section, , field, credential] = path

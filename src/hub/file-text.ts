@@ -20,9 +20,11 @@ export type LastNewline = 'keep' | 'drop'
 export const LAST_NEWLINES: readonly LastNewline[] = ['keep', 'drop']
 
 export interface FileForm {
-  /** The file's encoding. Default: UTF-8, or UTF-16 if the file has its byte order mark. */
+  /** The file's encoding. Default: UTF-8, or UTF-16 if the file starts with a UTF-16 byte order mark. */
   readonly encoding?: FileEncoding | undefined
-  /** How to treat the trailing newline. By default one is dropped, except from PEM data. */
+  /**
+   * How to treat the trailing newline. By default, one trailing newline is dropped unless the file contains PEM data.
+   */
   readonly newline?: LastNewline | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * The types of a hub as returned by `loadHub`, with defaults applied and absolute paths. The form that users write is
- * `WrittenHub` (`written.ts`), which is not used after loading.
+ * The types of a hub as returned by `loadHub`, with defaults applied and absolute paths. `WrittenHub` (`written.ts`)
+ * describes the hub as users write it in plenum.yaml, and is not used after loading.
  */
 import type { AgentRule } from './agent-schema.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
@@ -66,8 +66,8 @@ export interface Override {
   readonly environment: string
   readonly at: Position
   /**
-   * The fields and `extra` keys that the override sets or removes, each mapped to whether the project also declares it.
-   * Undefined if the override replaces the whole entry.
+   * The fields and `extra` keys that the override sets or removes. Each maps to true if the project's own declaration
+   * also has that field or key. Undefined if the override replaces the whole entry.
    */
   readonly parts?: ReadonlyMap<string, boolean> | undefined
   /** True if only the override declares the entry, and the project does not. */
@@ -134,8 +134,8 @@ export type VaultTarget =
       /** The address that Airflow uses instead of `address`. */
       readonly airflowAddress: string | undefined
       /**
-       * The parent of the credential folders on Airflow's machines. If undefined, Airflow reads them from the path that
-       * Plenum writes them to.
+       * The folder that contains the credential folders on Airflow's machines. If undefined, Airflow reads the
+       * credentials from the same path that Plenum writes them to.
        */
       readonly airflowCredentialsDir?: string | undefined
       readonly namespace: string | undefined
@@ -227,26 +227,29 @@ export interface Hub {
     readonly projects: string
   }
   /**
-   * The team isolation mode, which gives each team its own folders and role (see `layout.ts`). By default all teams
-   * share them.
+   * The team isolation mode, which gives each team its own folders and role (see `layout.ts`). By default, all teams
+   * share the same folders and role.
    */
   readonly teams?: 'moving' | 'apart' | undefined
   /** The name of the hub's embedded store in the user's data folder. By default the store is in `.plenum`. */
   readonly store?: string | undefined
   /** The absolute paths of the env files. */
   readonly envFiles: readonly string[]
-  /** The `env_files` that only other environments read. Default: none. */
+  /** The `env_files` that other environments read but the current environment does not. Default: none. */
   readonly otherEnvFiles?: readonly string[]
   readonly environments: ReadonlyMap<string, VaultTarget>
-  /** The location of the overrides of each environment that has overrides or its own `env_files`. Default: none. */
+  /**
+   * For each environment that has overrides or its own `env_files`, the location where its overrides are written.
+   * Default: none.
+   */
   readonly overrides?: ReadonlyMap<string, YamlLocation>
   readonly projects: readonly Project[]
   readonly entries: readonly DeclaredEntry[]
   /** The entries that the current environment's overrides exclude, as `kind:id`. Default: none. */
   readonly leftOut?: ReadonlySet<string>
   /**
-   * The project that the hub was loaded for in `alone` mode, in which other projects' entries are missing. Undefined if
-   * the hub is complete.
+   * If the hub was loaded for a single project (`alone` mode), the name of that project. The other projects' entries
+   * are then missing. Undefined if the hub is complete.
    */
   readonly onlyFor?: string | undefined
   /**

@@ -1,8 +1,8 @@
 /**
  * The policy rules needed to keep indexes and change lists up to date. Pure.
  *
- * Invariant: these rules grant no access to entries, and everything works without them. A policy that differs only in
- * these rules therefore never blocks an apply.
+ * Invariant: these rules grant no access to entries, and everything works without them. If these rules are the only
+ * difference between a stored policy and the expected policy, that difference never blocks an apply.
  */
 import { changeListPath, indexPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'
@@ -33,8 +33,8 @@ export function indexRules(hub: Hub, project: string): PolicyRule[] {
 }
 
 /**
- * Returns the rule for reading rotation records. They contain only dates and stages, and secret values are stored in
- * another folder.
+ * Returns the rule for reading rotation records. The records contain only dates and stages. The secret values of a
+ * rotation are stored in a different folder.
  */
 export function rotationDatesRule(hub: Hub): PolicyRule {
   return { path: { below: `${hub.vault.mount}/data/${ownFolder(hub)}/rotation/records` }, capabilities: ['read'], why }

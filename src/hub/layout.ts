@@ -89,7 +89,7 @@ export function ownFolder(hub: Pick<Hub, 'name'>): string {
   return `${OWN_ROOT}/${hub.name}`
 }
 
-/** Returns the path of the record of a confined hub's unfinished revocations. */
+/** Returns the path at which a confined hub records its unfinished revocations. */
 export function pendingRevocationsPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/pending-revocations`
 }
@@ -97,8 +97,8 @@ export function pendingRevocationsPath(hub: Pick<Hub, 'name'>): string {
 export const OWN_ROOT = 'plenum'
 
 /**
- * Digests of revoked values are stored separately for Airflow's entries and for service secrets, because different
- * clients read them.
+ * The digests of revoked values are stored in two groups, one for Airflow's entries and one for service secrets,
+ * because different clients read each group.
  */
 export const REVOKED_KINDS = ['airflow', 'secrets'] as const
 

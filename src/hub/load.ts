@@ -66,8 +66,8 @@ export function loadHub(options: LoadOptions): HubResult {
   const written = plain === undefined ? undefined : readStructure(plain, document)
   if (written === undefined) return { kind: 'errors', errors: findings.errors, warnings: findings.warnings }
   const draft = normalise(written, document, file)
-  // A `vault` reference may point at another team's entry, whose path only that team's file can provide. Reload with
-  // all files.
+  // A `vault` reference may point at another team's entry. The path of that entry can only be determined from the other
+  // team's file, so reload the hub with all files.
   if (alone !== undefined && document.unread !== undefined && draft.entries.some(copiesValue))
     return loadHub({ ...options, references: { project: alone } })
   const layers = references === 'unchecked' ? undefined : readEnvLayers(draft.hub.envFiles, env, files)
@@ -90,8 +90,8 @@ export function loadHub(options: LoadOptions): HubResult {
 }
 
 /**
- * Returns the errors about malformed references as broken references. In each case the entry was loaded without that
- * field.
+ * Converts the errors about malformed references to broken references. Each affected entry was loaded without the
+ * malformed field.
  */
 function malformedReferences(
   { plain = null, findings }: HubDocument,
@@ -128,7 +128,7 @@ const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'invalid value' }
 
 /**
  * The maximum number of passes that remove invalid parts. Each pass can reveal errors that were hidden in the previous
- * one.
+ * pass.
  */
 const MAX_ROUNDS = 20
 

@@ -13,7 +13,8 @@ import type { RotationRule } from './hub.ts'
 export const LOGIN = 'plenum-login'
 
 /**
- * The result of a login test. `expiring` means that the login works now but will stop working before its next rotation.
+ * The result of a login test. `expiring` means that the login works now, but will stop working before the entry is next
+ * rotated.
  */
 export type LoginState = 'works' | 'expiring' | 'stale' | 'untested'
 

@@ -13,18 +13,25 @@ export const OWNER = 'owner'
 /** The metadata key for the last version that Plenum wrote. Any newer version was written outside Plenum. */
 export const WRITTEN_VERSION = 'plenum-version'
 /**
- * The metadata key that is set to `import` or `sync` if the value came from elsewhere, in which case Vault may have the
- * only copy. Such an entry is either `external` or undeclared, and is never deleted for being undeclared.
+ * The metadata key that is set to `import` or `sync` if the value came from an import or from sync. Vault may then have
+ * the only copy of the value. Such an entry is either `external` or undeclared, and Plenum never deletes it just
+ * because it is undeclared.
  */
 export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'
 
-/** The metadata key that tells a rerun that a copied history still needs its `delete_version_after` set. */
+/**
+ * The metadata key that is set if an entry's history has been copied but its `delete_version_after` has not been set
+ * yet. It tells a rerun of the command to finish that step.
+ */
 export const TIMER_DUE = 'plenum-timer-due'
 
 /** The metadata key that records the last promotion. See `features/promote/record.ts` for the format. */
 export const PROMOTED = 'plenum-promoted'
-/** The metadata key for the number of older versions that an import is writing. It is removed once all are written. */
+/**
+ * The metadata key for the number of older versions that an import is writing. The key is removed once all of those
+ * versions are written.
+ */
 export const IMPORT_VERSIONS = 'plenum-import-versions'
 
 /**
@@ -80,8 +87,8 @@ export function isMarked(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks whether the value came from an import or sync. Vault may then have the only copy, so the entry is never
- * deleted for being undeclared.
+ * Checks whether the value came from an import or sync. Vault may then have the only copy of the value, so Plenum never
+ * deletes the entry just because it is undeclared.
  */
 export function isImportedOrSynced(metadata: CustomMetadata): boolean {
   return metadata[SOURCE] !== undefined
@@ -129,10 +136,10 @@ export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, versi
   return Object.fromEntries([...kept, ...Object.entries(marks), [WRITTEN_VERSION, String(version)]])
 }
 
-/** The metadata key on a copy that contains the path of its original. */
+/** The metadata key in which a copy stores the path of its original. */
 const COPY_OF = 'plenum-copy-of'
 
-/** The metadata key on a copy that was the original before a move. */
+/** The metadata key that marks a copy as the former original, from before the entry was moved. */
 export const MOVED = 'plenum-moved'
 
 export function isCopy(metadata: CustomMetadata): boolean {

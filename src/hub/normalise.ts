@@ -42,8 +42,9 @@ export interface DraftField {
   readonly reference: Reference
   readonly path: DocPath
   /**
-   * The literal as written (for a variable, before JSON encoding), which the rules scan for secrets. Undefined for a
-   * reference, and for `{ literal: … }`, which declares that the value is not secret.
+   * The literal as written in the file (for a variable, before JSON encoding). The validation rules scan it for
+   * secrets. Undefined for a reference. Also undefined for `{ literal: … }`, because that form declares that the value
+   * is not secret.
    */
   readonly literal: Json | undefined
 }
@@ -116,8 +117,8 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
 }
 
 /**
- * Redirects `vault` references to the current path of the original entry. A reference may use the entry's path in any
- * team layout, so it keeps working when the layout changes.
+ * Redirects `vault` references to the current path of the original entry. A reference may use any path that the entry
+ * would have in any of the team layouts, so the reference keeps working when the layout changes.
  */
 function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
   const originals = new Map(

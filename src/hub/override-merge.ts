@@ -2,8 +2,9 @@
  * Merges an entry's override into its declaration. Pure.
  *
  * Connections, their `extra` and service secrets are merged key by key, and `null` removes a key. Deeper levels are not
- * merged, so two references are never mixed. A variable is replaced entirely, as is an entry that switches between
- * `external`, `uri` and fields. Sharing settings are kept unless the override changes them.
+ * merged, so the keys of two references are never mixed. An override replaces a variable entirely. It also replaces any
+ * entry entirely if it switches the entry between `external`, `uri` and individual fields. Sharing settings are kept
+ * unless the override changes them.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
@@ -23,7 +24,8 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
   const sharing = Object.fromEntries(sharesAnew ? [] : Object.entries(base).filter(isSharing))
   if (section === 'variables') {
     if (Object.keys(sharing).length === 0) return { value: over }
-    // When overriding `{ value: a, shared: true }`, `{ value: b }` means the value b, not a mapping to store.
+    // If the declaration is `{ value: a, shared: true }`, the override `{ value: b }` sets the value to b. The override
+    // is not stored as a mapping.
     const isWrapped = isMapping(over) && Object.keys(over).join() === 'value'
     return { value: { ...(isWrapped ? over : { value: over }), ...sharing } }
   }

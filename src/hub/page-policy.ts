@@ -1,9 +1,9 @@
 /**
  * The policy of the role that the Airflow plugin uses to list entries. Pure.
  *
- * Invariant: the policy cannot read any value. This rules out the catalogs, which contain the literals from
- * plenum.yaml. Each index is listed by its full path, because `catalog/+/index` would also match the applied catalog of
- * a project named `index`.
+ * Invariant: the policy does not allow reading any value. It therefore grants no access to the catalogs, which contain
+ * the literals from plenum.yaml. Each index is listed by its full path, because `catalog/+/index` would also match the
+ * applied catalog of a project named `index`.
  */
 import { entryRules, mayRead } from './access-policies.ts'
 import { catalogFolder } from './catalog-format.ts'

@@ -69,8 +69,9 @@ export function peopleMount({ name }: Pick<Hub, 'name'>): string {
 }
 
 /**
- * Returns the prefix of the ids that a project's users may create. In a common folder this is `project_<name>_`, or
- * null if that prefix could also match another project's ids. With `teams: apart` it is empty.
+ * Returns the prefix that an id must have for a project's users to create it. If projects share a common folder, the
+ * prefix is `project_<name>_`, and the result is null if that prefix could also match another project's ids. With
+ * `teams: apart`, the prefix is empty.
  */
 export function newIdsOf(hub: PeopleHub, project: string): string | null {
   if (hub.teams === 'apart') return ''
@@ -83,15 +84,15 @@ export function newIdsOf(hub: PeopleHub, project: string): string | null {
   return others.some((id) => id.startsWith(prefix)) ? null : prefix
 }
 
-/** Returns a function that finds the project of an id in a common folder from the id's prefix. */
+/** Returns a function that takes an id in a common folder and uses the id's prefix to find its project. */
 export function projectByPrefix(hub: Hub): (id: string) => string | undefined {
   const prefixes = hub.projects.map(({ name }) => ({ name, prefix: newIdsOf(hub, name) }))
   return (id) => prefixes.find(({ prefix }) => prefix && id.startsWith(prefix))?.name
 }
 
 /**
- * The maximum number of individually listed paths. More would bring a policy close to Vault's 1 MB limit, so a larger
- * project needs its own folders.
+ * The maximum number of paths that a policy lists individually. More paths would bring the policy close to Vault's 1 MB
+ * limit, so a project with more entries needs its own folders.
  */
 const MAX_SINGLE_PATHS = 500
 
@@ -166,9 +167,10 @@ export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entri
 }
 
 /**
- * Returns the rules for shared entries. Users who can read a project's values can also read the entries shared with it,
- * like its DAGs. Vault applies only the most specific pattern across a token's policies, so the roles that write these
- * paths must repeat the same patterns.
+ * Returns the rules for shared entries. A user who can read a project's values can also read the entries shared with
+ * the project, just as the project's DAGs can. Vault applies only the most specific pattern across all of a token's
+ * policies. The roles that may write these paths must therefore repeat the same patterns, or these read rules would
+ * take precedence.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const onOwn = ON_ENTRIES[right]
@@ -211,8 +213,8 @@ export function catalogRules(hub: Hub, project: string, capabilities: PolicyRule
 }
 
 /**
- * Returns the rules for viewing who has access. They are safe because a role_id alone cannot log in, and none of them
- * can issue a secret ID.
+ * Returns the rules for viewing who has access. The rules are safe to grant, because a role_id alone is not enough to
+ * log in, and none of the rules allows issuing a secret ID.
  */
 function accessRules(hub: Hub): PolicyRule[] {
   const users = `auth/${peopleMount(hub)}/users`

@@ -63,8 +63,8 @@ export function boundClaims(hub: Hub, pipeline: DeclaredPipeline, job: PipelineJ
 }
 
 /**
- * Returns the CI system's claims for a job. The event is bound too, because a job triggered by an outsider's pull
- * request or comment can have the protected branch as its `ref`.
+ * Returns the CI system's claims for a job. The claims include the event that triggered the job, because a job
+ * triggered by an outsider's pull request or comment can have the protected branch as its `ref`.
  */
 function claimsOf(pipeline: Pipeline, job: PipelineJob, name: string): Record<string, string | string[]> {
   const { system, repository, branch } = pipeline

@@ -40,7 +40,8 @@ export function loginsOverlap(a: PlatformLogin, b: PlatformLogin): boolean {
   if (a.kind === 'kubernetes' && b.kind === 'kubernetes')
     return overlap(a.serviceAccounts, b.serviceAccounts) && overlap(a.namespaces, b.namespaces)
   if (a.kind !== 'jwt' || b.kind !== 'jwt') return false
-  // Ignore the audience: it excludes no one, because a workload can choose its token's audience.
+  // Ignore the audience. Different audiences do not keep two logins apart, because a workload can choose the audience
+  // of its token.
   return [...a.claims].every(([claim, values]) => overlap(values, b.claims.get(claim) ?? values))
 }
 

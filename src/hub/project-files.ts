@@ -23,7 +23,8 @@ export interface ProjectFileSources {
   /** File contents to use instead of the files on disk, by absolute path. */
   readonly texts?: ReadonlyMap<string, ParsedText> | undefined
   /**
-   * With `teams: apart`, the only project being worked on. Other projects' files are skipped if it does not need them.
+   * With `teams: apart`, the single project that the command works on. The files of other projects are skipped unless
+   * this project needs them.
    */
   readonly alone?: string | undefined
 }
@@ -132,8 +133,8 @@ class ProjectFileReader {
   }
 
   /**
-   * Assigns a file to a project, or returns an error if it is a credential or another project's file. Follows symbolic
-   * links, because a team can commit a link in place of its file.
+   * Assigns a file to a project. Returns an error if the file is a credential file or belongs to another project.
+   * Follows symbolic links, because a team can commit a link in place of its project file.
    */
   #claim(file: string, name: string): Complaint | undefined {
     const real = realPath(file, this.#sources.files)

@@ -1,6 +1,6 @@
 /**
- * Describes the roles that Airflow's processes read with: which folders each searches and which entries it should find.
- * Pure.
+ * Describes the roles that Airflow's processes use to read from Vault: which folders are searched with each role, and
+ * which entries should be found there. Pure.
  */
 import { supportsPathLists } from '../airflow/index.ts'
 import type { HubAccess } from './access.ts'

@@ -1,6 +1,7 @@
 /**
- * Resolves references to values. `env` and `file` references are read here. The others are passed on to `apply/`, which
- * copies the value for `vault`, and generates or prompts for a value that Vault lacks for `generate` and `prompt`.
+ * Resolves references to values. `env` and `file` references are read here, and the other kinds are passed on to
+ * `apply/`. For a `vault` reference, `apply/` copies the value. For `generate` and `prompt`, it generates or prompts
+ * for a value if Vault does not have one yet.
  *
  * Invariant: values are wrapped in `Sensitive` as soon as they are read. All unresolved references are reported in a
  * single error, each with its location and variable name.
@@ -35,8 +36,8 @@ export interface ResolvedEntry {
   /** Where an import found the values. Default: the sources that `entry` declares. */
   readonly source?: ValueSource | undefined
   /**
-   * The number of older versions that an import writes first. They follow the source's own order, so none of them
-   * counts as reverting a value.
+   * The number of older versions that an import writes before this value. The versions are written in the same order as
+   * in the import's source, so none of them counts as reverting to an earlier value.
    */
   readonly followsHistory?: number | undefined
 }

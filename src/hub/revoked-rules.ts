@@ -1,6 +1,6 @@
 /**
- * Policy rules for reading the digests of revoked values. Each role that writes entries can read the digests of only
- * those values that it could read anyway.
+ * Policy rules for reading the digests of revoked values. A role that writes entries can read a digest only if the role
+ * could also read the value itself.
  */
 import { mayRead } from './access-policies.ts'
 import type { Hub } from './hub.ts'

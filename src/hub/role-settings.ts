@@ -2,9 +2,9 @@
  * The settings of each kind of AppRole role, using Vault's parameter names. Durations are in seconds, and 0 means no
  * limit.
  *
- * All settings, including defaults, are explicit so that a plan detects manual changes. The exceptions are
- * `local_secret_ids`, which cannot be changed, and `secret_id_bound_cidrs` and `token_bound_cidrs`, which only restrict
- * a role, are read back as null or [], and may be set manually.
+ * All settings, including defaults, are explicit so that a plan detects manual changes. There are three exceptions.
+ * `local_secret_ids` cannot be changed. `secret_id_bound_cidrs` and `token_bound_cidrs` may be set manually: they can
+ * only restrict a role, and Vault returns them as either null or [].
  */
 import type { RolePurpose } from './role.ts'
 
@@ -44,8 +44,8 @@ const BY_READER = {
   airflow: { token_type: 'batch', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
   /**
    * Services are long-running and usually renew their token (with Vault Agent or a client library). They get a one-hour
-   * service token, renewable for up to a day, that a single call can revoke if it leaks. The secret ID does not expire,
-   * because individual services are not monitored.
+   * service token, which is renewable for up to a day. If the token leaks, a single call can revoke it. The secret ID
+   * does not expire, because individual services are not monitored.
    */
   project: { token_type: 'service', token_ttl: HOUR, token_max_ttl: DAY, secret_id_ttl: 0 },
   /**
@@ -55,9 +55,9 @@ const BY_READER = {
    */
   ci: { token_type: 'service', token_ttl: 15 * MINUTE, token_max_ttl: HOUR, secret_id_ttl: 90 * DAY },
   /**
-   * `plenum sync` runs for months and logs in again every hour. The secret ID does not expire, because sync would then
-   * stop unnoticed. Expiry would also add little security, since the password of Airflow's database is stored next to
-   * it.
+   * `plenum sync` runs for months and logs in again every hour. The secret ID does not expire, because an expired
+   * secret ID would stop sync without anyone noticing. Expiry would also add little security, since the password of
+   * Airflow's database is stored next to the secret ID.
    */
   sync: { token_type: 'service', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
   /**
@@ -91,8 +91,9 @@ export function tokenSettings(kind: RolePurpose['kind'], policies: readonly stri
     token_explicit_max_ttl: 0,
     token_max_ttl,
     // Keep the default policy, which mainly lets a token look up, renew and revoke itself. Providers up to 4.8.0 look
-    // up their token at every login and fail without it. Newer providers do not need it, but a downgrade, or a version
-    // specified as just `4.8`, would then break every lookup.
+    // up their token at every login, and fail without this policy. Newer providers do not need the policy. Omitting it
+    // for them would still break every lookup after a downgrade, or if a version specified as just `4.8` turns out to
+    // be 4.8.0.
     token_no_default_policy: false,
     // Unlimited, because a token's self-lookups also count as uses, and batch tokens cannot be limited at all.
     token_num_uses: 0,

@@ -1,8 +1,9 @@
 /**
  * Parses an entry's `rotate` key. Checks that involve other keys are in `rules/rotation.ts`. Pure.
  *
- * A service secret may have a field called `rotate`, and a variable may be any mapping. For those entries, `rotate`
- * counts as a rule only if it contains `by` or `every`. In a variable it must also be next to a reference.
+ * A `rotate` key can also be ordinary data, because a service secret may have a field with that name and a variable may
+ * be any mapping. For those entries, `rotate` counts as a rotation rule only if it contains `by` or `every`. In a
+ * variable, the `rotate` key must also be in the same mapping as a reference.
  */
 import { z } from 'zod'
 import { nearestWord } from '../airflow/index.ts'

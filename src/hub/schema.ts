@@ -70,7 +70,7 @@ const file = z
     examples: [{ file: './key.pem' }, { file: { path: './keytab', encoding: 'base64' } }],
   })
 /**
- * The shorthand `{ file: …, encoding: … }`. It is only allowed where a mapping with several keys cannot be a literal
+ * The shorthand `{ file: …, encoding: … }`. It is not allowed where a mapping with several keys could be a literal
  * value.
  */
 const shortFile = z.strictObject({ file: nonEmpty, ...fileForm }).meta({

@@ -13,8 +13,8 @@ import { peopleMount, personPolicyPrefix } from './people-policies.ts'
 export const SESSION = { token_ttl: 3600, token_max_ttl: 28_800, token_type: 'service' } as const
 
 /**
- * The auth mount and policy for the administrators that `plenum cluster harden` creates. The mount is separate from the
- * one for the hub's users, which the `operator` role can modify.
+ * The auth mount and policy for the administrators that `plenum cluster harden` creates. Administrators do not share a
+ * mount with the hub's users, because the `operator` role can modify the users' mount.
  */
 export const ADMINISTRATORS = { mount: 'userpass', policy: 'cluster-admin' } as const
 

@@ -1,10 +1,12 @@
 /**
  * The permissions of a team's CI pipeline when teams are isolated.
  *
- * The pipeline cannot write any policy or role, not even its own, because it could then give its workers access to
- * other teams' folders. Outside its own folders, it can only write the copies of the entries that it shares. Each copy
- * is granted by exact path, so the pipeline cannot inject new ids for other teams. It cannot read the original of
- * another team's shared entry, because Vault cannot restrict access to the versions written since the entry was shared.
+ * The pipeline cannot write any policy or role, not even its own, because it could then give the team's workers access
+ * to other teams' folders. Outside the team's folders, the only paths that it can write are the copies of the team's
+ * shared entries. Each copy is granted by exact path, so the pipeline cannot inject new ids for other teams.
+ *
+ * The pipeline cannot read the original of an entry that another team shares. Such access would include the versions
+ * written before the entry was shared, because Vault cannot restrict access by version.
  */
 import {
   CI_ON_ENTRIES,
@@ -71,8 +73,8 @@ export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }:
 }
 
 /**
- * Finds the other teams' entries that a project copies values from. Maps the path of each original to the path of the
- * shared copy that the project can read.
+ * Finds the entries of other teams from which a project copies values. Maps the path of each original to the path of
+ * the shared copy that the project can read.
  */
 export function sharedSources(hub: Hub, project: string): Map<string, string> {
   if (hub.teams !== 'apart') return new Map()
@@ -94,9 +96,9 @@ export function sharedSources(hub: Hub, project: string): Map<string, string> {
 }
 
 /**
- * Removes from a team's policy the rules for the shared entries that the team copies from. Earlier releases granted
- * access to the originals instead of the shared copies, and the team's pipeline keeps working with such a policy until
- * the whole hub is applied.
+ * Removes from a team's policy the rules for reading shared entries from which the team copies values. Earlier releases
+ * granted access to the originals instead of the shared copies. The team's pipeline keeps working with such an older
+ * policy until the whole hub is applied.
  */
 export function withoutSharedSources({ vault }: Hub, text: string): { rest: string; hasOriginals: boolean } {
   const blocks = text.trimEnd().split('\n\n')

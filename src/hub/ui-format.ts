@@ -17,13 +17,13 @@ export interface UiHub {
   readonly userpass: string
   readonly oidcRole: string
   /**
-   * The hub's layout in Vault. It comes from plenum.yaml because catalogs, which teams can write, are not trusted.
-   * Missing if an earlier release saved this file.
+   * The hub's layout in Vault. It comes from plenum.yaml and not from the catalogs, which are untrusted because teams
+   * can write them. Missing if an earlier release saved hub.json.
    */
   readonly layout?: UiLayout
   /**
-   * The origins that serve `POST /local/<env>/<action>`. This is a list of origins instead of a boolean because a saved
-   * copy of this file may be served by another web server.
+   * The origins that serve `POST /local/<env>/<action>`. This is a list of origins instead of a boolean, because
+   * another web server may serve a saved copy of hub.json.
    */
   readonly localOrigins?: readonly string[]
   /** Set while a local `plenum ui` that has just started is still publishing the indexes of embedded environments. */
@@ -72,11 +72,9 @@ export interface UiEnvironment {
   readonly name: string
   /** The Vault address, for display only. `embedded` if the embedded server is not running. */
   readonly address: string
-  /**
-   * Identifies the Vault of this hub and environment across restarts. Missing if an earlier release saved this file.
-   */
+  /** Identifies the Vault of this hub and environment across restarts. Missing if an earlier release saved hub.json. */
   readonly id?: string
-  /** Missing if an earlier release saved this file. */
+  /** Missing if an earlier release saved hub.json. */
   readonly kind?: 'embedded' | 'remote' | 'confined'
   /**
    * Whether an embedded environment has a data store (`none` if it was never started). Only set by a local `plenum ui`.

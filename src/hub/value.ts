@@ -1,10 +1,10 @@
 /**
- * Parses a single value in plenum.yaml, which is either a literal or a reference such as `{ env: NAME }` that specifies
- * where the value comes from. No other module distinguishes between the two.
+ * Parses a single value in plenum.yaml. A value is either a literal or a reference, such as `{ env: NAME }`, that
+ * specifies where the value comes from. No other module distinguishes between the two.
  *
- * `extra` and variables accept any JSON, so in those a mapping is a reference only if its single key is a reference
- * kind. `{ literal: … }` marks its content as neither a reference nor a secret. Everywhere else, a mapping must be a
- * reference, or `{ literal: … }` where a string is expected.
+ * `extra` and variables accept any JSON. There, a mapping is a reference only if it has a single key and that key is a
+ * kind of reference. `{ literal: … }` marks its content as neither a reference nor a secret. Everywhere else, a mapping
+ * must be a reference. Where a string is expected, the mapping may also be `{ literal: … }`.
  */
 import { resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -19,8 +19,9 @@ type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
 
 /**
- * The context of a value, which determines the allowed references. `json` also allows any literal. `credential` only
- * allows references that can be resolved without Vault, and also applies to a connection's `uri`.
+ * The context of a value, which determines the allowed references. The `json` context also allows any literal. The
+ * `credential` context allows only references that can be resolved without Vault, and is also used for a connection's
+ * `uri`.
  */
 export type ValueContext = 'text' | 'port' | 'json' | 'credential'
 
@@ -68,7 +69,7 @@ export function readValue(raw: Json, place: ValueContext, folder: string): Value
   if (!ALLOWED[place].includes(kind)) {
     return wrong([], `${kind} references are not allowed here`, `use ${ALLOWED[place].join(' or ')}`)
   }
-  // At this point, several keys can only be the shorthand `{ file: …, encoding: … }`.
+  // At this point, a mapping with several keys must be the shorthand `{ file: …, encoding: … }`.
   if (keys.length > 1) return readFile(raw['file'] ?? null, raw, [], folder)
   return READERS[kind](raw[kind] ?? null, folder, literalHint(place))
 }
@@ -255,8 +256,8 @@ function unknownKind(keys: readonly string[], place: ValueContext): ValueReading
 }
 
 /**
- * Returns the keyword that the mapping's key probably misspells, based on the key's value. Where any JSON is allowed, a
- * misspelled keyword would otherwise be silently stored as data.
+ * If the mapping's key is probably a misspelled keyword, returns the intended keyword. The key's value is used to
+ * decide this. Where any JSON is allowed, a misspelled keyword would otherwise be silently stored as data.
  */
 export function misspelledKeyword(mapping: Mapping): string | undefined {
   const [only, ...more] = Object.entries(mapping).filter(([key]) => key !== 'value')

@@ -72,8 +72,8 @@ class Inserter {
   }
 
   /**
-   * Adds `branch` to a mapping. Existing keys are extended first, so that their new children end up before the
-   * mapping's new keys.
+   * Adds `branch` to a mapping. Additions under the mapping's existing keys are made first, so that they end up before
+   * any keys added to the mapping itself.
    */
   #edit(map: YAMLMap, branch: Branch): void {
     const pairs = new Map((map.items as Pair<Node, Node | null>[]).map((pair) => [keyText(pair.key), pair] as const))
@@ -169,8 +169,8 @@ class Inserter {
   }
 
   /**
-   * Returns the offset of the next line break. A block scalar includes its final line break, so if `offset` directly
-   * follows a line break, that one is returned.
+   * Returns the offset of the next line break. If `offset` directly follows a line break, returns the offset of that
+   * preceding line break instead, because a block scalar includes its final line break.
    */
   #lineEndAfter(offset: number): number {
     const next = this.#text[offset - 1] === '\n' ? offset - 1 : this.#text.indexOf('\n', offset)
@@ -188,8 +188,8 @@ class Inserter {
   }
 
   /**
-   * Returns the indentation for new keys in a flow mapping. It matches the existing keys if they are on their own
-   * lines, and is otherwise one level deeper than the line on which the mapping starts.
+   * Returns the indentation for new keys in a flow mapping. If the existing keys are on their own lines, new keys get
+   * the same indentation. Otherwise, new keys are indented one level deeper than the line on which the mapping starts.
    */
   #indentInside(map: YAMLMap, isOneLine: boolean): number {
     const last = (map.items as Pair<Node>[]).at(-1)

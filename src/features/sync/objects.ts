@@ -1,10 +1,15 @@
 /**
  * Lists a hub's connections and variables in Vault and resolves their paths, for `plenum sync`.
  *
- * If teams have their own folders, an entry's path depends on its project. That is the project that declares the entry,
- * otherwise the project whose folder contains it, otherwise the project that the command-line rules assign to its row.
- * An entry without a declared project is stored in the common folder. A team can write any ID to its own folder, so
- * `model/ownership.ts` validates the result.
+ * If teams have their own folders, an entry's path depends on its project. The project is the first of these that
+ * applies:
+ *
+ * - the project that declares the entry
+ * - the project whose folder contains the entry
+ * - the project that the command-line rules assign to the entry's row
+ *
+ * An entry that belongs to no declared project is stored in the common folder. A team can write any ID to its own
+ * folder, so `model/ownership.ts` validates the resulting path.
  */
 import {
   type DeclaredEntry,
@@ -57,8 +62,8 @@ export class SyncedObjects {
         if (project !== undefined) append(this.#stored, address, { project, path: `${folder}/${path}` })
         if (teams.size === 0 || this.declared.has(address)) continue
         const known = this.#projects.get(address)
-        // Vault still lists a path after its entry has moved. If two teams' folders list the ID, prefer the one that
-        // has data.
+        // Vault still lists the old path of an entry that has moved. If the ID is listed in two teams' folders, prefer
+        // the path that has data.
         if (
           known === undefined ||
           (project !== undefined &&
@@ -98,8 +103,8 @@ export class SyncedObjects {
     if (assignment === undefined || project === undefined) return 'silent'
     const isSame = projectNamed(this.#hub, assignment.project) === project
     if (!this.declared.has(address)) return isSame ? 'agree' : 'disagree'
-    // A declaration overrides a guessed project. An explicit rule overrides a declaration only if the declaration is in
-    // a team's own file.
+    // If the rules only guessed the row's project, the declared project wins. If an explicit rule assigns the project,
+    // the rule wins over a declaration in a team's own file, but not over one in plenum.yaml.
     if (!isExplicitRule(assignment)) return 'silent'
     const isTeams = this.#hub.projects.some(({ name, file }) => name === project && file !== undefined)
     return isSame ? 'agree' : isTeams ? 'disagree' : 'silent'

@@ -248,8 +248,8 @@ export class Session {
       prefer: undefined,
       key,
       findDuplicates: false,
-      // Treat all declared entries as external, so that a row whose value plenum.yaml overrides is reported instead of
-      // skipped.
+      // Treat all declared entries as external. If plenum.yaml overrides the value of a row, sync then reports the row
+      // instead of skipping it.
       declared: new Map(
         [...this.#objects.declared].map(([address, { project }]) => [address, { external: true, project }]),
       ),

@@ -1,6 +1,7 @@
 /**
- * Restores entries that sync deleted from Vault: those from the last bulk deletion, from one pass, or all since a given
- * time. Does not connect to Airflow's database. Sync leaves restored entries alone until their rows reappear.
+ * Restores entries that sync deleted from Vault. It can undo the last bulk deletion, the deletions of one pass, or all
+ * deletions since a given time. Does not connect to Airflow's database. Sync leaves restored entries alone until their
+ * rows reappear.
  */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
@@ -100,11 +101,13 @@ async function undeleteAll(
   signal: AbortSignal,
 ): Promise<void> {
   const { mount } = hub.hub.vault
-  // Restoring also updates metadata. The operator may not have that permission, but sync's role does.
+  // Restoring an entry also updates its metadata. The `operator` role may lack permission to do that, but sync's role
+  // has it.
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
-    // The first deletion is restored last, so that the pass keeps its name until everything is restored.
+    // A pass is named after the time of its first deletion. Undo that deletion last, so that the pass keeps its name
+    // until all of its entries are restored.
     await mapBounded(passes.flat().reverse(), client.pace, (one) =>
       restoreDeletedEntry(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
     )

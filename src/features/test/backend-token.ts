@@ -1,7 +1,7 @@
 /**
- * Airflow's backend reads its token from a file, and the embedded server's root token must never be written to that
- * file. So a command that started the server itself gives the backend a token that can read only the connections under
- * test.
+ * Airflow's secrets backend reads its token from a file, and the embedded server's root token must never be written to
+ * that file. If the command started the embedded server itself, it therefore gives the backend a restricted token. This
+ * token can read only the connections under test.
  */
 import type { Session } from '../../core/entries/find.ts'
 import {
@@ -14,8 +14,8 @@ import {
 } from '../../vault/index.ts'
 
 /**
- * Runs `work` with a restricted token, or with undefined if the user's own login can be used. The token expires with
- * the root token or after one hour.
+ * Calls `work` with a restricted token, or with undefined if the user's own login can be used. The restricted token
+ * expires when the root token does, or after one hour at the latest.
  */
 export async function withBackendToken<T>(
   { hub, endpoint, client, mount, signal }: Session,

@@ -1,6 +1,6 @@
 /**
- * Tests a connection without Airflow. Logs in for PostgreSQL, MySQL and HTTP, and only checks reachability for other
- * types.
+ * Tests a connection without Airflow. For PostgreSQL, MySQL and HTTP connections, the test logs in. For other types, it
+ * only checks that the host is reachable.
  */
 import { testLogin } from './database.ts'
 import { testRequest } from './http.ts'

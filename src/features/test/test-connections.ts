@@ -110,8 +110,8 @@ function resultOf(lookup: Lookup, outcome: TestOutcome): ConnectionTest {
 }
 
 /**
- * Checks that the interpreter has Airflow and the HashiCorp provider. If it does not, throws for an interpreter that
- * the user specified, and returns null for an auto-detected one.
+ * Checks that the Python interpreter has Airflow and the HashiCorp provider installed. If either is missing, the
+ * function throws if the user specified the interpreter, and returns null if the interpreter was auto-detected.
  */
 async function usableAirflow(
   { hub, env, consent }: OpenHub,
@@ -163,8 +163,8 @@ async function runHookTests(
   const allowed = found.filter((one) => !answers.has(one))
   const teamOf = ({ entry }: FoundConnection): string | undefined =>
     hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
-  // Open the session in 'change' mode because Airflow's backend needs a listening server, which an in-memory copy of
-  // the store does not provide.
+  // Open the session in 'change' mode, because Airflow's backend needs a server to connect to. Otherwise the session
+  // could use an in-memory copy of the store, which does not listen on a port.
   await inSession(hub, { observer, signal }, 'change', (session) =>
     withStep(observer, "Airflow's hooks", async (onProgress) => {
       for (const project of new Set(allowed.map(teamOf))) {

@@ -1,4 +1,4 @@
-/** Lists and withdraws the user's consent to the servers and commands that a folder's files specify. */
+/** Lists and withdraws the user's consent to use the servers and run the commands specified in a folder's files. */
 import { rmSync } from 'node:fs'
 import { isInside } from '../../base/system/programs.ts'
 import { configFolder } from '../../core/runtime/config-folder.ts'

@@ -1,6 +1,6 @@
 /**
- * Actions that a local `plenum ui` runs for the web UI because a browser cannot. `local.ts` decides who may request
- * them and which token they run with.
+ * Actions that a browser cannot perform, so a local `plenum ui` runs them on behalf of the web UI. `local.ts` decides
+ * who may request them and which token they run with.
  */
 import { z } from 'zod'
 import { silent } from '../../core/runtime/observer.ts'

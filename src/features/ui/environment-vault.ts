@@ -1,6 +1,7 @@
 /**
- * Connects `plenum ui` to the Vault of one environment. The Vault is located on the first request, and again after an
- * embedded server starts or stops, because another program may have taken the old port.
+ * Connects `plenum ui` to the Vault of one environment. The Vault's address is looked up on the first request. It is
+ * looked up again after an embedded server starts or stops, because another program may have taken the server's old
+ * port.
  *
  * The `VAULT_*` variables describe a single Vault, so they apply only to the selected environment.
  */
@@ -58,7 +59,10 @@ export class EnvironmentVault {
   readonly hub: OpenHub
   /** See `UiEnvironment.id`. */
   readonly id: string
-  /** A hash that is equal in two processes if they connect to the same Vault with the same TLS settings. */
+  /**
+   * A hash of the Vault's location and TLS settings. Two processes have the same hash if they connect to the same Vault
+   * with the same TLS settings.
+   */
   readonly fingerprint: string
   readonly #env: NodeJS.ProcessEnv
   readonly #store: BorrowedStore | undefined
@@ -130,7 +134,7 @@ export class EnvironmentVault {
   async #disconnect(): Promise<void> {
     const known = this.#known
     this.#known = undefined
-    // Ignore a failed connection: its error was already reported to the request that opened it.
+    // Ignore a failure to connect. The error was already reported to the request that tried to open the connection.
     const [result] = await Promise.allSettled([known?.connection])
     if (result.status === 'fulfilled') await result.value?.relay.close()
   }

@@ -1,9 +1,10 @@
 /**
  * Lets a second `plenum ui` find the instance that already serves the hub.
  *
- * Invariant: a server gets a sign-in link only after it has signed a random challenge with the key in its record. The
- * record of a killed process stays on disk, and any program may then take its port. The server never issues tokens: the
- * second `plenum ui` logs in by itself.
+ * Invariant: before a sign-in link is created for a running instance, the instance must sign a random challenge with
+ * the key from its record file. This is necessary because the record file of a killed process stays on disk, and any
+ * program may then take that process's port. The running instance never issues tokens: the second `plenum ui` logs in
+ * to Vault itself.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
@@ -29,8 +30,8 @@ const INSTANCE = z.object({
   vaults: z.record(z.string(), z.string()),
   key: z.string(),
   /**
-   * Where later `plenum ui` commands write their sign-in files, because they exit too early to remove the files
-   * themselves.
+   * The folder in which later `plenum ui` commands write their sign-in files. Those commands exit too early to remove
+   * the files themselves.
    */
   folder: z.string(),
 })
@@ -73,8 +74,8 @@ export function announce(
 }
 
 /**
- * Finds a running instance that listens on the `wanted` host and port (if specified) and uses the same Vaults that this
- * process would sign in to.
+ * Finds a running instance that uses the same Vaults as this process. If `wanted` specifies a host and port, the
+ * instance must also listen there.
  */
 export async function findInstance(
   hub: OpenHub,

@@ -26,8 +26,8 @@ const MAX_BODY_BYTES = 8192
 const MAX_RUNNING = 8
 
 /**
- * Allows connecting to Vault without a prompt, because the proxy already sends the same token to the same Vault. Denies
- * everything else.
+ * Allows connecting to Vault without a prompt, and denies consent for everything else. No prompt is needed because the
+ * proxy already sends the same token to the same Vault.
  */
 const ONLY_VAULT: Consent = {
   obtain: async ({ kind }) => kind === 'server',
@@ -55,8 +55,8 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
     const signal = AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
     const asVisitor = { consent: ONLY_VAULT, onlyToken: sensitive(token) }
     running += 1
-    // A database driver may keep running after the abort until its own timeout. The action counts towards the limit
-    // until then.
+    // After the action is aborted, a database driver may keep running until its own timeout. The action counts towards
+    // the concurrency limit until the driver finishes.
     const done = vault
       .use(async ({ hub }) => work(await reopenSignedIn({ ...hub, ...asVisitor }, signal), signal))
       .finally(() => (running -= 1))
@@ -80,8 +80,8 @@ function isForwarded({ headers }: IncomingMessage): boolean {
 async function reopenSignedIn(hub: OpenHub, signal: AbortSignal): Promise<OpenHub> {
   await withVault({ hub, observer: silent, work: (_, client) => lookupSelf(client, signal) })
   const current = reopenHub(hub, 'unchecked')
-  // The token belongs to the Vault that the proxy uses. After a git checkout, plenum.yaml may point to an untrusted
-  // Vault.
+  // The token was issued by the Vault that the proxy uses, and must not be sent elsewhere. After a git checkout,
+  // plenum.yaml may point to a different, untrusted Vault.
   if (isDeepStrictEqual(vaultOf(current), vaultOf(hub))) return current
   throw new CommandError(
     'ui-hub-changed',

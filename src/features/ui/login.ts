@@ -33,8 +33,8 @@ export async function withLogin<T>(
 ): Promise<T> {
   const endpoint = await endpointOf(hub)
   const login = await logIn(hub, endpoint, signal).catch(async (error: unknown): Promise<Login> => {
-    // The operator's secret ID expires, and only `up` and `run` issue a new one. Fall back to root access through the
-    // store's key, as other commands do for a stopped server.
+    // The login can fail because the secret ID of the `operator` role expires, and only `up` and `run` issue a new one.
+    // In that case, use the store's key to get root access, as other commands do when the server is stopped.
     const isRefused = error instanceof CommandError || isRefusal(error)
     if (server === undefined || !isRefused || loginSource(hub, endpoint) !== 'embedded') throw error
     const { name, policies } = roleOf(accessOf(hub.hub, hub.target), { kind: 'operator' })
@@ -45,8 +45,8 @@ export async function withLogin<T>(
 }
 
 /**
- * Returns the hub with all consent denied, for a login that the user did not explicitly request. Such a login can only
- * reach the user's own embedded server, and never prompts.
+ * Returns a version of the hub that denies every request for consent. Use it for a login that the user did not
+ * explicitly request. Such a login never prompts, and can reach only the user's own embedded server.
  */
 export function withoutConsent(hub: OpenHub): OpenHub {
   return { ...hub, consent: { obtain: async () => false, isWithheld: () => true } }

@@ -11,12 +11,12 @@ import type { EnvironmentVault } from './environment-vault.ts'
 import { refusal, type Reply } from './reply.ts'
 import { mayBeCertificateLogin, type ToVault } from './route.ts'
 
-/** Vault's Raft storage allows 1 MiB per entry. The rest leaves room for JSON escaping. */
+/** Vault's Raft storage allows 1 MiB per entry. This limit is higher, to leave room for JSON escaping. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 
 /**
- * HTTP statuses by error code. An oversized response is not reported as an outage: a single team can cause one, and the
- * web UI continues without it.
+ * Maps error codes to HTTP statuses. An oversized response from Vault is not reported as an outage, because a single
+ * team can cause such a response and the web UI keeps working without it.
  */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 

@@ -38,8 +38,8 @@ type Head = Pick<IncomingMessage, 'method' | 'url' | 'headers'>
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const
 /**
- * The only headers that are forwarded to Vault. The browser must not send Vault cookies, proxy credentials, forwarded
- * addresses or a namespace.
+ * The only headers that are forwarded to Vault. The browser's cookies, proxy credentials, forwarded addresses and
+ * namespace must not reach Vault.
  */
 const FORWARDED_HEADERS = ['x-vault-token', 'x-vault-wrap-ttl', 'x-vault-index', 'content-type']
 
@@ -73,8 +73,9 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
 }
 
 /**
- * Checks whether this path could be a login with the connection's client certificate. The `cert` auth method can be
- * mounted at any path and in any namespace, so every login path without a username matches, except AppRole's.
+ * Checks whether a request to this path could log in with the client certificate of the proxy's TLS connection to
+ * Vault. The `cert` auth method can be mounted at any path and in any namespace. The check therefore matches every
+ * login path that has no username, except AppRole's login path.
  */
 export function mayBeCertificateLogin(path: string, kvMount: string): boolean {
   const plain = decodeURIComponent(path)

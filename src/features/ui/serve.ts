@@ -64,7 +64,7 @@ interface Site {
   isPublishing?: boolean
 }
 
-/** Adds the operations on a local server that only the `plenum ui` command uses. */
+/** Extends `ServedUi` with operations for a local server. Only the `plenum ui` command uses these operations. */
 export interface UiServer extends ServedUi {
   /** Lets a later `plenum ui` find this instance. Browser tabs opened after this call wait for `refreshIndexes`. */
   announce(): void
@@ -74,8 +74,8 @@ export interface UiServer extends ServedUi {
 
 /**
  * Starts serving the web UI.
- * @throws {CommandError} for example if the selected environment is embedded and was never started, or is stopped while
- * `url` is set
+ * @throws {CommandError} for example if the selected environment's embedded server was never started, or if that server
+ * is stopped and `url` is set
  */
 export function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
   return startUiServer(hub, options, listenAt)

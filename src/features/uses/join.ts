@@ -15,7 +15,10 @@ export interface Needed extends Pick<Use, 'kind' | 'id'> {
 
 export interface KnownDefinitions {
   readonly definitions: readonly Defined[]
-  /** Whether a plenum.yaml was found. Without one, an entry that no file defines may still be in Airflow's database. */
+  /**
+   * Whether a plenum.yaml was found. If none was found, an entry may still exist in Airflow's database even though no
+   * file defines it.
+   */
   readonly hasHub: boolean
   /** True if Vault should have been queried but was not, so it is unknown which entries have a value. Default false. */
   readonly isUnchecked?: boolean

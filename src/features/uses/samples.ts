@@ -4,8 +4,8 @@ import { isSampleFile } from '../../hub/index.ts'
 import { type Definition, type Facts, isSample } from '../doctor/index.ts'
 
 /**
- * Drops sample definitions, unless Compose or the hub's `env_files` load their file. The paths in `facts` are relative
- * to `folder`.
+ * Drops the definitions from sample files, unless Compose or the hub's `env_files` load the sample file. The paths in
+ * `facts` are relative to `folder`.
  */
 export function withoutSamples(
   { definitions, services }: Pick<Facts, 'definitions' | 'services'>,

@@ -1,6 +1,6 @@
 /**
- * Checks that Airflow accepts each connection id and variable key, and that these and the names of service secrets are
- * safe to use in a Vault path.
+ * Checks that Airflow accepts each connection id and variable key. Also checks that connection ids, variable keys and
+ * the names of service secrets are safe to use in a Vault path.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'

@@ -38,8 +38,8 @@ interface PlaintextSecretFinding {
 }
 
 /**
- * Returns the first certain secret in a field, or else the first possible one. One is enough, because the whole field
- * must be changed.
+ * Returns the first finding in a field that is certainly a secret, or else the first that is possibly a secret. One
+ * finding is enough, because the whole field must be changed anyway.
  */
 function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): PlaintextSecretFinding | undefined {
   const isVariable = entry.kind === 'variable'
@@ -56,8 +56,8 @@ function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json)
   if (found === undefined) return undefined
   const below = isVariable && typeof literal === 'string' ? [] : found.path
   const at = [...path, ...(isVariable ? [] : [name]), ...below]
-  // The hint suggests a reference, so it must point at a key that accepts one. That excludes keys inside a list, and
-  // inside a variable, which is stored as a single string.
+  // The hint suggests a reference, so it must point at a key that accepts a reference. Keys inside a list do not accept
+  // one. Neither do keys inside a variable, because a variable is stored as a single string.
   const place = at.length < field.path.length ? at : field.path
   return { path: at, isCertain: certain !== undefined, complaint: complaintOf(found, place, isMasked(found)) }
 }

@@ -42,8 +42,8 @@ export function checkReferences(context: RuleContext): void {
 }
 
 /**
- * Checks one reference, and returns false if it is an unset variable. A disallowed reference is an error only if its
- * value is needed, so that one team's file cannot block `plenum revoke`.
+ * Checks one reference, and returns false if it refers to an unset variable. A disallowed reference is an error only if
+ * the command needs its value, so that one team's file cannot block `plenum revoke`.
  */
 function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
@@ -130,7 +130,10 @@ function checkFile(
   findings.error(spot, { code: 'hub-not-text', text, hint: ways.join('\n') })
 }
 
-/** Resolves the path relative to the project file instead of plenum.yaml, to detect that mistake. */
+/**
+ * Resolves the path relative to the project file. Paths must be relative to plenum.yaml, so this detects a user who
+ * assumed otherwise.
+ */
 function resolveFromProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file
   return own === undefined ? undefined : resolve(dirname(own), relative(folder, path))

@@ -1,6 +1,6 @@
 /**
- * Checks rotation rules. A rotated value must be stored only in Vault, so that an apply cannot restore the old one. A
- * project file may not specify a command or an admin, because the operator's timer executes the rules.
+ * Checks rotation rules. A rotated value must not be stored anywhere but in Vault, so that an apply cannot restore the
+ * old value. A project file may not specify a command or an admin, because the operator's timer executes the rules.
  */
 import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
@@ -25,8 +25,8 @@ function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command
   const isTeams = hub.projects.some(({ name, file }) => name === entry.project && file !== undefined)
   // Use `covers`, not `isOverridden`: overriding `uri` replaces every field but not the rotation rule.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
-  // A login sends these fields to a host that the team controls, so a reference could leak another project's secret
-  // through them.
+  // When a rotation logs in to the database, it sends these fields to a host that the team controls. A reference in one
+  // of the fields could therefore leak another project's secret to the team.
   const sent = by === 'postgres' || by === 'mysql' ? ['host', 'login', 'schema'] : []
   const borrowed = sent.find(
     (one) => ['env', 'file', 'vault'].includes(entry.fields.get(one)?.kind ?? '') && !isOverridden(entry, one),

@@ -14,7 +14,10 @@ export interface RuleContext {
   readonly files: HubFiles
   /** The variables for `env` references. Undefined if references do not need to be resolved. */
   readonly layers: EnvLayers | undefined
-  /** If set, only this project's `env` and `file` references must resolve. Otherwise those of all projects must. */
+  /**
+   * If set, only this project's `env` and `file` references must resolve. Otherwise, the references of all projects
+   * must resolve.
+   */
   readonly project: string | undefined
   /** If set, reference errors are added to this list instead of to `findings`. */
   readonly broken: BrokenReference[] | undefined

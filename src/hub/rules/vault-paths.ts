@@ -49,7 +49,8 @@ export function checkVaultPaths({ draft, findings }: RuleContext): void {
 export function formComplaint(path: string): Complaint | undefined {
   const trimmed = path.replace(/^\/+|\/+$/g, '')
   if (trimmed !== path) {
-    // Suggest the trimmed path only if it is valid. Otherwise it may be a misplaced secret.
+    // Suggest the trimmed path only if it is valid. An invalid path may be a secret that was entered in the wrong
+    // place.
     const hint = formComplaint(trimmed) === undefined ? `use ${trimmed} instead` : undefined
     return { code: 'hub-vault-path', text: 'a Vault path must not start or end with a slash', hint }
   }

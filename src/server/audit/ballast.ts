@@ -2,9 +2,10 @@
  * The ballast is a file that reserves space on an audit log's disk. When the disk fills up, the file shrinks piece by
  * piece, so that audit entries can still be written while the operator frees space.
  *
- * Invariants: only the space that an entry needs is released, so another process that is filling the disk cannot take
- * the whole reserve at once. The file grows only if at least its full size would remain free, so it never causes a
- * shortage itself. If its path is occupied by anything other than this user's own file, that path is not modified.
+ * Invariants: the ballast releases only as much space as an entry needs, so another process that is filling the disk
+ * cannot take the whole reserve at once. The ballast never causes a shortage itself, because it grows only if the
+ * remaining free space would be at least the ballast's full size. If anything other than this user's own file is at the
+ * ballast's path, it is left untouched.
  */
 import { closeSync, constants, ftruncateSync, lstatSync, openSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
@@ -33,8 +34,8 @@ export interface Ballast {
   /** Releases one piece. Returns false if nothing is left to release. */
   release(): boolean
   /**
-   * Grows to the full size if `free`, the free disk space in bytes, is sufficient. Returns true only if this call
-   * completed the reserve.
+   * Grows the ballast to its full size if `free`, the free disk space in bytes, is sufficient. Returns true only if the
+   * ballast reached its full size during this call.
    */
   grow(free: number): Promise<boolean>
   /** Stops growing, without deleting the file. */

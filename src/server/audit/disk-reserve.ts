@@ -1,7 +1,8 @@
 /**
  * Monitors the free disk space in each folder that has audit logs. A full disk makes the server reject every request,
- * so it warns early: once when free space falls below the reserve, and once when it recovers. If the reserve is held in
- * a ballast file (`ballast.ts`), a full disk releases that space for new entries and reports an error to the operator.
+ * so this module warns early. It reports once when the free space falls below the reserve, and once when the free space
+ * recovers. If the reserve is held in a ballast file (`ballast.ts`) and the disk fills up, the module releases the
+ * reserved space for new entries and reports an error to the operator.
  *
  * Entries are written until the disk is completely full, because rejecting them earlier would cause the very outage
  * that the warning is meant to prevent.
@@ -120,7 +121,7 @@ export function createDiskReserve(
   return {
     look() {
       const time = now()
-      // Also check if the clock was set back, which would otherwise suspend the checks.
+      // If the clock was set back, check the free space now. Otherwise, no check would run until the clock caught up.
       if (time >= looked && time - looked < CHECK_INTERVAL_MS) return
       looked = time
       const { room, notice, left } = look()

@@ -25,8 +25,8 @@ const PERMISSION_BITS = 0o777
 const READ_WRITE_BITS = 0o666
 
 /**
- * `O_NONBLOCK`, because opening a pipe with no reader would hang the server. `O_RDWR`, to check whether the file ends
- * with a complete line.
+ * `O_NONBLOCK` is needed because opening a pipe with no reader would hang the server. `O_RDWR` is needed to check
+ * whether the file ends with a complete line.
  */
 const FLAGS = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW | constants.O_NONBLOCK
 
@@ -52,8 +52,8 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
   let fresh = false
 
   function reopen(): void {
-    // Open the new file before closing the old one. If that fails, the old file still receives entries, as long as it
-    // is still at the path.
+    // Open the new file before closing the old one. If the new file cannot be opened, the old file keeps receiving
+    // entries as long as it is still at the path.
     const next = openLog(path, name, mode & READ_WRITE_BITS, withRoom)
     const last = file
     file = next

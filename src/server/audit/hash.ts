@@ -32,15 +32,19 @@ export const PLAINTEXT_HASHER: Hasher = { text: (value) => value, json: stringif
 const HASH_CACHE_SIZE = 4096
 const MAX_CACHED_LENGTH = 64
 
-/** The number of values from which a member counts as large. Hashing this many takes a millisecond or two. */
+/**
+ * A member counts as large if it contains at least this many values. Hashing this many values takes a millisecond or
+ * two.
+ */
 const LARGE_VALUE_COUNT = 500
 /** The approximate length, in characters, of a JSON document that contains `LARGE_VALUE_COUNT` values. */
 const LARGE_TEXT_LENGTH = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
   const short = new QuickLRU<string, string>({ maxSize: HASH_CACHE_SIZE })
-  // Caches hashed JSON for the lifetime of its source object. This is safe for documents from the engines' caches,
-  // which are immutable, and for large members that `prepare` hashed, which are not modified afterwards.
+  // Caches the hashed JSON of an object for as long as the object exists. This is safe only for objects that do not
+  // change. Documents from the engines' caches are immutable, and large members are not modified after `prepare` has
+  // hashed them.
   const known = new WeakMap<object, string>()
 
   function text(value: string): string {
@@ -112,7 +116,10 @@ export function createHasher(salt: Buffer): Hasher {
     }
   }
 
-  /** Hashes a value without caching it. The many values of a large document would evict the frequently used ones. */
+  /**
+   * Hashes a value without caching the hash. Caching the many values of a large document would evict the frequently
+   * used hashes.
+   */
   function once(value: JsonValue): string {
     return typeof value === 'string' ? `"${hmac(value)}"` : json(value)
   }

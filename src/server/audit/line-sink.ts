@@ -35,9 +35,9 @@ export interface LineDevice {
   /** The device's name in messages, such as `the audit log /var/log/audit.log`. */
   readonly name: string
   /**
-   * Called before each batch to open the output if needed. Returns `same` if it is still the output of the previous
-   * batch. For a newly opened output, returns `whole` if its last line is complete and `torn` if not. Throws if it
-   * cannot be opened.
+   * Called before each batch to open the output if needed. Returns `same` if the output is still the one used for the
+   * previous batch. If the output was newly opened, returns `whole` if its last line is complete, and `torn` if the
+   * last line is incomplete. Throws if the output cannot be opened.
    */
   begin(): 'same' | 'whole' | 'torn'
   /**

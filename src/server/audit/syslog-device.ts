@@ -45,7 +45,8 @@ export interface SyslogDeviceOptions {
 }
 
 /**
- * Larger than any message that a datagram socket accepts, so that an oversized entry is rejected rather than truncated.
+ * This limit is larger than any message that a datagram socket accepts. An oversized entry is therefore rejected by the
+ * socket instead of being truncated to the limit.
  */
 const MAX_LINE_LENGTH = 1 << 20
 const TIMEOUT_MS = 5000

@@ -60,7 +60,7 @@ function locks(failures: Failures | undefined, config: UserLockoutConfig, now: n
 
 function countAfter(before: Failures | undefined, config: UserLockoutConfig, now: number): number {
   const { threshold, counterReset } = config
-  // A count at the threshold here means that the lockout has expired, so counting restarts.
+  // If the count is already at the threshold at this point, the earlier lockout has expired, so counting restarts.
   if (before === undefined || before.count >= threshold || now - before.last >= counterReset * 1000) return 1
   return before.count + 1
 }

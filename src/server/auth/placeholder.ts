@@ -24,7 +24,7 @@ const METHODS: ReadonlySet<string> = new Set([
   'radius',
 ])
 
-/** Creates a placeholder backend. Returns `undefined` if `type` is not a Vault auth method either. */
+/** Creates a placeholder backend. Returns `undefined` if Vault has no auth method of this `type`. */
 export function createPlaceholder(type: string): Backend | undefined {
   if (!METHODS.has(type)) return undefined
   const handle = (): never => {

@@ -17,13 +17,15 @@ import { createView } from './view.ts'
 export interface Barrier {
   readonly sealed: boolean
   /**
-   * Decrypts the keyring with the root key and keeps a copy of that key. Does nothing if already unsealed.
+   * Decrypts the keyring with the root key and keeps a copy of the root key. Does nothing if the barrier is already
+   * unsealed.
    * @throws {BarrierError} `barrier-wrong-key`, `barrier-corrupt`
    */
   unseal(rootKey: Buffer): void
   /**
-   * Resolves when `encrypt` can be called. After unsealing, the barrier must first store a reservation of key uses.
-   * Also resolves if storing fails: reads then still work, and writes fail with the cause.
+   * Resolves when `encrypt` can be called. After unsealing, the barrier cannot encrypt until it has reserved a block of
+   * encryptions in the stored keyring. The promise also resolves if the reservation cannot be stored. In that case
+   * reads still work, and writes fail with the error that prevented the reservation.
    */
   ready(): Promise<void>
   /** Overwrites the keys and drops all caches. */
@@ -39,8 +41,8 @@ export interface Barrier {
   setRotation(rotation: Rotation): Promise<void>
   readonly activeKey: ActiveKey
   /**
-   * Re-encrypts the keyring with a new root key and keeps a copy of that key. The `alongside` writes go into the same
-   * commit unchanged. The old root key then no longer works.
+   * Re-encrypts the keyring with a new root key and keeps a copy of the new key. The writes in `alongside` are added,
+   * unchanged, to the same commit. After the commit, the old root key no longer works.
    */
   changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void>
   /** Encrypts data that is not stored in the barrier (batch tokens). Decryption needs the same context. */
@@ -114,7 +116,8 @@ export function createBarrier(options: BarrierOptions): Barrier {
       return unsealed().activeKey
     },
     changeRootKey: async (rootKey, alongside) => unsealed().changeRootKey(rootKey, alongside),
-    // Paths never contain NUL, so the prefix prevents these ciphertexts from being swapped with stored entries.
+    // Prefix the context with NUL. Storage paths never contain NUL, so these ciphertexts cannot be swapped with the
+    // ciphertexts of stored entries.
     encrypt: (context, plain) => unsealed().encrypt(`\0${context}`, plain),
     decrypt: (context, bytes) => unsealed().decrypt(`\0${context}`, bytes),
     encryptUnderRoot: (context, plain) => unsealed().encryptUnderRoot(`\0${context}`, plain),

@@ -7,7 +7,10 @@
  */
 import { LRUCache } from 'lru-cache'
 
-/** Cache size in estimated bytes. Engines cache what they have parsed, and this cache saves decrypting the rest. */
+/**
+ * The cache size in estimated bytes. Engines keep their own caches of parsed entries. This cache avoids decrypting the
+ * remaining entries again.
+ */
 const CACHE_BYTES = 16 * 1024 * 1024
 const MAX_BYTES = 1024 * 1024
 const ENTRY_BYTES = 250
@@ -49,7 +52,8 @@ export class Entries {
         continue
       }
       this.#changing.delete(path)
-      // If two batches wrote this path concurrently, only the underlying storage knows which won, so do not cache it.
+      // If two batches wrote this path concurrently, only the underlying storage knows which write won, so do not cache
+      // the value.
       if (written && plain !== undefined && change?.contended === false) this.#cache.set(path, plain)
     }
   }
@@ -68,6 +72,9 @@ export interface Changed {
 interface Change {
   /** Number of in-progress batches that include the path. */
   readonly batches: number
-  /** True if batches for this path have overlapped since the first one began. */
+  /**
+   * True if two batches that include this path have been in progress at the same time, at any point since the first
+   * batch began.
+   */
   readonly contended: boolean
 }

@@ -1,7 +1,8 @@
 /**
- * Allocates memory for a key outside the JavaScript heap, so that overwriting it really erases the key (S45). Small
- * typed arrays live on the heap, where the garbage collector moves them and leaves copies behind, and native code
- * copies them again. Node's pool of small Buffers is avoided too, because it is shared with all other code.
+ * Allocates memory for a key outside the JavaScript heap, so that overwriting the memory really erases the key (S45).
+ * Small typed arrays are unsuitable because they live on the heap. The garbage collector leaves copies behind when it
+ * moves them, and native code makes further copies. Node's pool of small Buffers is avoided too, because it is shared
+ * with all other code.
  */
 export function keySpace(bytes: number): Buffer {
   return Buffer.from(new ArrayBuffer(bytes))

@@ -20,8 +20,8 @@ import type { Keyring } from './keyring.ts'
 const ROOT = 'entries'
 const IV_BYTES = 16
 /**
- * Size of each name cache, which holds between this many and twice as many recent names. An exact, size-weighted LRU
- * cache took a sixth of the server's time when many entries were each used once.
+ * The size of each name cache. A cache holds between one and two times this number of recent names. An exact,
+ * size-weighted LRU cache was too slow: it took a sixth of the server's time when many entries were each used once.
  */
 const NAME_CACHE_SIZE = 8192
 /** Maximum length of a cached path, in characters. Longer paths are rare and are encrypted on every use. */

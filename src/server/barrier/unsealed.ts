@@ -1,12 +1,13 @@
 /**
  * The state of an unsealed barrier: the keys and the data derived from them.
  *
- * Invariant: a key never encrypts more often than its reservation in the stored keyring allows, and a reservation never
- * exceeds the safe limit for random nonces. If a reservation cannot be stored, encryption fails (with
- * `barrier-exhausted` or the underlying error), but reads continue. A key whose reservation would exceed its limit is
- * rotated automatically.
+ * Invariant: before a key is used, a block of encryptions is reserved for it in the stored keyring. The key never
+ * encrypts more often than this reservation allows, and a reservation never exceeds the safe limit for random nonces.
+ * If a reservation cannot be stored, encryption fails (with `barrier-exhausted` or the underlying error), but reads
+ * continue. If a reservation would exceed the key's limit, the key is rotated automatically.
  *
- * Nothing is reserved right after unsealing: the remainder of the previous block counts as used.
+ * Right after unsealing, no reserved encryptions are available, because the remainder of the previously reserved block
+ * counts as used.
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { decryptSealed, encryptSealed, NoncePool, termOf } from './cipher.ts'
@@ -48,7 +49,10 @@ export interface ActiveKey {
   readonly term: number
   /** When the key was installed, in Unix milliseconds. */
   readonly installed: number
-  /** An upper bound on the key's encryptions. It includes reserved encryptions that a crash left unused. */
+  /**
+   * An upper bound on the number of encryptions with this key. It includes encryptions that were reserved but never
+   * performed because of a crash.
+   */
   readonly encryptions: number
 }
 
@@ -173,7 +177,7 @@ export class Unsealed {
   }
 
   #reserveAhead(): void {
-    // Safe to ignore a failure: a caller that needs the reservation retries it and gets the error.
+    // A failure can be ignored here. A caller that needs the reservation calls `reserve` again and gets the error then.
     this.reserve(1).catch(() => undefined)
   }
 
@@ -213,7 +217,7 @@ export class Unsealed {
     try {
       await storeKeyring(keyring, rootKey, this.#nonces.take(), this.#options.lower, alongside)
       // The barrier may have been sealed during the write. A root key change still succeeds in that case, because the
-      // new key is already stored and the caller must be told.
+      // new root key is already stored and the caller must learn that it has taken effect.
       if (this.#wiped && newRoot === undefined) throw sealed()
     } catch (error) {
       newRoot?.rootKey.fill(0)

@@ -127,7 +127,7 @@ export class Section {
     return first === undefined ? undefined : new Section(first, key, this.#problems)
   }
 
-  /** Reports every key that has not been read or accepted as unknown. Call this last. */
+  /** Reports an unknown-key problem for every key that has not been read or accepted. Call this last. */
   end(): void {
     for (const { key, at } of this.#entries) {
       if (!this.#asked.has(key)) this.refuse(`unknown key "${key}"`, at)

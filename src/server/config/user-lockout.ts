@@ -51,8 +51,8 @@ function readUserLockout(section: Section): ConfiguredUserLockout {
 }
 
 /**
- * Reads a duration that must not be 0. In Vault, a duration of 0 never locks and a threshold of 0 locks after the first
- * failure. Neither is likely to be intended.
+ * Reads a duration that must not be 0. In Vault, a duration of 0 means that users are never locked out, and a threshold
+ * of 0 locks them out after the first failure. Neither is likely to be intended.
  */
 function positive(section: Section, key: string): number | undefined {
   const seconds = section.duration(key)

@@ -128,7 +128,8 @@ export function createAuditDevices({
       return undefined
     } catch (cause) {
       const error = cause instanceof AuditWriteError ? cause : unusable(device.path, cause)
-      // A device with invalid settings cannot be retried. It is still in the table, so register it as always failing.
+      // If a device has invalid settings, retrying cannot open it. The device is still in the table, so register a
+      // placeholder that rejects every entry.
       if (!broker.has(device.path)) broker.addRefusing(device.path, error)
       return error
     }

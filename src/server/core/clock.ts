@@ -1,12 +1,13 @@
 /**
  * The server's clock. It follows the system clock, but never goes backwards and never runs slower than real time.
  *
- * Invariant: between two readings it advances at least as much as the monotonic clock. The exception is a backward step
- * of under a second, during which it pauses. Setting the system clock back therefore cannot extend the life of a token,
- * secret ID or wrapped response, or restore a deleted version. If the system clock is set forward, this clock follows
- * immediately, and whatever expires as a result stays expired.
+ * Invariant: between two readings, this clock advances at least as much as the monotonic clock. The one exception is
+ * when the system clock steps back by less than a second: this clock then pauses until the system clock catches up.
+ * Setting the system clock back therefore cannot extend the life of a token, secret ID or wrapped response, or restore
+ * a deleted version. If the system clock is set forward, this clock follows immediately, and whatever expires as a
+ * result stays expired.
  *
- * No state is persisted: after a restart it matches the system clock again.
+ * No state is persisted, so after a restart this clock matches the system clock again.
  */
 
 /** Steps smaller than this are treated as normal time synchronization. */

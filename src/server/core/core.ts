@@ -61,7 +61,10 @@ export interface CoreOptions {
 export interface InitializeOptions {
   readonly shares: number
   readonly threshold: number
-  /** Called with the unseal keys and the root token before anything is written. If it rejects, nothing is written. */
+  /**
+   * Called with the unseal keys and the root token before anything is written. If the returned promise rejects, nothing
+   * is written.
+   */
   readonly beforeCommit?: ((keys: readonly Buffer[], storeId: string, rootToken: string) => Promise<void>) | undefined
   /** Initial contents, copied from another store. Default: empty. */
   readonly content?: Content | undefined
@@ -89,7 +92,8 @@ export interface Core {
   readonly threshold: number
   /**
    * Creates a root token for the holder of the unseal key. Over HTTP, `sys/generate-root` does the same but requires a
-   * quorum and a sudo token. The audit log records this as a request to that path with no caller.
+   * quorum and a sudo token. The audit log records a call to this method as a request to `sys/generate-root` with no
+   * caller.
    */
   generateRootToken(key: Buffer): Promise<string>
   seal(): Promise<void>

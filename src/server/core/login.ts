@@ -1,8 +1,9 @@
 /**
  * Runs a login through its auth method and counts failures for user lockout.
  *
- * Invariant: the lockout is checked before the auth method runs, so a locked user costs no work, and again afterwards.
- * Concurrent guesses therefore get no more results than sequential guesses would (S2).
+ * Invariant: the lockout is checked twice. The first check happens before the auth method runs, so that a login by a
+ * locked-out user costs no work. The second check happens afterwards, so that concurrent guesses get no more results
+ * than sequential guesses would (S2).
  */
 import { LogicalError, type LogicalResponse, type LoginName, permissionDenied } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'

@@ -195,8 +195,8 @@ export class MountTable {
   }
 
   /**
-   * Moves a mount to a new path. Its data stays in place, because it is stored under the UUID and accessor, which do
-   * not change. `before` runs before the new path is stored.
+   * Moves a mount to a new path. The mount's data stays in place, because it is stored under the mount's UUID and
+   * accessor, which do not change. The `before` callback runs before the new path is stored.
    * @throws {LogicalError} if the mount does not exist or is built in, or if the new path is unavailable
    */
   move(from: string, to: string, before: () => Promise<void> = nothing): Promise<void> {

@@ -35,8 +35,8 @@ export async function issueToken(
   { grant, warnings = [] }: Extract<LogicalResponse, { kind: 'grant' }>,
 ): Promise<Outcome> {
   const mount = exchange.mounted?.entry
-  // Only unauthenticated paths of an auth mount can log in. A grant from any other path is a bug and gets no token
-  // (S19).
+  // A login is valid only on an unauthenticated path of an auth mount. If a backend approves a login on any other path,
+  // that is a bug, and no token is issued (S19).
   if (mount?.class !== 'auth' || !exchange.open) throw invalidRequest('this path is not a login endpoint')
   const name = loginNameOf(exchange)
   const login: { auth: AuthBlock; warnings: readonly string[] } = await session.tokens.login(grant, {

@@ -39,7 +39,7 @@ export const REQUEST_CHECKS: readonly Step[] = [
   { name: 'limit-rate', run: limitRate },
   { name: 'check-wrapping-token', run: checkWrappingToken },
   { name: 'authenticate', run: authenticate },
-  // A use is consumed even if a later step rejects the request.
+  // The request counts against the token's use limit even if a later step rejects the request.
   { name: 'consume-use', run: consumeUse },
   { name: 'decide-create-or-update', run: decideCreateOrUpdate },
   { name: 'authorize', run: authorize },
@@ -65,7 +65,8 @@ async function execute(exchange: Exchange, session: Session, refusal: Refused | 
   const audited = auditedRequest(exchange, session)
   const refused = refusal === undefined ? undefined : errorText(refusal.error)
   if (refusal !== undefined || hasNoEffect(exchange)) {
-    // The request changes nothing, so both audit entries can be written together, still before the response is sent.
+    // The request changes nothing, so both audit entries can be written together after it runs. They are still written
+    // before the response is sent.
     const outcome = refusal ?? (await perform(exchange, session))
     const { response, error } = auditedResponse(outcome, session.now())
     await audit.exchange(audited, refused, response, error)
@@ -150,8 +151,8 @@ function auditedResponse(outcome: Outcome | Refused, time: number): Recorded {
 }
 
 /**
- * Returns the error message for the audit log. Unexpected errors get a generic message, because theirs could contain
- * secrets.
+ * Returns the error message for the audit log. An unexpected error is logged with a generic message, because its own
+ * message could contain secrets.
  */
 function errorText(error: unknown): string {
   return clientErrorOf(error)?.clientText ?? 'internal error'

@@ -122,8 +122,8 @@ function withRow(row: PresentRow, object: Present, situation: Situation): Decisi
   const inSync = { kind: 'record', digest: row.digest, version: object.version, conflict: undefined } as const
   if (!isVaultChanged) {
     if (base.digest === GONE) {
-      // The entry was kept in Vault after its row was deleted. The row has now reappeared, probably with the same
-      // value.
+      // The entry was kept in Vault after its row was deleted. The row has now reappeared, probably with the same value
+      // as the entry.
       const kept = digestOfVersion(object.version, situation)
       if (kept.kind === 'look') return kept
       if (kept.digest === row.digest) return inSync
@@ -160,7 +160,7 @@ function decideForDeleted(
 
 function withoutRow(object: Present, situation: Situation): Decision {
   const { record, version, isDeleted, custom } = object
-  // The entry was never synced, so a missing row does not mean that it was deleted in Airflow.
+  // The entry was never synced, so a missing row does not mean that the entry was deleted in Airflow.
   if (record.synced === undefined && record.claims.length === 0) return NOTHING
   const gone = { kind: 'record', digest: GONE, version, conflict: undefined } as const
   const isSettled = record.synced?.digest === GONE && record.synced.version === version
@@ -168,7 +168,8 @@ function withoutRow(object: Present, situation: Situation): Decision {
   if (custom[SOURCE] !== 'sync') return { kind: 'leave', why: 'kept' }
   const base = baseOf(object, situation)
   if (base.kind === 'look') return base
-  // The row's deletion is already recorded but the entry exists in Vault, so a user restored it or chose to keep it.
+  // Sync has already recorded the row's deletion, yet the entry exists in Vault. A user must have restored the entry or
+  // chosen to keep it.
   if (base.kind === 'known' && base.digest === GONE) return { kind: 'leave', why: 'vault-ahead' }
   if (base.kind === 'known' && base.version === version) return { kind: 'delete', version, conflict: undefined }
   return byRule('deleted-in-airflow', situation.rule, {
@@ -181,7 +182,8 @@ function baseOf(object: Present, situation: Situation): Base {
   const { record, version, isDeleted, custom } = object
   const { synced, claims } = record
   const mine = claims.filter((claim) => claim.version === version)
-  // For a deleted version, it does not matter whether sync finished recording the deletion.
+  // If sync claimed this deletion and the version is deleted, sync counts as having deleted it, whether or not it
+  // finished recording the deletion.
   if (isDeleted && mine.some(({ digest }) => digest === GONE)) {
     return { kind: 'known', digest: GONE, version, isSettled: false }
   }
@@ -217,8 +219,8 @@ function digestOfVersion(version: number, { looked }: Situation): VersionDigest 
 }
 
 /**
- * Returns whether the description and team in Vault match the row. Always true for an entry without Plenum's marks,
- * because sync does not write those keys to such an entry.
+ * Returns whether the description and team in Vault match the row. Always returns true for an entry without Plenum's
+ * marks, because sync does not write a description or team to such an entry.
  */
 function isRowMetadataInSync({ metadata }: PresentRow, { custom }: Present): boolean {
   if (!isMarked(custom)) return true

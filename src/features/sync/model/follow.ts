@@ -22,7 +22,7 @@ export interface Subject {
   /** The entry's Vault path, relative to the mount. */
   readonly path: string
   readonly row: AirflowRow
-  /** The entry's state in Vault, which is read before the row. */
+  /** The entry's state in Vault. Sync reads this state before it reads the row. */
   readonly object: VaultObject
   readonly isDeclaredElsewhere: boolean
 }
@@ -49,8 +49,8 @@ export interface EntrySyncContext {
   readonly rule: ConflictRule
   readonly key: FingerprintKey
   /**
-   * Returns the reasons why writing the row would reinstate earlier secrets, if it would. If omitted, this is not
-   * checked.
+   * Checks whether writing the row to Vault would reinstate an earlier secret, and returns the reasons if so. If this
+   * function is omitted, the check is skipped.
    */
   readonly readReturns?: (write: RowWrite) => Promise<readonly ('replaced' | 'revoked' | 'set')[]>
 }
@@ -80,9 +80,9 @@ export async function decideAbout(subject: Subject, following: EntrySyncContext)
 
 /**
  * Returns whether writing the row would unintentionally reinstate an earlier secret. A user who enters an earlier
- * password in Airflow normally does so on purpose. After `vault-wins`, however, the row still has the password that was
- * replaced in Vault, and saving any other field would reinstate it. Reinstating a revoked value always counts as
- * unintentional.
+ * password in Airflow normally does so on purpose. After a conflict is resolved with `vault-wins`, however, the row
+ * still contains the password that was replaced in Vault. Saving any other field of the row would then reinstate that
+ * password by accident. Reinstating a revoked value always counts as unintentional.
  */
 async function reinstatesOldSecret(
   { address, path, object }: Subject,

@@ -1,15 +1,17 @@
 /**
  * Prevents a row from being written to the wrong team's folder when teams are isolated (`teams: apart`).
  *
- * A team can create any ID with any metadata in its own folder, and can declare any unused ID in its file. It cannot
- * compute sync's digests, so a digest that matches a stored value is the only evidence that sync wrote the row to that
- * path.
+ * A team can create any ID with any metadata in its own folder, and can declare any unused ID in its project file.
+ * However, a team cannot compute sync's digests. The only reliable evidence that sync wrote a row to a path is
+ * therefore a digest that matches the value stored at that path.
  */
 import { isCopy } from '../../../hub/index.ts'
 import type { EntrySyncContext, Subject } from './follow.ts'
 import { type Digest, digestOf, GONE } from './record.ts'
 
-/** Evidence about which team owns a row, other than the target entry itself. */
+/**
+ * Evidence about which team owns a row. It comes from sources other than the entry that the row would be written to.
+ */
 export interface Ownership {
   readonly isDeclared: boolean
   /**
@@ -25,7 +27,7 @@ type Stored = Pick<Subject, 'address' | 'path' | 'object'>
 type Reading = Pick<EntrySyncContext, 'vault' | 'key'>
 
 /**
- * Returns whether sync wrote a version at this path, or found a version that was equal to the row.
+ * Returns whether sync has written a version at this path, or has found a version there with the same value as the row.
  * @throws {VaultError}
  */
 export async function wasSynced(stored: Stored, reading: Reading): Promise<boolean> {

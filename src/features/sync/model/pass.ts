@@ -40,8 +40,8 @@ export interface SyncSides {
   /** Returns an entry's path relative to the mount, or undefined if the address has no valid path. */
   pathOf(address: string): string | undefined
   /**
-   * Updates the teams' copies of an entry, and returns the paths of copies that were changed outside Plenum. If
-   * omitted, entries have no copies.
+   * Updates the teams' copies of an entry, and returns the paths of any copies that were changed outside Plenum. This
+   * function is omitted if entries have no copies.
    */
   readonly refreshCopies?: ((address: string) => Promise<readonly string[]>) | undefined
   /** Whether plenum.yaml names a source for the value, other than Airflow. */
@@ -78,8 +78,8 @@ export class Passes {
   /** The last outcome of each entry, with its row's digest at that time ('' if there was no row). */
   readonly #seen = new Map<string, { readonly row: string; readonly outcome: Outcome }>()
   /**
-   * The digest of the tables when there was last nothing left to do. A pass can stop early while the digest is
-   * unchanged.
+   * The digest of the tables at the end of the most recent pass that left no work to do. As long as the tables still
+   * have this digest, a pass can stop early.
    */
   #idleDigest: string | undefined
 
@@ -134,8 +134,9 @@ export class Passes {
   }
 
   /**
-   * Drops the cached outcome of rows that have become usable without changing, because the row that they collided with
-   * was deleted. The next check treats them as new. Returns whether there were any such rows.
+   * Drops the cached outcome of each row that has become usable although the row itself has not changed. This happens
+   * when two rows had colliding IDs and the other row was deleted. The next check treats such a row as new. Returns
+   * whether any outcome was dropped.
    */
   #release(candidates: readonly string[], { rows }: AirflowContent): boolean {
     const followed = new Set(candidates)
@@ -247,7 +248,9 @@ export class Passes {
     throw new RowsGoneError(sides.database, check, answer)
   }
 
-  /** Counts the rows that an earlier pass synced, that are unchanged since, and that this pass does not check. */
+  /**
+   * Counts the rows that this pass does not check because an earlier pass synced them and they have not changed since.
+   */
   #countUntouched(steps: readonly Step[], { digests }: AirflowContent): number {
     const touched = new Set(steps.map(({ subject }) => subject.address))
     return [...this.#seen].filter(
@@ -255,7 +258,10 @@ export class Passes {
     ).length
   }
 
-  /** Marks the blocked deletions as held, in Vault too so that other instances also block them. */
+  /**
+   * Marks the blocked deletions as held. The mark is also stored in Vault, so that other sync instances block the same
+   * deletions.
+   */
   async #hold(gone: readonly Step[]): Promise<void> {
     const { following, concurrency, isDryRun, onOutcome } = this.#options
     await mapBounded(gone, concurrency, async (step) => {
@@ -282,8 +288,8 @@ export class Passes {
       }
       if (isDryRun) return dryRunOutcome(step)
       const outcome = await executeDecision(decision, subject, following)
-      // Copies are refreshed after every outcome, because a killed sync may have updated the original but not its
-      // copies.
+      // Refresh the entry's copies whatever the outcome, because an earlier sync process may have been killed after
+      // updating the original but before updating the copies.
       const left = subject.isDeclaredElsewhere ? [] : ((await sides.refreshCopies?.(subject.address)) ?? [])
       if (left.length === 0) return outcome
       return {

@@ -75,10 +75,12 @@ function parseDigest(text: string | undefined): Digest | undefined {
 }
 
 /**
- * Returns the metadata changes that claim `version` before it is written or deleted. They also remove claims for
- * superseded versions. Claims for versions that were never written are removed once there are too many, because failed
- * writes can pile up and Vault allows at most 64 keys. If one of those writes succeeds late, sync reports the version
- * as an outside change.
+ * Returns the metadata changes that claim `version` before it is written or deleted. The changes also remove the claims
+ * for superseded versions.
+ *
+ * Failed writes leave claims for versions that were never written. Vault allows at most 64 metadata keys, so these
+ * claims are removed once there are too many. If such a write still succeeds after its claim was removed, sync reports
+ * the new version as a change made outside sync.
  */
 export function claimChanges(present: CustomMetadata, current: number, { version, digest }: Claim): MetadataChanges {
   const claims = Object.keys(present).flatMap((name) => {
@@ -94,7 +96,7 @@ export function claimChanges(present: CustomMetadata, current: number, { version
   }
 }
 
-/** Returns the metadata changes that record that `version` contains the row with this digest. */
+/** Returns the metadata changes for recording that `version` contains the row with this digest. */
 export function settledChanges({ version, digest }: Claim): MetadataChanges {
   return { [DIGEST]: digest, [SYNC_VERSION]: String(version) }
 }

@@ -27,7 +27,10 @@ export interface RunOptions {
   readonly passes: RunnablePasses
   /** Time between two passes, in ms. */
   readonly intervalMs: number
-  /** Time between full passes, in ms. Changes made only in Vault are detected only by a full pass. */
+  /**
+   * Time between full passes, in ms. If an entry changes in Vault but its row does not change, only a full pass detects
+   * it.
+   */
   readonly fullEveryMs: number
   /** Waits for `ms`, or until the database reports a change. Never rejects. */
   readonly wait: (ms: number) => Promise<void>

@@ -36,8 +36,8 @@ export async function syncKey(place: SyncKeyLocation, isDryRun: boolean): Promis
     await writeSecret(client, mount, path, made, 0, signal)
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    // Another instance may have created the key first. That turns this write into an update, which sync's role does not
-    // allow.
+    // Another instance may have created the key first. Vault then treats this write as an update and denies it, because
+    // sync's role may not update the key.
     if (error.code === 'vault-denied') denied = error
     else if (error.code !== 'vault-cas-mismatch') throw error
   }

@@ -116,7 +116,8 @@ function textOf({ table, key, columns, team, unreadable }: RawRow): string {
 
 function addDigest(digests: Map<string, string>, address: string, text: string, key: FingerprintKey): void {
   const hmac = createHmac('sha256', key.reveal())
-  // Chain the previous digest, so that if two rows have the same ID, a change to either one is detected.
+  // Include the previous digest for this address. If two rows have the same ID, a change to either row is then
+  // detected.
   hmac.update(digests.get(address) ?? '').update(text)
   digests.set(address, hmac.digest('base64'))
 }

@@ -38,8 +38,8 @@ export interface SyncVault {
   /** Reads one version's value. Returns undefined if that version is no longer readable. */
   readValue(path: string, version: number): Promise<SecretData | undefined>
   /**
-   * Creates the metadata for a new entry. If another instance creates it concurrently, nothing that it wrote is
-   * overwritten.
+   * Creates the metadata for a new entry. If another instance creates the same entry concurrently, this call does not
+   * overwrite anything written by that instance.
    */
   createMetadata(path: string): Promise<void>
   /** Updates the entry's custom metadata. Returns false if the entry no longer exists. */
@@ -95,7 +95,10 @@ export function vaultOf(
   }
 }
 
-/** Returns whether the version is readable. Its deletion time may be in the future (`delete_version_after`). */
+/**
+ * Returns whether the version is readable. A version with a deletion time is still readable if that time is in the
+ * future (`delete_version_after`).
+ */
 function isReadableVersion(version: SecretVersion | undefined, now: number): boolean {
   if (version === undefined || version.destroyed) return false
   return version.deletedAt === undefined || version.deletedAt > now

@@ -22,8 +22,8 @@ export class Alarm {
   }
 
   /**
-   * Resolves after `ms`, on `ring`, or when `signal` aborts, and clears any pending ring because the next pass starts
-   * now. Never rejects.
+   * Resolves after `ms`, when `ring` is called, or when `signal` aborts. Any pending `ring` call is then discarded,
+   * because the next pass is about to start. Never rejects.
    */
   wait(ms: number, signal: AbortSignal): Promise<void> {
     if (this.#rung || signal.aborted) {

@@ -68,8 +68,8 @@ export function hasPortAfterPath(subject: Subject): boolean {
 }
 
 /**
- * Returns `host:port` for display, or null if `host` may contain a secret. For example, a URL password that contains
- * "/" would be parsed as the host and port.
+ * Returns `host:port` for display, or null if `host` may contain a secret. For example, if the password in a URL
+ * contains "/", part of the credentials would be parsed as the host and port.
  */
 export function shownAddress(subject: Subject): string | null {
   const address = addressOf(subject)

@@ -7,7 +7,10 @@ import { FAILURES, failed, unverified, type Verdict } from './result.ts'
 import { fieldOf, type Subject } from './subject.ts'
 
 export type DatabasePlan =
-  /** If set, `caveat` is reported instead of a success, because Airflow's driver would connect differently. */
+  /**
+   * If `caveat` is set, it is reported instead of a successful login, because Airflow's driver would connect
+   * differently than the built-in test does.
+   */
   | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly caveat: Verdict | undefined }
   | { readonly kind: 'invalid'; readonly verdict: Verdict }
   | { readonly kind: 'unsupported'; readonly reason: string }
@@ -18,8 +21,8 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
 /**
- * For each key of `extra`, the values that the built-in test applies or that are known to work. Any other value
- * prevents an `ok` result.
+ * Lists the accepted values for each key of `extra`. A value is accepted if the built-in test applies it or if it is
+ * known to work. Any other value prevents an `ok` result.
  */
 type Checked = Readonly<Record<string, RegExp>>
 
@@ -50,7 +53,10 @@ const MYSQL_CHECKED: Checked = {
 const MYSQLCLIENT_TLS: Checked = { ssl_mode: /^[A-Z_]+$/, ...each('ssl.ca ssl.cert ssl.key', /^/) }
 const CONNECTOR_TLS: Checked = each('ssl_ca ssl_cert ssl_key', /^/)
 
-/** Valid parameters of libpq 18, the Python drivers and the hook that the built-in test does not apply. */
+/**
+ * Parameters that the built-in test does not apply, although they are valid for libpq 18, the Python drivers or the
+ * hook.
+ */
 const POSTGRES_NOT_APPLIED = words(`
   hostaddr passfile service require_auth channel_binding replication gssencmode requiressl sslnegotiation sslpassword
   sslcertmode sslcrl sslcrldir sslsni sslkeylogfile requirepeer ssl_min_protocol_version ssl_max_protocol_version
@@ -59,7 +65,8 @@ const POSTGRES_NOT_APPLIED = words(`
   database autocommit prepare_threshold sqlalchemy_scheme sqlalchemy_query`)
 
 /**
- * A placeholder password. With an empty password, the driver would send the user's own from PGPASSWORD or ~/.pgpass.
+ * A placeholder for a missing password. If the password were empty, the driver would send the user's own password from
+ * PGPASSWORD or ~/.pgpass.
  */
 const NO_PASSWORD = 'the connection has no password'
 
@@ -87,8 +94,8 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
 }
 
 /**
- * Returns a failure if the host is malformed in a way that the PostgreSQL and MySQL drivers would report as an unknown
- * host name.
+ * Returns a failure if the host is malformed. This covers the mistakes that the PostgreSQL and MySQL drivers would
+ * report as an unknown host name.
  */
 export function checkDatabaseHost(subject: Subject): Verdict | undefined {
   const { type } = subject
@@ -107,7 +114,8 @@ function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
     .filter(
       ([key, value]) => typeof value === 'object' || !Object.hasOwn(checked, key) || !checked[key]?.test(`${value}`),
     )
-    // The hook drops null values, but only after they have overridden the connection's fields.
+    // The hook drops null values from `extra`, but by then a null value has already overridden the corresponding field
+    // of the connection.
     .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
   return keys.length === 0

@@ -16,8 +16,9 @@ export type HookResult =
   | { readonly kind: 'no-provider' | 'not-found' }
 
 /**
- * Hook classes whose `test_connection` is never called, with the reason. Subclasses are skipped too, unless they
- * override the method. The exception is HttpHook for the `http` type, which is called with GET.
+ * Maps each hook class whose `test_connection` is never called to the reason for skipping it. Subclasses are skipped
+ * too, unless they override the method. As an exception, HttpHook's test is called for connections of type `http`, with
+ * the GET method.
  */
 export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   AzureDataFactoryHook: 'passes without connecting',
@@ -30,7 +31,7 @@ export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   PydanticAIHook: 'passes without connecting',
 }
 
-/** Hooks whose test requests an endpoint that needs no login on most servers. */
+/** Hooks whose test does not check the login, because most servers answer the test's request without authentication. */
 const HOOKS_NOT_CHECKING_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHook', 'VespaHook'])
 /** Hooks that ignore the password if the connection has no login. */
 const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
@@ -42,8 +43,8 @@ const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
 
 /**
- * Returns whether to test the connection with its hook. False if its settings rule out an `ok` result, and for SQLite,
- * whose hook would create a missing database file.
+ * Returns whether to test the connection with its hook. Returns false if the connection's settings rule out an `ok`
+ * result. Also returns false for SQLite, because the SQLite hook would create the database file if it is missing.
  */
 export function isForHook(subject: Subject): boolean {
   const { type, fields } = subject
@@ -58,7 +59,7 @@ export function isForHook(subject: Subject): boolean {
 
 const PLAIN_KEY =
   /^(?:application_name|client_encoding|connect_timeout|cursor|client|dbname|keepalives\w*|options|ssl_mode|sslrootcert|ssl_ca)$/
-/** The libpq parameters that only select or restrict how it connects. */
+/** The libpq parameters that only select or restrict how libpq connects. */
 const PLAIN_LIBPQ_KEY =
   /^(?:target_session_attrs|load_balance_hosts|channel_binding|require_auth|gssencmode|fallback_application_name|tcp_user_timeout|ssl(?:compression|negotiation|sni|certmode|crl|crldir)|(?:ssl_)?m(?:in|ax)_protocol_version)$/
 const LOCAL_KEY =
@@ -66,8 +67,8 @@ const LOCAL_KEY =
 
 /**
  * Returns the keys of `extra` that could make a test run a program, or authenticate with this machine's files or
- * identity. Hooks pass `extra` to their libraries, so every unknown key is included for a hook. The exception is
- * HttpHook, which sends unknown keys as headers.
+ * identity. Hooks pass `extra` to their libraries, so when a hook runs the test, the result includes every unknown key.
+ * HttpHook is the exception, because it only sends unknown keys as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
   const known = new Set(formOf(type).extra.map(({ name }) => name))
@@ -99,12 +100,12 @@ export function verdictOfPassedHook(
 }
 
 /**
- * Combines the results of the two HTTP tests. Both must pass, because the hook's test also passes on a public page and
- * the built-in test does not exercise the hook.
+ * Combines the results of the built-in HTTP test and the hook's test. Both must pass, because neither is sufficient
+ * alone: the hook's test also passes on a page that needs no login, and the built-in test does not exercise the hook.
  */
 export function combineHttpOutcomes(builtin: TestOutcome, hook: TestOutcome, answer: HookResult): TestOutcome {
   if (builtin.status === 'ok') return hook.status === 'ok' ? { ...hook, message: builtin.message } : hook
-  // The hook fails on statuses such as 404, which do not show that the connection is wrong.
+  // The hook's test fails on HTTP statuses such as 404, but such a status does not mean that the connection is wrong.
   const isStatus = answer.kind === 'failed' && /^4\d\d:/.test(answer.message.reveal())
   return builtin.status === 'unverified' && hook.status === 'failed' && !isStatus ? hook : builtin
 }

@@ -154,8 +154,8 @@ const isDenied = (status: number): boolean => status === 401 || status === 403
 const OTHER_PATH = 'pass --http-path <path> to test an endpoint that requires a login'
 
 /**
- * Returns the verdict for an HTTP status. `anonymous` is the status of the same request without credentials, which is
- * sent only after a success.
+ * Returns the verdict for an HTTP status. `anonymous` is the status of the same request sent without credentials. That
+ * second request is sent only if the first one succeeded.
  */
 export function verdictOfHttpStatus(request: HttpRequest, status: number, anonymous?: number): Verdict {
   if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)

@@ -47,8 +47,8 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
     isUnauthenticated: (path) => path === 'login',
     needsSudo: () => false,
     exists: (path) => roleExists(roles, path),
-    // Only existing roles count toward lockout. An unknown role ID has no secret ID to guess, and tracking unknown IDs
-    // would be unbounded.
+    // Only failed logins to existing roles count toward a lockout. An unknown role ID has no secret ID to guess, and
+    // there would be no limit to the number of unknown role IDs to track.
     aliasOf: (path, data) => (path === 'login' ? roles.byRoleId(roleIdOf(data))?.roleId : undefined),
     handle: router([
       {

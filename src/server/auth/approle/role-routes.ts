@@ -50,7 +50,8 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     const creating = request.operation === 'create'
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
-      // The ACL check allowed either a create or an update. A concurrent request must not turn one into the other.
+      // The ACL check authorized this request as either a create or an update, depending on whether the role existed.
+      // Fail if a concurrent request has created or deleted the role since then.
       if (!creating && current === undefined) {
         throw new LogicalError('unsupported-path', `role name ${JSON.stringify(name)} doesn't exist`, 'bare')
       }

@@ -46,7 +46,10 @@ export interface Role {
   /** Stored and returned, but has no effect because this server is not clustered. */
   readonly localSecretIds: boolean
   readonly token: TokenSettings
-  /** Records which settings were set by their deprecated names. Reads then return those names too. */
+  /**
+   * Records which settings were written using their deprecated names. When the role is read, the response also includes
+   * those names.
+   */
   readonly deprecated: OldNamesUsed<OldName>
 }
 
@@ -149,7 +152,10 @@ export function showRole(role: Role): JsonObject {
   }
 }
 
-/** Returns the settings that were set by their deprecated names, under those names. */
+/**
+ * Returns the settings that were written using their deprecated names. The result uses the deprecated names as its
+ * keys.
+ */
 export function showDeprecated({ token, deprecated }: Role): JsonObject {
   return showOldNames(token, OLD_NAMES, deprecated)
 }

@@ -133,8 +133,8 @@ export class SecretIdStore {
   }
 
   /**
-   * Deletes the matching secret IDs in a folder. Each is checked while holding its lock, so a secret ID that was
-   * re-registered concurrently is not deleted.
+   * Deletes the matching secret IDs in a folder. Each secret ID is locked while it is checked, so it is not deleted if
+   * a concurrent request has registered it again.
    */
   async #removeFrom(folder: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     for (const names of this.#options.storage.pieces(folderPrefix(folder), PARALLEL)) {

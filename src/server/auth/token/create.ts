@@ -49,7 +49,10 @@ export interface TokenCreationContext {
 
 export interface PlannedCreation {
   readonly token: NewToken
-  /** The lowercase alias whose entity the token should get. If `undefined`, `token.entityId` is used. */
+  /**
+   * The lowercase name of an entity alias. The new token belongs to that alias's entity. If `undefined`,
+   * `token.entityId` is used.
+   */
   readonly entityAlias: string | undefined
   readonly warnings: readonly string[]
 }

@@ -1,8 +1,8 @@
 /**
  * The `token` auth method: creates, looks up, renews and revokes tokens.
  *
- * Tokens are stored by `server/token`, not here. `create.ts` decides which tokens a caller may create, and `role.ts`
- * defines the token roles that allow some callers more.
+ * Tokens are stored by `server/token`, not here. `create.ts` decides which tokens a caller may create. `role.ts`
+ * defines token roles, which let some callers create tokens that they could not create otherwise.
  */
 import {
   type Backend,

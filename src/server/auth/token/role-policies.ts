@@ -1,8 +1,9 @@
 /**
- * Determines which policies a token created through a token role may have. Pure.
+ * Determines which policies a token may have if it is created through a token role. Pure.
  *
- * Invariant: if a role lists policies, its lists replace the rule that a child's policies must be a subset of its
- * parent's. `create.ts` separately checks whether the result may include `root`.
+ * Invariant: normally, a child token's policies must be a subset of its parent's. If the role lists allowed or
+ * disallowed policies, those lists apply instead of the subset rule. `create.ts` separately checks whether the result
+ * may include `root`.
  */
 import { invalidRequest } from '../../logical/index.ts'
 import { DEFAULT, sanitizePolicies, withDefault } from '../../token/index.ts'

@@ -30,7 +30,8 @@ export function tokenRoleRoutes(roles: TokenRoleStore, leaseTtl: () => LeaseTtl)
   ): Promise<LogicalResponse> {
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
-      // The ACL check allowed either a create or an update. A concurrent request must not turn one into the other.
+      // The ACL check authorized this request as either a create or an update, depending on whether the role existed.
+      // Fail if a concurrent request has created or deleted the role since then.
       if (operation === 'create' && current !== undefined) {
         throw invalidRequest('another request just created this role: try again')
       }

@@ -36,7 +36,10 @@ export interface TokenRole {
   /** 0 means unlimited. */
   readonly numUses: number
   readonly type: RoleTokenType
-  /** Records which settings were set by their deprecated names. Reads then return those names too. */
+  /**
+   * Records which settings were written using their deprecated names. When the role is read, the response also includes
+   * those names.
+   */
   readonly deprecated: { readonly period: boolean; readonly explicitMaxTtl: boolean; readonly boundCidrs: boolean }
 }
 

@@ -23,7 +23,8 @@ export interface UserRoutesOptions {
 }
 
 /**
- * The limit of bcrypt, and therefore of Vault. Enforcing it here ensures that every password is also valid in Vault.
+ * The maximum password length that bcrypt supports. Vault uses bcrypt, so enforcing the same limit here ensures that
+ * every password is also valid in Vault.
  */
 const MAX_PASSWORD_BYTES = 72
 
@@ -123,8 +124,9 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
 }
 
 /**
- * Returns the user record that a write starts from. The ACL check allowed either a create or an update, so this fails
- * if a concurrent request has turned one into the other.
+ * Returns the user record that a write is applied to. The ACL check authorized the request as either a create or an
+ * update, depending on whether the user existed. This function fails if a concurrent request has created or deleted the
+ * user since then.
  */
 function baseOf(
   name: string,

@@ -25,7 +25,10 @@ export interface User {
   readonly name: string
   readonly password: HashedPassword
   readonly token: TokenSettings
-  /** Records which settings were set by their deprecated names. Reads then return those names too. */
+  /**
+   * Records which settings were written using their deprecated names. When the user is read, the response also includes
+   * those names.
+   */
   readonly deprecated: OldNamesUsed<OldName>
 }
 
