@@ -13,8 +13,8 @@ const fragment = new URLSearchParams(location.hash.slice(1))
 if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', here())
 
 /**
- * Returns the link's wrapping token for `env`, only once. If `env` is omitted, returns the token for the environment in
- * the URL.
+ * Returns the link's wrapping token for `env`. Each token is returned only once. If `env` is omitted, returns the token
+ * for the environment in the URL.
  */
 export function takeWrapped(env?: string): string | null {
   const name = env === undefined ? 'wrap' : `wrap.${env}`
@@ -56,8 +56,8 @@ export function setParameter(name: string, value: string): void {
 }
 
 /**
- * Each browser history entry stores its position as its state, so that Back or Forward can be undone if the user
- * chooses to stay.
+ * Each browser history entry stores its position in the history as its state. This makes it possible to undo Back or
+ * Forward if the user chooses to stay on the screen.
  */
 let position: number = history.state ?? 0
 history.replaceState(position, '')

@@ -66,7 +66,8 @@ function Page() {
   const main = useRef<HTMLElement>(null)
   const wasHome = useRef(false)
   useLayoutEffect(() => {
-    // The home screen redirects after a delay, when the user may already be tabbing through the header.
+    // The home screen redirects after a delay. By then the user may already be tabbing through the header, so do not
+    // move the focus in that case.
     const keepsFocus = wasHome.current && document.activeElement?.matches('header :not([aria-current=true])')
     wasHome.current = parts[0] === ''
     if (keepsFocus) return
@@ -119,8 +120,8 @@ addEventListener('click', (event) => {
   event.preventDefault()
   follow(link.href)
 })
-// A one-time link pasted into this tab may differ from the current URL only in its fragment, which does not reload the
-// page.
+// A one-time link pasted into this tab may differ from the current URL only in its fragment. The browser does not
+// reload the page for such a change, so reload it here.
 addEventListener('hashchange', () => location.reload())
 // A page restored from the back/forward cache may have missed a sign-out, so reload it.
 addEventListener('pageshow', ({ persisted }) => persisted && location.reload())

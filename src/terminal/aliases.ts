@@ -1,8 +1,12 @@
-/** Gives the same thing the same field name in every `--json` document, while the older names remain. */
+/**
+ * Adds aliases to `--json` documents, so that the same information has the same field name in every document. The older
+ * field names remain.
+ */
 
 /**
- * Mirrors the shape of `T`, skipping over arrays. A string is the common name for the field at that position. Only the
- * listed positions are visited, because documents also contain field names that users chose.
+ * Lists the aliases for the fields of `T`. It has the same shape as `T`, except that an array is replaced by its item
+ * type. Each string is the alias of the field at that position. Only the listed fields are visited, because documents
+ * also contain field names that users chose.
  */
 export type Aliases<T> = T extends readonly (infer Item)[]
   ? Aliases<Item>
@@ -11,8 +15,8 @@ export type Aliases<T> = T extends readonly (infer Item)[]
     : never
 
 /**
- * Returns a copy of `value` in which each listed field is followed by its alias. If an alias ends in `At`, a time in
- * milliseconds becomes an ISO string.
+ * Returns a copy of `value` in which each listed field is followed by its alias. If an alias ends in `At` and the field
+ * is a time in milliseconds, the alias gets that time as an ISO string.
  */
 export function withAliases<T extends object>(value: T, aliases: NoInfer<Aliases<T>>): object {
   return copy(value, aliases)

@@ -14,8 +14,9 @@ interface Checked {
 }
 
 /**
- * Runs `check` and returns its exit status. If `check` throws, the SARIF log contains only the problems in the hub's
- * files. If there are none, no log is written, because CI would read an empty log as all earlier findings being fixed.
+ * Runs `check` and returns its exit status. If `check` throws, the SARIF log contains only the problems that were found
+ * in the hub's files. If `check` throws and there are no such problems, no log is written, because CI would conclude
+ * from an empty log that all earlier findings were fixed.
  */
 export async function reportingToCi(
   file: string | undefined,

@@ -31,6 +31,7 @@ interface Definition<Options, Arguments> extends Omit<CommandSpec, 'arguments' |
 export function defineCommand<const Options = unknown, const Arguments = unknown>(
   definition: Definition<Options, Arguments>,
 ): CommandSpec {
-  // `cli/program.ts` parses the command line with these same tables, so `run` gets the values that it expects.
+  // The cast is safe: `cli/program.ts` parses the command line with this definition's options and arguments, so `run`
+  // gets the values that it expects.
   return definition as CommandSpec
 }

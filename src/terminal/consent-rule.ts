@@ -18,15 +18,15 @@ export interface ConsentRule {
    * nothing.
    */
   readonly action: 'accept' | 'ask' | 'announce' | 'refuse'
-  /** True for a command that users also run on repositories that they may not trust. */
+  /** True if the command is also used to inspect repositories that the user may not trust. */
   readonly isInspecting: boolean
 }
 
 const INSPECTING: ReadonlySet<string> = new Set(['adopt', 'doctor', 'test', 'uses'])
 
 /**
- * These commands run on a project that is not a hub yet, so running in CI does not imply that the project is the user's
- * own.
+ * These commands run on a project that is not a hub yet. Even in CI, Plenum therefore cannot assume that the project
+ * belongs to the user.
  */
 const NEVER_A_PIPELINE_STEP: ReadonlySet<string> = new Set(['adopt', 'doctor', 'import'])
 

@@ -25,7 +25,7 @@ export function reasonOf(error: unknown): string {
 export function stackFramesOf(error: unknown): readonly string[] {
   if (!(error instanceof Error)) return []
   const { message, stack = '' } = error
-  // Skip the message, because one of its lines may look like a stack frame.
+  // Skip the error's message, because a line of the message may look like a stack frame.
   return stack
     .slice(stack.indexOf(message) + message.length)
     .split('\n')

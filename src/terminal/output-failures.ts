@@ -1,9 +1,10 @@
 /**
- * Keeps the process running if stdout or stderr becomes unwritable, because the pipe was closed (`plenum plan | head
- * -1`) or a log's disk is full. Unread output must not stop an apply halfway or shut down a server.
+ * Keeps the process running if stdout or stderr becomes unwritable, for example because a program such as `head` closed
+ * the pipe or because a log's disk is full. Output that cannot be written must not stop an apply halfway or shut down a
+ * server.
  *
- * Losing data on stdout because of an error counts as a failure. Losing messages on stderr does not, because there is
- * nowhere left to report it.
+ * If data on stdout is lost because of an error, the command fails. If messages on stderr are lost, the command does
+ * not fail, because there is nowhere left to report the failure.
  */
 export interface Output {
   /** Sets the exit status of the process. A status of 0 becomes 1 if data was lost. */

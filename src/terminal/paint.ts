@@ -1,6 +1,7 @@
 /**
  * Colour codes that the screen can distinguish from escape codes in untrusted text. Plenum's own codes contain a random
- * number that no input can guess. `forTerminal` converts them to real codes and escapes all others.
+ * number that no input can guess. `forTerminal` converts Plenum's codes to real colour codes, and escapes every other
+ * escape code.
  */
 import { randomInt } from 'node:crypto'
 import colors from 'picocolors'
@@ -19,7 +20,8 @@ export function paintFor(on: boolean): Paint {
 
 function keyed(color: (text: string) => string): (text: string) => string {
   const [open = '', close = ''] = color(' ').replaceAll(START, `${START}${KEY}`).split(' ')
-  // Reopen the colour after each nested colour, whose closing code would otherwise end it.
+  // Reopen the outer colour after each nested colour, because the nested colour's closing code also ends the outer
+  // colour.
   return open === '' ? String : (text) => `${open}${text.replaceAll(close, `${close}${open}`)}${close}`
 }
 

@@ -41,7 +41,8 @@ export function withAll<const T extends ParameterTable>(settings: Pick<Parameter
     flags,
     { ...(typeof one === 'string' ? { help: one } : one), ...settings },
   ])
-  // Neither setting affects the types of the parsed values, which is all that `T` is used for.
+  // The cast is safe: `T` is used only for the types of the parsed values, and neither `group` nor `hidden` affects
+  // those types.
   return Object.fromEntries(entries) as T
 }
 
@@ -79,7 +80,7 @@ type AlwaysSet<T, Key = keyof T> = Key extends `<${string}>` | `[${string}...]` 
       : never
     : never
 
-/** Selects the `--no-NAME` keys, except those for which the table also has `--NAME <value>`. */
+/** Selects the table's `--no-NAME` keys. A key is excluded if the table also has `--NAME <value>`. */
 type OnByDefault<T, Key = keyof T> = Key extends `--no-${infer Name}`
   ? [Extract<keyof T, `--${Name} ${string}`>] extends [never]
     ? Key

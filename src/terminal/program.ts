@@ -1,4 +1,7 @@
-/** CLI support for `plenum exec` and `plenum run`, which exit the same way as the program that they run. */
+/**
+ * CLI support for `plenum exec` and `plenum run`. Both commands run a program, and then exit with that program's exit
+ * status or signal.
+ */
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import { CommandError, describeFailure, usageError } from '../base/findings/failure.ts'
@@ -6,8 +9,8 @@ import type { ProgramExit, ProgramOptions } from '../base/system/program.ts'
 import type { Screen } from './screen.ts'
 
 /**
- * The signals that Plenum re-raises on itself if they killed the program. SIGSEGV and similar signals are excluded,
- * because a core dump would contain credentials.
+ * If one of these signals kills the program, Plenum sends the same signal to itself. SIGSEGV and similar signals are
+ * excluded, because a core dump of Plenum would contain credentials.
  */
 const RERAISED_SIGNALS: ReadonlySet<string> = new Set(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'])
 const SHELL_EXIT_STATUSES: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'exec-not-started': 126 }

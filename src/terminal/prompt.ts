@@ -10,8 +10,8 @@ import type { Io } from './io.ts'
 import { EMPTY_LINE, type Line, pause, receive, textOf } from './line-editor.ts'
 
 /**
- * How long input must stop to count as a pause: longer than the gaps within a paste, but too short to notice after
- * Enter.
+ * How long input must stop before it counts as a pause. This is longer than the gaps within a paste, but short enough
+ * that the user notices no delay after pressing Enter.
  */
 const PAUSE_MS = 150
 
@@ -63,11 +63,12 @@ function readLine(stdin: Io['stdin'], draw: (line: Line) => void, signal: AbortS
     }
     const onData = (chunk: Buffer | string) => {
       line = receive(line, decoder.write(chunk))
-      // Show the line count of a paste without markers only once the paste has ended, when a line break means Enter
-      // again.
+      // While a paste without markers is arriving, a line break is part of the paste. Do not show the line count until
+      // the paste has ended and a line break means Enter again.
       if (!line.isInBurst || !textOf(line).includes('\n')) draw(line)
       stopWaiting()
-      // On a busy machine the timer can fire while input is waiting. An immediate runs after that input is read.
+      // On a busy machine, the timer can fire while input is still waiting to be read. A `setImmediate` callback runs
+      // after that input has been read.
       timer = setTimeout(() => {
         check = setImmediate(onPause)
       }, PAUSE_MS)

@@ -1,5 +1,6 @@
 /**
- * `--schedule`: instead of running, a command writes a timer that repeats its command line, or a service that runs it.
+ * Implements `--schedule`. With this option, a command does not run. Instead it writes either a timer that runs the
+ * command line periodically, or a service that runs the command line.
  */
 import type { PodNeeds } from '../core/schedule/kubernetes.ts'
 import type { TimerLogin } from '../core/schedule/login.ts'
@@ -61,7 +62,7 @@ export const SERVICE_OPTION = {
   choices: ['systemd'],
 } as const
 
-/** The `--dry-run` option for commands that change nothing except with `--schedule`. */
+/** The `--dry-run` option for commands that make changes only when `--schedule` is passed. */
 export const SERVICE_DRY_RUN = {
   '--dry-run': { help: 'with --schedule: show what would be written without writing it', needs: 'schedule' },
 } as const
@@ -127,7 +128,8 @@ export async function writeService(
   const { shown } = await import('../core/runtime/open-hub.ts')
   const { scheduleService } = await import('../core/schedule/write.ts')
   const { variablesFile } = await import('../core/schedule/timer.ts')
-  // Drop `--trust`, because it writes to the configuration folder, which is read-only in the sandbox.
+  // Drop `--trust`, because that option writes to the configuration folder, which is read-only in the service's
+  // sandbox.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
   const dryRun = startDryRun(options, screen)
   const service = { ...job, program: process.argv.slice(0, 2), args, preview: dryRun?.preview }

@@ -85,7 +85,8 @@ export function createScreen(options: ScreenOptions): Screen {
     if (hint !== undefined) for (const line of hint.split('\n')) toStderr(`${INDENT}${line}`)
   }
   const replacer = (key: string, value: unknown) => {
-    // Options include the process environment, which contains secrets. Omit it in case a result includes its options.
+    // A command's result may include its options, and the options include the process environment. Omit the
+    // environment, because it contains secrets.
     if (value === io.env) return undefined
     return key === 'hint' && typeof value === 'string' ? calls(value) : value
   }

@@ -20,7 +20,7 @@ export type ServingEvent =
   | { readonly kind: 'pid-file-left'; readonly path: string; readonly error: unknown }
   | { readonly kind: 'lines-lost'; readonly count: number }
 
-/** The server modules that have their own log level. They use Vault's names where Vault has the same module. */
+/** The server modules that have their own log level. If Vault has the same module, Plenum uses Vault's name for it. */
 export const MODULES = ['core', 'audit', 'listener', 'expiration', 'server'] as const
 
 export type Fact = string | number | boolean | readonly string[]

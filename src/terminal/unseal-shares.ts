@@ -39,8 +39,8 @@ export async function keyFromFiles(paths: readonly string[], threshold: number, 
 }
 
 /**
- * Reads shares from files and returns them uncombined, for sending to a server. A file may also be an encrypted message
- * written by `plenum cluster init`.
+ * Reads shares from files and returns them without combining them, so that they can be sent to a server. A file may
+ * also be an encrypted message written by `plenum cluster init`.
  * @throws {CommandError} if a line is not a valid share, or no identity can decrypt a message
  */
 export async function sharesFromFiles(

@@ -16,7 +16,10 @@ export interface AuditEntry {
   readonly time: string
   /** Every request produces one `request` entry and one `response` entry. */
   readonly type: 'request' | 'response'
-  /** The caller. Contains only the token's HMAC if the token is invalid, and is absent if there was no token. */
+  /**
+   * The caller. If the token is invalid, this contains nothing but the token's HMAC. Absent if the request had no
+   * token.
+   */
   readonly auth?: AuditedCaller
   readonly request: {
     readonly id: string

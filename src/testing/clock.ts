@@ -15,8 +15,8 @@ export interface TestClock {
   readonly now: () => number
   /**
    * Moves the clock forward by a number of milliseconds or by a Vault duration such as `90s`, `1h30m` or `7d`. Passing
-   * 0 freezes the clock. The server rejects anything expired immediately, and the promise resolves once it has also
-   * been deleted.
+   * 0 freezes the clock. The server immediately rejects anything that has expired. The promise resolves once the
+   * expired data has also been deleted.
    * @throws {TestServerError} 'testing-clock' for a negative number or an invalid duration
    */
   advance(by: number | string): Promise<void>

@@ -62,7 +62,9 @@ export function emptyHub(mount: string): Hub {
 
 const HUB_FILE = 'plenum.yaml'
 const NOTHING = { get: () => undefined }
-/** File access for `loadHub`. With `unchecked` references, it only reads the projects' configuration files. */
+/**
+ * File access for `loadHub`. When references are `unchecked`, `loadHub` reads only the projects' configuration files.
+ */
 const PROJECT_FILES: HubFiles = {
   read(path) {
     try {
@@ -160,7 +162,7 @@ function answered({ kind, id }: DeclaredEntry, [name, field]: [string, ResolvedF
   return [name, { kind: 'value', value: placeholder(kind, id, name) }]
 }
 
-/** Returns the names of the variables and files that connections read `field` from. */
+/** Returns the names of the variables and files that supply `field` for any of the hub's connections. */
 function sourcesOfField(hub: Hub, field: 'port' | 'uri'): Set<string> {
   const names = hub.entries
     .filter(({ kind }) => kind === 'connection')

@@ -57,7 +57,7 @@ export async function seedServer(
 
 const SEED_CONCURRENCY = 32
 
-/** Writes secrets to an already seeded server, including the copies that other teams read. */
+/** Writes secrets to a server that is already seeded. Also writes the copies that other teams read. */
 export async function putSecrets(client: VaultClient, hub: Hub, secrets: Seed['secrets']): Promise<void> {
   for (const [original, data] of secrets) {
     for (const path of [original, ...(hub.entries.find((one) => one.path === original)?.copies ?? [])]) {
@@ -117,7 +117,10 @@ function withSecret(one: ResolvedEntry, secrets: ReadonlyMap<string, EntryData>)
   return { ...one, fields: new Map(fields) }
 }
 
-/** Adds placeholders for the external entries and `vault` reference sources that the test does not provide. */
+/**
+ * Adds placeholders for external entries and for the sources of `vault` references, unless the test provides their
+ * values.
+ */
 function addPlaceholders(
   others: Map<string, EntryData>,
   hub: Hub,

@@ -17,12 +17,13 @@ export interface TestServerOptions extends HubFixtureOptions {
    */
   readonly hub?: HubFixtureOptions['hub']
   /**
-   * Secrets that add to or replace those of the hub. Without a hub, Airflow's role is created so that it can read them.
+   * Secrets to store in addition to the hub's secrets, or in place of them. If there is no hub, Airflow's role is still
+   * created, so that Airflow can read these secrets.
    */
   readonly secrets?: HubFixtureOptions['secrets']
   /**
-   * The KV version 2 mount to create, or `null` for none. Default: `secret`, or only the hub's own mount if there is a
-   * hub.
+   * The KV version 2 mount to create, or `null` for none. By default, `secret` is created if there is no hub. If there
+   * is a hub, only the hub's own mount is created by default.
    */
   readonly mount?: string | null | undefined
   /** Whether to record the audit log for `auditEntries`. Default true. */

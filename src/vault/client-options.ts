@@ -64,9 +64,9 @@ export interface VaultClientOptions {
    */
   readonly pace?: AdaptiveLimit | undefined
   /**
-   * Cluster state to share between all clients of the same server, so that each can read what another has just written.
-   * If set, `writeSecret` also retries a write that was lost during a failover, and after a 429 all clients wait for
-   * the rate limit together without using up their retries.
+   * Cluster state to share between all clients of the same server, so that each client can read what another client has
+   * just written. If this option is set, `writeSecret` also retries a write that was lost during a failover. In
+   * addition, after a 429 all clients wait for the rate limit together, without using up their retries.
    */
   readonly cluster?: Cluster | undefined
   /** A Unix socket to use for all connections, regardless of the address. Default: none. */
@@ -92,9 +92,9 @@ export interface VaultRequestOptions {
   /** The JSON body. If it is `Sensitive`, its values are also redacted from the server's error messages. */
   readonly body?: Json | Sensitive<Json> | undefined
   /**
-   * Used for snapshots, which are binary. Pass the bytes to upload, or 'wanted' to download up to 1 GiB into the
-   * response's `archive`. Such requests can take up to ten minutes, have no namespace, and do not work with an
-   * in-process server.
+   * Used for snapshots, which are binary. Pass the bytes to upload, or pass 'wanted' to download up to 1 GiB into the
+   * response's `archive`. Snapshot requests can take up to ten minutes and are sent without a namespace. They do not
+   * work with an in-process server.
    */
   readonly archive?: Uint8Array | 'wanted' | undefined
   readonly query?: Readonly<Record<string, string>> | undefined
@@ -112,8 +112,9 @@ export interface VaultRequestOptions {
    */
   readonly retry?: boolean | 'checked' | undefined
   /**
-   * Preserves numbers in the response that JavaScript would alter (`1.0`, integers above 2^53). They are returned as
-   * objects that contain the original text, and are serialized unchanged in later request bodies. Default false.
+   * Preserves the numbers in the response that JavaScript would alter (`1.0`, integers above 2^53). Each such number is
+   * returned as an object that contains its original text. If that object is later sent in a request body, it is
+   * serialized as the original text. Default false.
    */
   readonly exactNumbers?: boolean | undefined
 }

@@ -82,8 +82,8 @@ export class VaultClient implements LoginTransport {
   readonly #throttle: Throttle | undefined
 
   /**
-   * Whether `writeSecret` retries after a lost response if the secret is unchanged. If false, the error is thrown to
-   * the caller.
+   * Whether `writeSecret` retries a write when the response was lost and the secret turns out to be unchanged. If
+   * false, the error is thrown to the caller.
    */
   get repeatsCheckedWrites(): boolean {
     return this.#sharesCluster
@@ -194,8 +194,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Sends the request, retrying until the response is final. Once any attempt may have changed something, the effect
-   * stays 'unknown' regardless of later responses.
+   * Sends the request, and retries until the response is final. If any attempt may have changed something on the
+   * server, the error's `effect` stays 'unknown', regardless of the responses to later attempts.
    */
   async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<AttemptResult> {
     let effect: VaultEffect = 'none'
@@ -249,7 +249,7 @@ export class VaultClient implements LoginTransport {
       } catch (error) {
         if (!(error instanceof ExchangeError)) throw error
         this.#cluster.nodes.leave(call.address)
-        // A standby that redirects to the active node may already have forwarded the request to it.
+        // A standby may already have forwarded the request to the active node before it responded with a redirect.
         const harmless = reads || (!isRedirected && isHarmless(error))
         if (!harmless) effect = 'unknown'
         const failure = this.#attemptError(

@@ -11,8 +11,8 @@ import { noToken } from './token-providers.ts'
 type Connection = Omit<VaultClientOptions, 'tokens'>
 
 /**
- * The probe timeout is short because the configured address is often unreachable: users typically override it when a
- * firewall drops its packets.
+ * The probe timeout is short, because the configured address is often unreachable. Users typically override that
+ * address because a firewall drops the packets sent to it.
  */
 const PROBE_TIMEOUT_MS = 3000
 

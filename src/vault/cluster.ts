@@ -27,7 +27,8 @@ export class Cluster {
   #troubledSince: number | undefined
 
   /**
-   * Headers for the next request. They ensure that the response reflects at least the state of all earlier responses.
+   * Headers for the next request. They ensure that the response is based on data at least as recent as the data behind
+   * every earlier response.
    */
   get headers(): Readonly<Record<string, string>> {
     if (this.#index === undefined) return {}
@@ -46,14 +47,17 @@ export class Cluster {
   }
 
   /**
-   * Returns the time in ms until the writes that this request depends on have reached every node. Only relevant if
-   * `lags` is true.
+   * Returns how long the request must wait, in ms, for the writes that it depends on to reach every node. Relevant only
+   * if `lags` is true.
    */
   arrivesIn(request: OwnRequest, now: number): number {
     return this.#index === undefined ? this.#own.remaining(request, now) : 0
   }
 
-  /** Checks whether the server's standbys can return stale data without indicating it. Queries the server only once. */
+  /**
+   * Checks whether the server's standbys can return stale data without any sign that the data is stale. Queries the
+   * server only once.
+   */
   async lags(askHealth: () => Promise<string | undefined>): Promise<boolean> {
     this.#lags ??= askHealth().then((text) => text !== undefined && standbysLag(text))
     return this.#lags
@@ -72,7 +76,10 @@ export class Cluster {
     return this.#answered && this.isPatient(now)
   }
 
-  /** Returns whether a server that used to respond has been down for so long that requests no longer wait for it. */
+  /**
+   * Returns whether requests have stopped waiting for the server. This happens if the server responded earlier but has
+   * now been down for too long.
+   */
   isGivenUp(now: number): boolean {
     return this.#answered && this.#troubledSince !== undefined && now - this.#troubledSince >= TIMEOUT_MS
   }
@@ -84,7 +91,10 @@ export class Cluster {
   }
 }
 
-/** Returns the newer of two indexes, or `seen` if they cannot be compared (different cluster or unknown format). */
+/**
+ * Returns the newer of two indexes. Returns `seen` if they cannot be compared, because they come from different
+ * clusters or have an unknown format.
+ */
 export function newerOf(held: string | undefined, seen: string): string {
   if (held === undefined) return seen
   const before = positionOf(held)
@@ -95,7 +105,8 @@ export function newerOf(held: string | undefined, seen: string): string {
 
 /**
  * Decodes a base64 `X-Vault-Index`. OpenBao uses `{"cluster":"…","value":"39"}`. Vault Enterprise uses
- * `v1:cluster:local:replicated:hmac`; both of its counters only increase, so their sum can be compared.
+ * `v1:cluster:local:replicated:hmac`. Its `local` and `replicated` counters never decrease, so two indexes can be
+ * compared by the sum of these counters.
  */
 function positionOf(index: string): { readonly cluster: string; readonly at: number } | undefined {
   const text = Buffer.from(index, 'base64').toString('utf8')

@@ -45,7 +45,10 @@ export class Deadline {
     return now + ms < this.#endsAt
   }
 
-  /** Waits for the promise, but rejects with the signal's reason if the call is aborted or times out first. */
+  /**
+   * Waits for the promise. If the call is aborted or times out before the promise settles, rejects with the signal's
+   * reason.
+   */
   race<T>(promise: Promise<T>): Promise<T> {
     const signal = this.signal
     return new Promise((resolve, reject) => {

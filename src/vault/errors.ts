@@ -13,13 +13,16 @@ export type VaultErrorCode =
   | 'vault-unreachable'
   /** The call took longer than `timeoutMs`. */
   | 'vault-timeout'
-  /** The TLS handshake failed, or only one of the client and the server uses TLS. */
+  /** The TLS handshake failed, or one side of the connection uses TLS and the other does not. */
   | 'vault-tls'
   /** 503 `Vault is sealed`. An uninitialised Vault usually returns this too. */
   | 'vault-sealed'
   /** 501: Vault has not been initialised. */
   | 'vault-uninitialized'
-  /** 403, or 401 from a proxy. Thrown after logging in again once, if the token provider supports that. */
+  /**
+   * 403, or 401 from a proxy. If the token provider can log in again, the client tries one new login before it throws
+   * this error.
+   */
   | 'vault-denied'
   /** 400, or any other rejected request that has no more specific code. */
   | 'vault-bad-request'

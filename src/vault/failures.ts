@@ -16,7 +16,7 @@ export interface Failure {
   readonly beforeEffect: boolean
 }
 
-/** A placeholder for the setting that the address comes from (`addressFrom` of the client's options). */
+/** A placeholder for the name of the setting that supplies the address (`addressFrom` in the client's options). */
 const ADDRESS_PLACEHOLDER = '<address>'
 
 const CONNECTION: Readonly<Record<string, string>> = {
@@ -96,8 +96,8 @@ export function explainFailure(cause: unknown, sent: boolean, addressFrom = 'the
 }
 
 /**
- * Returns the error's code. Node tries every IP address of a host and throws an AggregateError, in which case the first
- * code is used.
+ * Returns the error's code. When a host has several IP addresses, Node tries each one and throws an AggregateError. In
+ * that case, returns the code of the first error in the AggregateError.
  */
 function codeOf(cause: unknown): string {
   if (typeof cause !== 'object' || cause === null) return ''

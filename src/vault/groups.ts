@@ -44,7 +44,8 @@ export async function findGroup(
 }
 
 /**
- * Creates an external group and returns its ID. The name must be unused, or Vault updates the existing group instead.
+ * Creates an external group and returns its ID. The name must be unused. If a group with that name exists, Vault
+ * updates the existing group instead.
  */
 export async function createGroup(
   client: VaultRequester,

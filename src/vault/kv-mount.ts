@@ -21,7 +21,7 @@ export interface KvVersion {
   readonly isLive: boolean
   /** The custom metadata of the path. */
   readonly marks: Marks
-  /** Custom metadata that describes the writes up to this version but has not been stored yet. */
+  /** Custom metadata that has not been stored in Vault yet. It describes the writes up to this version. */
   readonly unsaved?: Marks | undefined
 }
 
@@ -46,7 +46,8 @@ export interface KvState extends KvVersion {
   readonly liveVersions: readonly number[]
   readonly settings: SecretSettings
   /**
-   * True if the latest version has no deletion time. The settings may still schedule the deletion of future versions.
+   * True if the latest version has no deletion time. The secret's settings may still schedule the deletion of future
+   * versions.
    */
   readonly isUntimed: boolean
   /** The deletion time of the newest version, in Unix ms. */
@@ -76,13 +77,16 @@ export interface KvMount {
   failureOf(error: unknown): 'conflict' | 'denied' | 'lost' | 'other' | undefined
   /** Creates the error for a secret that has changed since it was read. */
   conflict(path: string): Error
-  /** Whether the token may belong to a human user, who can patch custom metadata but not create or replace it. */
+  /**
+   * Whether the token may belong to a human user. Human users can patch custom metadata, but cannot create or replace
+   * it.
+   */
   readonly patchesMarks: boolean
   /** Returns details about the author of writes through this mount. If omitted, no change records are written. */
   readonly author?: (() => Promise<Readonly<Record<string, string | undefined>>>) | undefined
   /**
-   * Checks whether a path contains a connection, in which case its type, host and port are also recorded. By default,
-   * no path does.
+   * Checks whether a path contains a connection. For a connection, the type, host and port are also recorded. By
+   * default, no path counts as a connection.
    */
   readonly isConnection?: ((path: string) => boolean) | undefined
   /** Which writes to retry when the response is lost and a read shows that the write was not applied. */
@@ -94,9 +98,9 @@ export function isSameData(a: SecretData | undefined, b: SecretData | undefined)
 }
 
 /**
- * Writes the version after `cas`. After a lost response, a blind retry could collide with its own first attempt and
- * report a false conflict. The secret is therefore read first: if the next version contains exactly this data, the
- * write succeeded.
+ * Writes the version that follows `cas`. After a lost response, a blind retry could collide with the first attempt and
+ * report a false conflict. Before it retries, this function therefore reads the secret. If the version after `cas`
+ * contains exactly this data, the write succeeded.
  */
 export async function writeChecked(kv: KvMount, path: string, data: SecretData, cas: number): Promise<KvWritten> {
   let lost: unknown

@@ -34,8 +34,9 @@ export async function readMountExpiry(
 }
 
 /**
- * Checks whether the latest version has expired and can be undeleted. If neither the timestamps nor the server show why
- * it was deleted, it counts as expired when the secret or its mount is known to set `delete_version_after`.
+ * Checks whether the latest version has expired and can be undeleted. Sometimes neither the timestamps nor the server
+ * show why the version was deleted. In that case, the version counts as expired if the secret or its mount is known to
+ * set `delete_version_after`.
  */
 export async function hasExpired(
   client: VaultClient,

@@ -19,8 +19,8 @@ export async function readVersions(
   const found: FoundSecret[] = []
   const gone: number[] = []
   for (const { version, destroyed } of versions) {
-    // A deletion time may be in the future and depends on Vault's clock, so only a read shows whether the version is
-    // deleted.
+    // A deletion time may be in the future, and Vault compares it with its own clock. The only way to know whether the
+    // version is deleted is therefore to read it.
     const read = destroyed ? undefined : await readSecret(client, mount, path, { version, exactNumbers: true, signal })
     if (read?.kind === 'found') found.push(read)
     else gone.push(version)

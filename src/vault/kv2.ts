@@ -29,7 +29,7 @@ export type SecretRead =
       readonly customMetadata: Readonly<Record<string, string>>
     }
   | {
-      /** The version exists, but its data is deleted. It still counts for check-and-set. */
+      /** The version exists, but its data is deleted. Check-and-set still uses its version number. */
       readonly kind: 'deleted'
       readonly version: number
       readonly destroyed: boolean
@@ -38,8 +38,8 @@ export type SecretRead =
        */
       readonly changedAt: number
       /**
-       * Set if the timestamps show that `delete_version_after` deleted the version. This cannot be detected if the
-       * version was ever undeleted.
+       * Set if the timestamps show that `delete_version_after` deleted the version. If the version was ever undeleted,
+       * the timestamps cannot show this.
        */
       readonly isExpired?: true
       readonly customMetadata: Readonly<Record<string, string>>
@@ -63,7 +63,7 @@ export interface SecretVersion {
    * until then.
    */
   readonly deletedAt: number | undefined
-  /** Set if `delete_version_after` is known to have set `deletedAt`. */
+  /** Set if `deletedAt` is known to come from `delete_version_after`. */
   readonly isScheduled?: true
   readonly destroyed: boolean
   /** Who wrote the version, if the server records it. */
@@ -378,8 +378,9 @@ function decodeDeleted(metadata: Field): SecretRead {
 }
 
 /**
- * Checks whether the timestamps indicate a scheduled deletion. With only millisecond precision (as on the embedded
- * server), a whole-second difference could be a coincidence, so a whole-minute difference is required.
+ * Checks whether the timestamps indicate a scheduled deletion. If the timestamps have only millisecond precision, as on
+ * the embedded server, they could differ by a whole number of seconds by coincidence. In that case, they must differ by
+ * a whole number of minutes.
  */
 function isScheduledDeletion(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()

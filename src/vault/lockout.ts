@@ -21,8 +21,8 @@ export async function listLockedOut(client: VaultClient, accessor: string, signa
 }
 
 /**
- * Disables lockout for an auth method, which also unlocks currently locked users. This needs a separate request,
- * because Vault ignores the setting when a method is enabled.
+ * Disables lockout for an auth method, which also unlocks the users who are currently locked out. This needs a separate
+ * request, because Vault ignores the lockout setting in the request that enables an auth method.
  */
 export async function disableLockout(client: VaultClient, mount: string, signal?: AbortSignal): Promise<void> {
   const body = { user_lockout_config: { lockout_disable: true } }

@@ -1,8 +1,8 @@
 /**
- * Prevents a rejected secret ID from locking out its role. By default, Vault locks a role ID after five failed logins,
- * and resets the count only after a successful login or 15 minutes without a failure. Rejected credentials are
- * therefore not retried until that period has passed. Different credentials, or the same credentials for a different
- * server, are sent immediately.
+ * Prevents a rejected secret ID from locking out its role. By default, Vault locks a role ID after five failed logins.
+ * It resets the count only after a successful login or after 15 minutes without a failure. Rejected credentials are
+ * therefore not retried until those 15 minutes have passed. A login with different credentials, or to a different
+ * server, is sent immediately.
  */
 import { createHash } from 'node:crypto'
 import { lstatSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
@@ -15,8 +15,8 @@ import { encodeFolder } from './path.ts'
 const PAUSE_MS = 16 * 60_000
 
 /**
- * Returns a `refusalFolder` that survives a restart. Prefers systemd's StateDirectory, because systemd clears a private
- * /tmp.
+ * Returns a `refusalFolder` that survives a restart. Prefers systemd's StateDirectory, because systemd clears a
+ * service's private /tmp when the service restarts.
  */
 export function refusalFolderOf(env: NodeJS.ProcessEnv): string {
   return env['STATE_DIRECTORY']?.split(':')[0] || env['TMPDIR'] || tmpdir()
@@ -25,7 +25,7 @@ export function refusalFolderOf(env: NodeJS.ProcessEnv): string {
 export class LoginGuard {
   readonly #now: () => number
   readonly #folder: string | undefined
-  /** The most recent rejected login. Used only if it could not be recorded in a file. */
+  /** The most recent rejected login. This field is used only if the rejection could not be recorded in a file. */
   #last: { readonly digest: string; readonly at: number; readonly error: VaultError } | undefined
 
   /**
@@ -50,7 +50,8 @@ export class LoginGuard {
     try {
       return await loginAppRole(transport, { mount, roleId, secretId })
     } catch (error) {
-      // Only a 400 is recorded. An already locked role gets a 403, which Vault does not count as a failed login.
+      // Record only a 400. A role that is already locked gets a 403 instead, and Vault does not count that as a failed
+      // login.
       if (error instanceof VaultError && error.code === 'vault-bad-request') {
         const at = this.#now()
         if (file === undefined || !record(file, at)) this.#last = { digest, at, error }

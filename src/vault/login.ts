@@ -1,6 +1,7 @@
 /**
- * Logs in to Vault by exchanging credentials for a token. This is separate from `approle.ts`, which manages roles
- * through a `VaultClient`, because a client requires a token provider and token providers depend only on this file.
+ * Logs in to Vault by exchanging credentials for a token. This file is separate from `approle.ts`, which manages roles
+ * through a `VaultClient`. A client requires a token provider, so token providers cannot depend on the client and use
+ * only this file.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { Field } from './decode.ts'

@@ -4,7 +4,7 @@
  */
 import { VaultError } from './errors.ts'
 
-/** Allows for two lost responses. A failover loses one response, and occasionally a second. */
+/** Three attempts allow for two lost responses. A failover loses one response, and occasionally a second. */
 export const MAX_ATTEMPTS = 3
 
 export function isLostAnswer(error: unknown): error is VaultError {

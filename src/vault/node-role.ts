@@ -1,6 +1,6 @@
 /**
- * Determines a node's role in its cluster, which affects what it writes to its audit log. None of these requests needs
- * a token.
+ * Determines a node's role in its cluster. The role affects what the node writes to its audit log. None of these
+ * requests needs a token.
  */
 import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'

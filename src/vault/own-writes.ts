@@ -10,7 +10,10 @@
 /** The time to allow for replication. The highest standby lag measured on a busy machine was half a second. */
 const LAG_MS = 600
 
-/** Paths of POST requests that make no changes that other requests depend on. */
+/**
+ * Matches the paths of POST requests that do not count as writes, because other requests do not depend on any change
+ * that they make.
+ */
 const NO_WRITE = /\/login$|\/lookup$|^sys\/capabilities/
 
 export interface OwnRequest {
@@ -35,7 +38,7 @@ export class OwnWrites {
     else this.#secrets.set(secretOf(path), now)
   }
 
-  /** Returns the time in ms until the writes that this request depends on have reached every node. */
+  /** Returns how long the request must wait, in ms, for the writes that it depends on to reach every node. */
   remaining({ method, path }: OwnRequest, now: number): number {
     return Math.max(0, this.#newestBelow(method, path) + LAG_MS - now)
   }
@@ -58,8 +61,9 @@ function secretOf(path: string): string {
 }
 
 /**
- * Checks whether a `sys/health` response comes from OpenBao 2.5 or 2.6, whose standbys can return stale data without
- * indicating it. HashiCorp Vault with the same version number is distinguished by its `enterprise` field.
+ * Checks whether a `sys/health` response comes from OpenBao 2.5 or 2.6. The standbys of these versions can return stale
+ * data without any sign that the data is stale. HashiCorp Vault may have the same version number, but its response has
+ * an `enterprise` field.
  */
 export function standbysLag(health: string): boolean {
   return /"version":\s*"2\.[56]\./.test(health) && !health.includes('"enterprise"')

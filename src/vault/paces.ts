@@ -3,7 +3,8 @@ import { AdaptiveLimit } from '../base/concurrency/index.ts'
 
 export const CONNECTIONS = 32
 /**
- * The maximum number of connections to one server. It is reached only with high latency, and any server can handle it.
+ * The maximum number of connections to one server. A client reaches this limit only when latency is high, and any
+ * server can handle this many connections.
  */
 const MAX_CONNECTIONS = 256
 

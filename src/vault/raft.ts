@@ -14,8 +14,8 @@ export interface RaftMember {
 }
 
 /**
- * Returns the active node's address as reported by this unsealed node, and the index of the last Raft log entry that
- * this node has stored. Returns undefined during an election. Does not require a token.
+ * Asks an unsealed node for the active node's address, and for the index of the last Raft log entry that the asked node
+ * has stored. Returns undefined during an election. Does not require a token.
  */
 export async function readLeader(
   client: VaultClient,

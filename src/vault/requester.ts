@@ -11,7 +11,7 @@ export interface VaultRequester {
   readonly address: string
   /** The maximum number of concurrent requests. */
   readonly pace: ConcurrencyLimit
-  /** Whether `writeSecret` retries after a lost response if the secret is unchanged. */
+  /** Whether `writeSecret` retries a write when the response was lost and the secret turns out to be unchanged. */
   readonly repeatsCheckedWrites: boolean
   /**
    * Sends a request. `path` is percent-encoded and relative to `/v1/`. Resolves for a 2xx, and for a 404 without error

@@ -73,7 +73,8 @@ export function isSealed(raw: RawVaultResponse): boolean {
 
 /**
  * Patterns for the server's size limit errors, each with a description of the limit. Storage backends respond with a
- * 500 and may count encrypted bytes, so Plenum's error reports the size of the request instead.
+ * 500, and the size that they report may be that of the encrypted data. Plenum's error therefore reports the size of
+ * the request instead.
  */
 const LIMITS: readonly (readonly [RegExp, string])[] = [
   [
@@ -130,7 +131,7 @@ function classify(status: number, texts: readonly string[], path: string): { cod
   // Login requests carry no token, so the advice about tokens does not apply.
   if (status === 403 && /^auth\/.+\/login$/.test(path) && !path.includes('/role/'))
     return { code: 'vault-denied', advice: 'the auth method rejected the login' }
-  // HashiCorp Vault treats the text after the dot in a malformed token as a namespace, and responds with 500.
+  // If a token is malformed, HashiCorp Vault treats the text after its dot as a namespace, and responds with 500.
   if (status === 401 || status === 403 || mentions('failed to look up namespace from the token')) {
     return {
       code: 'vault-denied',

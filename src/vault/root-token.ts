@@ -5,9 +5,9 @@ import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 
 /**
- * Generates a root token. Returns undefined if there are too few shares, and always cancels an unfinished attempt.
- * OpenBao offers `generate-root-token` to administrators, and `generate-root` to anyone if its listener allows it.
- * HashiCorp Vault has only `generate-root`.
+ * Generates a root token. Returns undefined if there are too few shares. An unfinished attempt is always cancelled.
+ * OpenBao has two endpoints: `generate-root-token` is for administrators, and `generate-root` is open to anyone if the
+ * listener's configuration allows it. HashiCorp Vault has only `generate-root`.
  */
 export async function generateRoot(
   client: VaultClient,

@@ -19,7 +19,9 @@ export interface SealStatus {
   readonly progress: number
   readonly version: string
   readonly storageType: string | undefined
-  /** Undefined while Vault is sealed. Restoring a snapshot replaces the ID with the snapshot's. */
+  /**
+   * Undefined while Vault is sealed. Restoring a snapshot replaces this ID with the cluster ID stored in the snapshot.
+   */
   readonly clusterId?: string | undefined
 }
 
@@ -41,7 +43,7 @@ export async function sealStatus(client: VaultClient, signal?: AbortSignal): Pro
 
 /**
  * Initialises Vault. This works only once, and later calls throw 'vault-bad-request'. The request is therefore never
- * retried: if the response is lost, so are the keys. With auto-unseal, set `recovery` to get recovery keys.
+ * retried. If the response is lost, the keys are lost too. With auto-unseal, set `recovery` to get recovery keys.
  */
 export async function initialize(
   client: VaultClient,

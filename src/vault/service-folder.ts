@@ -1,7 +1,7 @@
 /**
  * Reads a service's credential folder. In addition to `role_id` and `secret_id`, the folder contains `service.json`,
- * which specifies Vault's address and the secrets to read, because a service's role is not allowed to list them.
- * `service.json` contains no secrets.
+ * which specifies Vault's address and the secrets to read. The file names these secrets because a service's role is not
+ * allowed to list them in Vault. `service.json` contains no secret values.
  */
 import { join } from 'node:path'
 import { sensitive } from '../base/sensitive/index.ts'
@@ -41,7 +41,7 @@ export interface ServiceFile extends FolderVault {
   /** The files that `service.json` was generated from. `stamp` records their modification times. */
   readonly sources: readonly string[]
   readonly stamp: string
-  /** True if this is the hub's only project, so that commands do not need to specify it. */
+  /** True if this is the hub's only project. Commands then do not need to specify the project. */
   readonly isOnlyProject?: boolean
 }
 
@@ -111,9 +111,10 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
 }
 
 /**
- * Throws if VAULT_ADDR points to a server whose cluster ID differs from the folder's. Older folders store no ID, so the
- * check is skipped if their addresses are unreachable. Otherwise an upgrade could break a container that relies on
- * VAULT_ADDR.
+ * Throws if VAULT_ADDR points to a Vault other than the one that issued the folder's credentials, by comparing cluster
+ * IDs. Folders written by older releases store no cluster ID, so the ID is requested from the addresses in the folder.
+ * If those addresses are unreachable, the check is skipped, so that upgrading Plenum cannot break a container that
+ * relies on VAULT_ADDR.
  */
 async function assertIssuingVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
   const { addresses, clusterId } = readServiceFile(folder)

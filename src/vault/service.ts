@@ -21,8 +21,8 @@ export interface ServiceOptions {
   /** The delay between refreshes in ms. 0 disables refreshing. Default 30,000. */
   readonly refreshMs?: number | undefined
   /**
-   * Called with the names of changed secrets, after `get` starts returning the new values. If it fails, it is called
-   * again after the next refresh.
+   * Called with the names of the changed secrets, after `get` starts returning the new values. If the callback fails,
+   * it is called again after the next refresh.
    */
   readonly onChange?: ((secrets: readonly string[]) => void | Promise<void>) | undefined
   /** Called when a refresh, `onChange` or the logout fails. Default: emits a process warning. */
@@ -169,7 +169,10 @@ async function readAll(
   return fields.flat()
 }
 
-/** Returns the secret name of each item in `fields` that is missing from `others` or has a different value there. */
+/**
+ * Finds the items in `fields` that are missing from `others` or have a different value there, and returns the names of
+ * their secrets.
+ */
 function changedSecretNames(others: readonly ServiceField[], fields: readonly ServiceField[]): string[] {
   const whole = (one: ServiceField) => JSON.stringify({ ...one, value: one.value.reveal() })
   const known = new Set(others.map(whole))

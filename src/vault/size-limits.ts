@@ -10,8 +10,8 @@ import type { SecretData } from './kv-mount.ts'
 import { describeSizeLimit } from './responses.ts'
 
 /**
- * Shorter JSON is not tested. The smallest JSON that exceeds a default limit (other than depth) is a list of 10,000
- * digits.
+ * JSON that is shorter than this is not tested. Apart from the depth limit, no default limit can be exceeded by
+ * anything smaller than a list of 10,000 single digits.
  */
 const MIN_TESTED_LENGTH = 20_000
 
@@ -35,7 +35,7 @@ export async function exceededLimit(
     if (!(error instanceof VaultError)) throw error
     if (error.code === 'vault-too-large')
       return `${Buffer.byteLength(text)} bytes, ${describeSizeLimit(error.errors.join())}`
-    // Vault checks size limits before the token, so a denial means that no limit was exceeded.
+    // Vault checks the size limits before it checks the token, so a denial means that no limit was exceeded.
     if (error.code === 'vault-denied') return undefined
     throw error
   }

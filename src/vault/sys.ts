@@ -282,8 +282,8 @@ function decodeTable<T>(data: Field, decode: (mount: Field) => T): Map<string, T
 }
 
 /**
- * Returns the accessors of all secrets engines and auth methods. They differ between Vaults, unless one is a restored
- * copy of the other.
+ * Returns the accessors of all secrets engines and auth methods. Two Vaults have different accessors, unless one Vault
+ * is a restored copy of the other.
  */
 export async function readMountAccessors(client: VaultRequester, signal?: AbortSignal): Promise<Set<string>> {
   const accessors = new Set<string>()

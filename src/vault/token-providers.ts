@@ -99,8 +99,8 @@ export function issuedPlatformToken(credentials: PlatformCredentials, now: () =>
 }
 
 /**
- * Wraps a provider so that it returns no token until `check` has passed. The check runs again before a denied token is
- * replaced, because a different server may now be at the address.
+ * Wraps a provider so that it returns no token until `check` has passed. After a token is denied, `check` runs again
+ * before the provider replaces the token, because a different server may now be at the same address.
  */
 export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): TokenProvider {
   let passed: Promise<void> | undefined
@@ -121,12 +121,15 @@ export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): T
   }
 }
 
-/** A token is replaced when a fifth of its TTL remains, but no earlier than this long before it expires. */
+/**
+ * A token is replaced when a fifth of its TTL remains. For a token with a long TTL, that margin is capped at this
+ * value.
+ */
 const MAX_MARGIN_MS = 60_000
 
 /**
- * If a token obtained after a 403 is also denied within this time, the cause is assumed to be a policy, and no new
- * login is attempted.
+ * After a 403, the provider logs in again. If the new token is also denied within this time, the provider assumes that
+ * a policy is the cause and does not log in another time.
  */
 const RELOGIN_PAUSE_MS = 30_000
 
@@ -160,7 +163,8 @@ class LoginTokens implements TokenProvider {
       this.#login ??= this.#logIn(transport).finally(() => {
         this.#login = undefined
       })
-      // A token with limited uses may not cover all waiting callers, so the loop may need to log in again.
+      // A token with limited uses may run out before all waiting callers are served, so the loop may need to log in
+      // again.
       await this.#login
     }
   }

@@ -52,8 +52,8 @@ export async function revokeSelf(client: VaultRequester, signal?: AbortSignal): 
 }
 
 /**
- * Creates a child token that has the permissions of the client's token and is revoked with it. `settings` are the
- * parameters of `auth/token/create`.
+ * Creates a child of the client's token. The child has the same permissions as its parent, and is revoked when the
+ * parent is revoked. `settings` are the parameters of `auth/token/create`.
  */
 export async function createChildToken(
   client: VaultRequester,

@@ -108,8 +108,8 @@ async function openAgent(options: TransportOptions): Promise<Agent> {
   const { caCert, clientCert, clientKey, tlsServerName, socketPath } = options
   return new Agent({
     connections: options.connections,
-    // Disable undici's timeouts, because each call has its own deadline and the shorter defaults would cut off a slow
-    // response.
+    // Disable undici's timeouts. Each call has its own deadline, and undici's shorter default timeouts would cut off a
+    // slow response before that deadline.
     headersTimeout: 0,
     bodyTimeout: 0,
     connect: {

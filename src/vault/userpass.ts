@@ -55,8 +55,9 @@ export async function deleteUser(client: VaultRequester, user: UserPlace, signal
 }
 
 /**
- * Revokes all of a user's login tokens. Requires `sudo`. Vault accepts user names case-insensitively, but stores each
- * token's lease under the name as it was typed, so all case variants are listed first.
+ * Revokes all of a user's login tokens. Requires `sudo`. Vault accepts user names in any case, but stores each token's
+ * lease under the name as it was typed at login. This function therefore first lists all spellings of the name that
+ * have leases.
  */
 export async function revokeLogins(
   client: VaultRequester,

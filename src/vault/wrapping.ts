@@ -11,8 +11,8 @@ export interface Wrapped {
 }
 
 /**
- * Wraps data in a single-use token, which Vault's `default` policy allows. The wrapping token stays valid after the
- * token that created it expires.
+ * Wraps data in a single-use token. Vault's `default` policy allows this request. The wrapping token stays valid even
+ * after the token that created it has expired.
  */
 export async function wrapData(
   client: VaultRequester,

@@ -53,7 +53,10 @@ export function recentChanges(items: readonly Versioned[]): Batch[] {
     .sort((a, b) => b[0].at - a[0].at)
 }
 
-/** Returns the entries in a batch, without duplicates. A promotion writes several versions of the same entry. */
+/**
+ * Returns the entries in a batch, without duplicates. An entry can appear more than once in a batch, because a
+ * promotion writes several versions of it.
+ */
 export function entriesOf(batch: Batch): Entry[] {
   return [...new Set(batch.map(({ entry }) => entry))]
 }

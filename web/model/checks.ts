@@ -53,8 +53,8 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
 }
 
 /**
- * Returns a warning if the changed fields affect a rotated login. `plenum restore` tests the login afterwards, but a
- * browser cannot.
+ * Returns a warning if the changed fields affect a rotated login. `plenum restore` tests the login after such a change,
+ * but a browser cannot run that test.
  */
 export function rotationWarnings(env: string, entry: Entry, changed: readonly string[]): string[] {
   const rule = entry.declared?.rotate

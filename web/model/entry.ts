@@ -22,8 +22,8 @@ export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   readonly catalog: Catalog | undefined
   readonly declared?: CatalogEntry
   /**
-   * The project that shares this entry, read-only, with the project in `catalog`. With `teams: apart`, `path` points to
-   * a copy.
+   * The project that owns this entry and shares it, read-only, with the project in `catalog`. With `teams: apart`,
+   * `path` points to a copy of the entry.
    */
   readonly sharedBy?: string | undefined
 }
@@ -36,7 +36,7 @@ export interface Written {
 
 export interface Version extends Written {
   readonly number: number
-  /** Who originally wrote this version and when, if it was copied here. */
+  /** Who wrote the original of this version, and when. Set if the version was copied to this path. */
   readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
   /** Who deleted this version, and when. */
@@ -107,7 +107,10 @@ export function nameOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
   return kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
 }
 
-/** Finds the project that owns an undeclared entry in a shared folder, first by its marks and then by its id prefix. */
+/**
+ * Finds the project that owns an undeclared entry in a shared folder. Uses the entry's marks first, and then the prefix
+ * of its id.
+ */
 export function projectOf(catalogs: Catalogs, id: string, history: History | undefined): Catalog | undefined {
   const marked = history?.marks[PROJECT]
   return (
@@ -128,8 +131,8 @@ export function isDefinedInConfig({ declared }: Entry): boolean {
 }
 
 /**
- * Returns the declared source of a field. A reference also covers its field's nested keys, and a `uri` reference covers
- * the whole connection.
+ * Returns the declared source of a field. A reference for a field is also the source of the keys nested in that field.
+ * A `uri` reference is the source of the whole connection.
  */
 export function sourceOf({ declared, kind }: Entry, field: string): Reference | undefined {
   const found = Object.entries(declared?.fields ?? {}).find(([name]) => name === field || field.startsWith(`${name}.`))
@@ -156,8 +159,8 @@ export function isWrittenByPlenum({ marks, number }: History): boolean {
 }
 
 /**
- * Returns whether the stored value should match the catalog. It does not after drift, or after `plenum set` changed a
- * declared value, because that command does not update the catalog.
+ * Returns whether the stored value is expected to match the catalog. Returns false if the entry has drifted. Also
+ * returns false after `plenum set` has changed a declared value, because that command does not update the catalog.
  */
 export function matchesCatalog(history: History): boolean {
   return isWrittenByPlenum(history) && history.marks[PENDING_SET] === undefined

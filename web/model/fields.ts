@@ -1,6 +1,6 @@
 /**
- * Flattens an entry's data into fields, and compares them. Nested objects are always flattened, because a PATCH merges
- * objects and replaces only other values. Messages never contain a value. Pure.
+ * Flattens an entry's data into fields, and compares the fields. Nested objects are always flattened, because a PATCH
+ * merges an object key by key, whereas it replaces any other value. Messages never contain a value. Pure.
  */
 import { isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from '../../src/airflow/connection.ts'
 import { providerOf, readStoredConnection, readStoredVariable } from '../../src/airflow/index.ts'
@@ -94,7 +94,10 @@ export function unusableReason({ kind, id, airflow }: Entry, data: JsonObject): 
   return reading.kind === 'lost' ? reading.reason : undefined
 }
 
-/** Like `unusableReason`, for when only the field names are known. Each field gets a valid placeholder value. */
+/**
+ * Like `unusableReason`, but for an entry of which only the field names are known. Each field is checked with a valid
+ * placeholder value.
+ */
 export function unusableReasonFromNames(
   entry: Entry,
   names: readonly string[],

@@ -21,8 +21,8 @@ export interface Indexed {
 }
 
 /**
- * Returns the version in the index row if it is still the current one. Also compares the time, because version numbers
- * restart when a path is removed and created again.
+ * Returns the version that the index row describes, if that is still the entry's current version. Compares the write
+ * time as well as the version number, because version numbers restart when a path is removed and created again.
  */
 export function indexedVersion(
   row: IndexedEntry | undefined,
@@ -33,8 +33,9 @@ export function indexedVersion(
 }
 
 /**
- * Returns the type, host and port of the current version, or undefined if they are unknown. `isPartial` means that they
- * come from plenum.yaml and at least one is a reference, so a missing field is unknown rather than empty.
+ * Returns the type, host and port of the current version, or undefined if they are unknown. `isPartial` means that the
+ * values come from plenum.yaml and that at least one of them is a reference. In that case, a missing field is unknown
+ * rather than empty.
  */
 export function summaryOf(
   entry: Entry,
@@ -81,7 +82,8 @@ export function nextRotation(
   if (state === undefined) return unknown('The rotation status has not been published. Run plenum rotate to see it.')
   const checked = `Checked ${agoText(now - state.checkedAt)}.`
   const isChanged = indexedVersion(row, history) === undefined
-  // A version newer than the index may or may not be a rotation, so report the problem as possibly out of date.
+  // If the entry has changed since the index was published, the change may have been a rotation. In that case, report
+  // the problem as possibly out of date.
   const problem = (text: string, detail: string, tone: 'quiet' | 'warn' | 'bad'): NextRotation =>
     isChanged
       ? {

@@ -7,8 +7,8 @@ import type { Attention, Entry, History } from './entry.ts'
 import { type Indexed, indexedVersion } from './published.ts'
 
 /**
- * How many recent versions to check. Older versions may have lost their change record, and would look as if they were
- * written outside Plenum.
+ * How many recent versions to check. An older version may have lost its change record, and would then look as if it had
+ * been written outside Plenum.
  */
 const RECORDED_VERSIONS = 5
 
@@ -30,8 +30,8 @@ export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefin
 }
 
 /**
- * Returns the copies that were stale when this version was published to the index. Returns undefined if the version is
- * not in the index or its copies were not checked.
+ * Returns the copies that were stale when the entry's current version was published to the index. Returns undefined if
+ * that version is not in the index, or if the copies were not checked at the time.
  */
 export function publishedStale(indexed: Indexed | undefined, history: History): readonly string[] | undefined {
   return indexedVersion(indexed?.row, history) && indexed?.row?.staleCopies
@@ -70,13 +70,13 @@ export function copyIssue(
 }
 
 function isBehind(original: History, copy: History, path: string, indexed: Indexed | undefined): boolean {
-  // Prefer the index: publishing compares values, so a copy is not flagged when the original was rewritten with the
-  // same value.
+  // Prefer the result in the index, because publishing compares the actual values. The index therefore does not flag a
+  // copy if the original was rewritten with the same value.
   const published = publishedStale(indexed, original)
   if (indexed && published) return published.includes(path) && copy.at <= indexed.at
   if (copy.at < original.at) return true
-  // A newer copy can still be stale. A change to individual fields is also applied to the copy, but does not include
-  // earlier changes that the copy missed.
+  // A copy can be stale even if it was written after the original. When individual fields of the original change, only
+  // those fields are written to the copy, so the copy still lacks any earlier change that it missed.
   const { newest, staleCopies } = indexed?.row ?? {}
   if (indexed === undefined || newest === undefined) return false
   const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)

@@ -30,7 +30,8 @@ export function readingOf(entry: Entry, data: JsonObject): Reading {
 
 /** Returns whether "Show settings" might show this field. The final decision depends on the field's value. */
 export function mayBeSetting(entry: Entry, type: string, field: string): boolean {
-  // Test with a number, which counts as a setting whenever the field's name and source allow it.
+  // Test with a number as the value. A number counts as a setting whenever the name and source of the field allow it,
+  // so the result depends only on those two.
   return entry.kind === 'connection' && isSetting(entry, type, field, 0)
 }
 
@@ -54,8 +55,8 @@ export function isWhole(one: KnownValue | undefined): one is KnownValue & { cert
 export type KnownValues = ReadonlyMap<string, KnownValue>
 
 /**
- * The fields that can be shown without reading the secret, because they are recorded in metadata when a connection is
- * written.
+ * The fields that can be shown without reading the secret, because writing a connection also records them in its
+ * metadata.
  */
 export const SUMMARIZED: readonly string[] = ['conn_type', 'host', 'port']
 
@@ -82,7 +83,9 @@ export function knownValues({ entry, history, names, summary, settings }: Source
   return new Map([...summarized, ...exact])
 }
 
-/** Maps each connection field that is not stored separately to the value that contains it (the URI or `extra`). */
+/**
+ * For each connection field that is not stored separately, gives the stored field that contains it: the URI or `extra`.
+ */
 export function partsOf(names: readonly string[], values: KnownValues): Map<string, string> {
   const whole = isUri(names) ? 'the URI' : names.includes('extra') ? 'extra' : undefined
   const parts = [...(isUri(names) ? ['conn_type'] : []), ...values.keys()].filter((name) => !names.includes(name))

@@ -21,7 +21,10 @@ import { ageText } from '../format.ts'
 interface Area {
   readonly title: string
   readonly paths: readonly string[]
-  /** True if the paths are one entry and its copies, so that access to any of them counts as access to the entry. */
+  /**
+   * True if the paths belong to one entry and its copies. Access to any of these paths then counts as access to the
+   * entry.
+   */
   readonly isEntry?: true
 }
 
@@ -45,8 +48,8 @@ function areasOf(catalogs: Catalogs): Area[] {
 }
 
 function entryArea(catalogs: Catalogs, find: string): Area | undefined {
-  // With `teams: apart`, several teams may declare the same id. Include every match, so that one team's entry cannot
-  // hide who can read another's.
+  // With `teams: apart`, several teams may declare the same id. Include every match. Otherwise one team's entry could
+  // hide who has access to another team's entry.
   const found = catalogs.flatMap(({ entries }) => entries).filter(({ id, path }) => id === find || path === find)
   if (found[0])
     return { title: found[0].id, paths: found.flatMap(({ path, copies = [] }) => [path, ...copies]), isEntry: true }

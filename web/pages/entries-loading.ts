@@ -1,6 +1,6 @@
 /**
- * Loads the entry list. Requests are sent when the list opens, when the tab regains focus, on Refresh, and for rows
- * that have no index.
+ * Loads the entry list. Requests are sent when the list opens, when the tab regains focus, and when the user clicks
+ * Refresh. Further requests fetch the details of rows whose project has no index.
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
@@ -51,8 +51,8 @@ export function useColumns(): { columns: Column[]; isLoading: boolean; reload: (
 }
 
 /**
- * Provides `refresh`, which checks rows against Vault and then reloads the list. `progress` is set while it runs. It
- * stops when the user leaves the list.
+ * Provides `refresh`, which checks rows against Vault and then reloads the list. `progress` is set while the refresh
+ * runs. The refresh stops when the user leaves the list.
  */
 export function useRefresh(reload: () => void) {
   const { run, error } = useAction()

@@ -40,8 +40,8 @@ export function rowsOf(columns: readonly Column[]): Row[] {
 }
 
 /**
- * Returns whether an item gets a row. An index or change list can still mention an undeclared entry that no longer
- * exists.
+ * Returns whether an item gets a row. The check is needed because an index or a change list can still mention an
+ * undeclared entry that no longer exists.
  */
 function isShown(item: Item): boolean {
   if (item.entry.sharedBy !== undefined) return item.history ? item.history.state === 'there' : item.lacks !== undefined
@@ -57,7 +57,8 @@ export function detailsOf(item: Item, now: number) {
   const { entry, history, indexed } = item
   const version = history?.origin ?? history
   return {
-    // If the current version is unknown, show no summary, because the version may differ from plenum.yaml.
+    // If the current version is unknown, show no summary, because the value in Vault may differ from the value in
+    // plenum.yaml.
     summary: isKnown(item) ? summaryOf(entry, history, indexed?.row) : undefined,
     by: history?.state === 'there' ? version?.by : undefined,
     rotation: isKnown(item) ? nextRotation(indexed?.row, history, now) : undefined,
@@ -73,7 +74,7 @@ export function sharingText({ sharedBy, declared }: Entry): string | undefined {
 }
 
 interface Searchable {
-  /** The lowercase text that a row shows at every window width. */
+  /** The text that the row shows regardless of the window's width, in lowercase. */
   readonly evident: string
   /** Other searchable strings, in lowercase, each with the label to show when it matches. */
   readonly details: readonly (readonly [text: string, label: string])[]
@@ -137,8 +138,8 @@ function isOld({ history }: Item): boolean {
 }
 
 /**
- * Returns the rows for each filter, keyed by the URL's `show` parameter. A declared entry that was deleted stays in the
- * default view, as an issue.
+ * Returns the rows for each filter, keyed by the URL's `show` parameter. If a declared entry was deleted, it stays in
+ * the default view and is shown as an issue.
  */
 export function filtered(rows: readonly Row[]): Record<'' | 'issues' | 'old' | 'deleted', readonly Row[]> {
   return {

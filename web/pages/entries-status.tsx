@@ -10,8 +10,8 @@ import { agoText, applyCommand, entryCount, MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**
- * Shows the age of the oldest version information in `rows` for each environment, and the age of the data published for
- * `env`.
+ * Shows two ages: for each environment, the age of the oldest version information in `rows`, and for `env`, the age of
+ * its published data.
  */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)

@@ -34,8 +34,8 @@ export async function readEditConflict(before: EntrySnapshot, mayRead: boolean):
 }
 
 /**
- * Finds the entry that a deleted entry was renamed to. This needs a search, because a rename is recorded only on the
- * new entry.
+ * Finds the new name of an entry that was deleted by a rename. This needs a search, because a rename is recorded only
+ * on the new entry.
  */
 async function findRenamed({ env, entry, history }: EntrySnapshot): Promise<Entry | undefined> {
   if ((history?.deletion?.reported?.via ?? 'rename') !== 'rename') return undefined

@@ -1,8 +1,8 @@
 /**
  * One row of an entry's form.
  *
- * The input only ever contains a complete value or what the user typed. Masking dots and a truncated host are shown as
- * its placeholder, so they cannot be saved by accident.
+ * The input element only ever contains a complete value or what the user typed. The dots that mask a secret, and a
+ * truncated host name, are shown as the element's placeholder, so that they cannot be saved by accident.
  */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
@@ -143,7 +143,8 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
   const isJson = now?.isJson ?? row.isJson
   const put = (next: Edit | undefined) =>
     onEdits(new Map(next === undefined ? [...edits].filter(([one]) => one !== name) : [...edits, [name, next]]))
-  // A reported value may differ from the stored one, so typing the same text still counts as a change.
+  // A value that is only reported (by metadata or plenum.yaml) may differ from the value in Vault. Typing the reported
+  // value therefore still counts as a change.
   const write = (text: string) =>
     put(stored?.certainty !== 'reported' && text === (before?.text ?? '') ? undefined : { text, isJson })
   const generate = () => {

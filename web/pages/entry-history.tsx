@@ -15,7 +15,7 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
   const { versions } = history
   const linked = Number(parameter('version'))
   const events = versions.flatMap((version, index) => [
-    // Omit a deletion that happened after a newer version was written, because it did not affect clients.
+    // Omit a deletion if a newer version already existed at the time, because such a deletion did not affect clients.
     ...(version.deletion && version.deletion.at <= (versions[index - 1]?.at ?? Number.POSITIVE_INFINITY)
       ? [<Deletion key={-version.number} number={version.number} {...version.deletion} />]
       : []),

@@ -1,6 +1,6 @@
 /**
- * Shows the information that `plenum apply` published about an entry (the DAGs that use it and its rotation status),
- * and how old it is.
+ * Shows the information that `plenum apply` published about an entry: the DAGs that use the entry, and its rotation
+ * status. Also shows how old that information is.
  */
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { plural } from '../../src/base/text/plural.ts'
@@ -124,8 +124,8 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   }
   const state = row?.rotation?.state
   const login = loginOf(seen, rule, indexed)
-  // Ignore the login state in the index. The login is shown on its own line, using the entry's metadata, which is more
-  // recent.
+  // Ignore the login state in the index. A separate line shows the login state from the entry's metadata, which is more
+  // recent than the index.
   const next = nextRotation(
     row && { ...row, rotation: { ...rule, state: state && { ...state, login: null } } },
     history,

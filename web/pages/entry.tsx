@@ -126,8 +126,8 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           : [],
       ),
     )
-    // Do not take the summary from plenum.yaml: once a summary is recorded, `plenum apply` no longer checks the value
-    // itself.
+    // Do not take the connection summary from plenum.yaml. Once a summary is recorded, `plenum apply` relies on it and
+    // no longer checks the stored value.
     const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
     if (patch.size > 0) setReview({ write: preparePatch({ ...base, summary: before }, patch), isOfForm: true })
   }

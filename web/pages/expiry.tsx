@@ -13,8 +13,8 @@ import { MINUTE } from '../format.ts'
 import { SignInCommand, SignInForm } from './sign-in.tsx'
 
 /**
- * Shows one notice or dialog at a time, starting with the `current` environment, because sessions from the same link
- * expire together.
+ * Shows one notice or dialog at a time, because sessions that were started from the same link all expire together. The
+ * `current` environment comes first.
  */
 export function Expiry({ current, onSignOut }: { current: string; onSignOut: (environments: string[]) => void }) {
   const now = useNow(5000)

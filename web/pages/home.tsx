@@ -17,8 +17,8 @@ import { findGaps, findIssues, environmentsWithProblems } from './overview-findi
 /** How long to wait for the remaining checks after the first environment has loaded, before opening the entry list. */
 const GRACE_MS = 600
 /**
- * The largest hub that gets a live status check. The check sends one request per entry, which would slow down the entry
- * list.
+ * The maximum number of entries for which the home screen runs a live status check. The check sends one request per
+ * entry, so on a larger hub it would slow down the entry list.
  */
 const MAX_LIVE_ENTRIES = 500
 
@@ -60,8 +60,8 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
     const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
     return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
   } catch (error) {
-    // Open the overview, which repeats these requests and shows the error. A missing role or an expired session is not
-    // a problem with the hub.
+    // Treat the error as a problem, so that the overview opens, repeats these requests and shows the error. A missing
+    // role or an expired session does not count, because neither is a problem with the hub.
     return !isRequestFailure(error, 'denied', 'ended')
   }
 }

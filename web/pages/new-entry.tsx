@@ -1,6 +1,6 @@
 /**
  * The "New entry" dialog: asks for the kind, environment, project and name, then opens the entry's form. Nothing is
- * written until the user has reviewed it.
+ * written until the user has reviewed the new entry.
  */
 import { useId, useState } from 'preact/hooks'
 import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'

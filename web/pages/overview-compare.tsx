@@ -28,7 +28,8 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
   const [outcome, setOutcome] = useState<Finished | { error: unknown } | 'cancelled'>()
   useEffect(() => () => running?.stop.abort(), [running])
   const compared = columns.flatMap(({ env, value }) => (value ? env : []))
-  // The index may be out of date, so skip an entry only if a live check found that it has no value.
+  // The index may be out of date, so do not rely on it to skip an entry. Skip the entry only if a live check found that
+  // it has no value.
   const wanted = rows.map(({ items }) =>
     items.filter((item) => !isKnown(item) || item.asOf !== undefined || item.history?.state === 'there'),
   )

@@ -37,8 +37,8 @@ export function isRequired({ reason }: Gap): boolean {
 }
 
 /**
- * Returns one list of gaps for each entry that is missing from some environment. Entries that are declared where they
- * are missing come first.
+ * Returns one list of gaps for each entry that is missing from some environment. An entry is listed first if it is
+ * missing from an environment that declares it.
  */
 export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[][] {
   return rows

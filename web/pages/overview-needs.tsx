@@ -17,8 +17,8 @@ interface Need extends IndexedNeed {
 }
 
 /**
- * Returns the needed ids that were missing at the last apply, or have been deleted or renamed since. Declared entries
- * are reported by `findGaps` instead.
+ * Returns the ids that DAG code needs and that have no value. Each was either missing at the last apply, or has been
+ * deleted or renamed since then. Declared entries are reported by `findGaps` instead.
  */
 export function findNeeds(columns: readonly Column[]): Need[] {
   return columns.flatMap(({ env, value }) => (value ? needsIn(env, value) : []))

@@ -46,7 +46,8 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   }[action]
   const close = () => isBusy || onClose()
 
-  // Also called after a failure. It plans the steps again from Vault's current state, like rerunning the command.
+  // This function is also called after a failure. It then plans the steps again from Vault's current state, as
+  // rerunning the command would.
   const review = async () => {
     const asked = requestOf(task, draft)
     setRequest(asked)
@@ -193,7 +194,7 @@ function Steps({ plan: { steps }, failedAt }: { plan: PeoplePlan; failedAt: numb
   )
 }
 
-/** Shows a message that is shared with the command line, where backticks mark commands. */
+/** Shows a message that the command line also uses. Backticks in the message mark commands. */
 function Message({ tone, of: { text, hint } }: { tone: 'warn' | 'bad'; of: Warning }) {
   return (
     <Notice tone={tone}>

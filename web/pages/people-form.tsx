@@ -28,7 +28,8 @@ export interface Draft {
 }
 
 /**
- * Returns the form's initial values. If the user or group has several roles, it selects the first and keeps the others.
+ * Returns the form's initial values. If the user or group has several roles, the form selects the first role and is set
+ * to keep the other roles.
  */
 export function draftOf({ holder }: Task, { oidcMounts }: Choices): Draft {
   const { name = '', grants = [], mount = oidcMounts[0] } = holder ?? {}

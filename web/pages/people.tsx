@@ -27,7 +27,8 @@ export function People({ env }: { env: string }) {
   const [find, setFind] = useState('')
   const [task, setTask] = useState<Task>()
   const screen = loaded.value
-  // A confined hub uses the same dialogs, but they end by showing what to request from Vault's administrator.
+  // A confined hub uses the same dialogs, but their last stage shows what the user must request from Vault's
+  // administrator.
   const start = screen && (screen.mayManage || kindOf(env) === 'confined') ? setTask : undefined
   return (
     <>

@@ -42,8 +42,8 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
     }
   }, [])
   const hasLinkFailed = arrival.error !== undefined
-  // Another tab may share its token at any time. If the link failed, stay on this screen anyway, so that the error
-  // remains visible.
+  // Another tab may share its token with this tab at any time. If the sign-in link failed, stay on this screen even
+  // then, so that the error remains visible.
   const isDone =
     sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isSsoTab()
   useLayoutEffect(() => {
@@ -83,7 +83,10 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
   )
 }
 
-/** Shows the `plenum ui` command for signing in. It opens a new tab, which shares its sessions with this one. */
+/**
+ * Shows the `plenum ui` command for signing in. The command opens a new tab, which shares its sessions with the current
+ * tab.
+ */
 export function SignInCommand({ env }: { env: string }) {
   if (!isLocal) return null
   return (
@@ -94,14 +97,14 @@ export function SignInCommand({ env }: { env: string }) {
   )
 }
 
-/** Returns whether another tab opened this tab to sign in with SSO on its behalf. */
+/** Returns whether this tab was opened by another tab, in order to complete an SSO sign-in for that other tab. */
 export function isSsoTab(): boolean {
   return parameter('way') === 'sso'
 }
 
 /**
- * The sign-in form. Without `onDone` it is in a dialog, and SSO opens in a new tab, because a redirect would discard
- * unsaved input behind the dialog.
+ * The sign-in form. If `onDone` is omitted, the form is in a dialog. SSO then opens in a new tab, because a redirect
+ * would discard any unsaved input behind the dialog.
  */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => listSignInMethods(env))

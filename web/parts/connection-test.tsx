@@ -45,7 +45,10 @@ interface Tested extends UiTestResult {
   readonly testedAt: number
 }
 
-/** Also compares the time, because version numbers restart when a path is removed and created again. */
+/**
+ * Compares the write time as well as the version number, because version numbers restart when a path is removed and
+ * created again.
+ */
 function isSameVersion(one: History, other: History | undefined): boolean {
   return other?.state === 'there' && one.number === other.number && one.at === other.at
 }

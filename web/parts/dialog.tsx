@@ -7,8 +7,8 @@ import { useWindowEvent } from './hooks.ts'
 const TEXT_FIELD = 'textarea, input:not([type=checkbox], [type=radio])'
 
 /**
- * A modal dialog. Esc closes it only if `onClose` is set. After text has been typed into it, Esc and navigation ask for
- * confirmation.
+ * A modal dialog. Esc closes the dialog only if `onClose` is set. Once the user has typed into the dialog, pressing Esc
+ * or navigating away requires confirmation.
  */
 export function Dialog({
   title,

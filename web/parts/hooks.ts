@@ -34,8 +34,8 @@ export interface Loaded<Value> {
 }
 
 /**
- * Loads a value, and reloads it when `inputs` change, periodically while Vault is unavailable, and after a new sign-in.
- * The previous value stays available during a reload.
+ * Loads a value. The value is reloaded when `inputs` change and after a new sign-in, and is also retried periodically
+ * while Vault is unavailable. The previous value stays available during a reload.
  */
 export function useLoad<Value>(
   load: () => Promise<Value>,

@@ -4,8 +4,8 @@ import { useLoad } from './hooks.ts'
 import { Notice } from './notices.tsx'
 
 /**
- * Shows the warning for the project `vaultName`, or for all projects by default. Load errors are not shown, because the
- * screen also reads the catalogs and reports them.
+ * Shows the warning for the project `vaultName`, or for all projects by default. Errors from loading the catalogs are
+ * not shown here, because the screen also loads the catalogs and reports the same errors.
  */
 export function Ignored({ env, vaultName }: { env: string; vaultName?: string | undefined }) {
   const { value = [] } = useLoad(() => readIgnored(env), [env])

@@ -26,7 +26,7 @@ interface ReviewProps {
   readonly onRace?: (() => Promise<void>) | undefined
 }
 
-/** The results of the checks that need requests. They must be shown before anything is saved. */
+/** The results of the checks that require requests to Vault. These results must be shown before anything is saved. */
 interface Checked {
   readonly writes: readonly Write[]
   readonly ids: ReadonlyMap<EntrySnapshot, Findings>

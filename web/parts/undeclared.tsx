@@ -1,4 +1,4 @@
-/** Explains that an entry created in the web UI is not in plenum.yaml yet, and how that affects it. */
+/** Explains that an entry created in the web UI is not in plenum.yaml yet, and what this means for the entry. */
 import { isFromUi } from '../../src/hub/marks.ts'
 import type { Entry } from '../model/entry.ts'
 import type { EntrySnapshot } from '../vault/catalogs.ts'

@@ -28,9 +28,9 @@ export interface EntrySnapshot {
   readonly entry: Entry
   readonly history: History | undefined
   readonly names: readonly string[]
-  /** The copies that a write must also update. The catalog may list more. */
+  /** The copies of this entry that a write must also update. The catalog may list other copies as well. */
   readonly copies: readonly string[]
-  /** The connection summary that a patch should preserve, if the version has no summary record of its own. */
+  /** The connection summary that a patch should preserve. Used if no summary is recorded for the version itself. */
   readonly summary?: ConnectionSummary | undefined
 }
 
@@ -49,9 +49,9 @@ export async function readEntrySnapshot(env: string, entry: Entry): Promise<Entr
 }
 
 /**
- * Returns the declared copies that can be trusted. A team can list any path in its catalog, so a copy counts only if
- * Vault marks it as a copy of this entry, or if the team's pipeline policy (which the team cannot edit) allows writing
- * it.
+ * Returns the declared copies that can be trusted. A team can list any path as a copy in its catalog, so each path must
+ * be confirmed. A path is confirmed if its marks in Vault identify it as a copy of this entry, or if the team's
+ * pipeline policy allows writing to it. The team cannot edit that policy.
  */
 async function allowedCopies(env: string, { kind, path, catalog, declared }: Entry): Promise<readonly string[]> {
   const copies = declared?.copies ?? []
@@ -64,16 +64,18 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
     const history = await readHistory(env, copy).catch(expecting('denied'))
     const isOurs = history !== undefined && isCopyOf(history.marks, path)
     if (history?.state === 'there' && isCopy(history.marks)) return isOurs ? [copy] : []
-    // A user who cannot read the policy has roles only in individual projects. Outside those projects' folders, Vault
-    // lets the user write only real copies.
+    // A user who cannot read the policy has roles in individual projects, but no hub-wide role. Outside the folders of
+    // those projects, Vault lets the user write nothing but real copies. A listed path outside those folders is
+    // therefore safe to accept.
     return acl === undefined && (isOurs || !open.some((folder) => copy.startsWith(folder))) ? [copy] : []
   })
   return allowed.flat()
 }
 
 /**
- * Returns the copy to update with `teams: moving`, when each connection and variable has a copy in its team's folder.
- * Only an apply may add the copy of an existing entry.
+ * Returns the copy that a write must update with `teams: moving`. In that mode, each connection and variable has a copy
+ * in its team's folder. If an existing entry has no copy yet, none is returned, because only an apply may create that
+ * copy.
  */
 async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
   if (catalog?.teams !== 'moving' || kind === 'secret') return []
@@ -107,7 +109,8 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
     const history = await readHistory(env, entry.path)
     return { entry, state: history && !isCopy(history.marks) ? history.state : undefined }
   })
-  // Any team can create an entry with the same id as another team's, so never pick one of several matches.
+  // Any team can create an entry with the same id as another team's entry. If several entries match, never pick one of
+  // them automatically.
   const claims = found.filter(({ entry, state }) => entry.declared !== undefined || state === 'there')
   if (claims.length > 1) {
     const projects = claims.map(({ entry }) => entry.catalog?.project).join(', ')

@@ -41,7 +41,9 @@ export interface Located {
 /** The result of a comparison. Contains no values and no digests. */
 export interface Comparison {
   readonly read: number
-  /** For each secret that appears in several environments, every entry and field that contains it. */
+  /**
+   * For each secret value that appears in several environments, lists every entry and field that contains the value.
+   */
   readonly shared: readonly (readonly (Located & { readonly field: string })[])[]
   /** The entries whose fields differ, with the fields that each environment lacks. */
   readonly shapes: readonly (readonly (Located & { readonly lacking: readonly string[] })[])[]

@@ -7,7 +7,8 @@ import { runLocally } from './local.ts'
 import { isRequestFailure } from './request.ts'
 
 /**
- * Serializes requests, because the server runs only a few actions at once and the status checks also need those slots.
+ * Sends the requests one at a time. The server runs only a few actions at once, and the status checks need some of that
+ * capacity.
  */
 let previous: Promise<unknown> = Promise.resolve()
 
@@ -35,8 +36,8 @@ export async function withCurrentDeclarations(
 }
 
 /**
- * Adds and removes entries to match plenum.yaml. Existing entries keep their applied fields, which describe the
- * contents of Vault.
+ * Adds and removes entries so that the catalog matches plenum.yaml. Existing entries keep their fields from the last
+ * apply, because those fields describe what is in Vault.
  */
 function updated(catalog: Catalog, projects: readonly DeclaredProject[]): Catalog {
   const current = projects.find(({ project }) => project === catalog.project)

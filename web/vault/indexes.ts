@@ -44,7 +44,10 @@ export interface Published {
 /** The published indexes, keyed by the project's name in Vault or by `WHOLE_HUB`. */
 export type Indexes = ReadonlyMap<string, Published>
 
-/** Caches the result of `read` for as long as the catalogs that it was validated against are cached. */
+/**
+ * Caches the result of `read`. The result is validated against the catalogs, so it stays cached only as long as those
+ * catalogs do.
+ */
 function cached(read: (env: string, catalogs: Catalogs) => Promise<Indexes>): (env: string) => Promise<Indexes> {
   const recent = new WeakMap<Catalogs, Promise<Indexes>>()
   return async (env) => {
@@ -92,8 +95,8 @@ export const readIndexes = cached(async (env, catalogs) => {
 })
 
 /**
- * Returns a predicate that checks whether a project's index and change list may describe an entry. An undefined catalog
- * means the whole hub.
+ * Returns a predicate that checks whether a project's index and change list are allowed to describe an entry. An
+ * undefined catalog stands for the whole hub.
  */
 function ownership(catalogs: Catalogs) {
   const owners = new Map<string, string>()
@@ -108,7 +111,10 @@ export async function indexedEntry(env: string, entry: Entry): Promise<Indexed |
   return indexedIn(await readBareIndexes(env), entry)
 }
 
-/** Returns the entry with this id that another project shares with the entry's project, according to the index. */
+/**
+ * Uses the index to find a shared entry that has the same id as the given entry. The result is an entry that another
+ * project shares with the given entry's project.
+ */
 export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): SharedEntry | undefined {
   const index = catalog && indexes.get(catalog.vaultName)?.index
   return typeof index === 'object' ? index.shared.get(`${kind} ${id}`) : undefined
@@ -146,8 +152,8 @@ export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
 }
 
 /**
- * Merges the parts of an index. While an apply is writing them they can differ in age, so the oldest timestamps are
- * used.
+ * Merges the parts of an index. While an apply is writing the parts, some may be newer than others, so the oldest
+ * timestamps are used.
  */
 function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boolean, isOfHub: boolean): ProjectIndex {
   const rows = new Map<string, IndexedEntry>()
@@ -159,7 +165,8 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
     usesAt,
     unreadFiles: parts[0]?.unreadFiles,
     computed: parts[0]?.computed,
-    // Trust only the hub's list of missing ids. Otherwise a team could show arbitrary ids to other teams.
+    // Accept a list of missing ids only from the hub's own index. Otherwise a team could use its index to show
+    // arbitrary ids to other teams.
     missing: isOfHub ? parts[0]?.missing : undefined,
     rows,
     copies: parts.flatMap(({ copies }) => copies),

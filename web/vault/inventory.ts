@@ -52,11 +52,16 @@ const NO_COPIES: Copies = new Map()
 export interface Item {
   readonly env: string
   entry: Entry
-  /** The data that `complete` still needs to fetch, or `right` if the user has no permission to read the entry. */
+  /**
+   * Which data `complete` still needs to fetch. The value `right` means that the user has no permission to read the
+   * entry.
+   */
   lacks: 'history' | 'names' | 'copies' | 'right' | undefined
-  /** Contains only the newest version if it comes from the index. */
+  /** If the history comes from the index, it contains only the newest version. */
   history?: History | undefined
-  /** When `history` was last known to be current. Set only if it comes from the index or from an earlier request. */
+  /**
+   * When `history` was last known to be current. Set only if `history` comes from the index or from an earlier request.
+   */
   asOf?: number | undefined
   loss?: string | undefined
   /** The entry's copies whose metadata is known. */
@@ -67,7 +72,9 @@ export interface Item {
 }
 
 export interface Inventory {
-  /** The catalogs as last applied, which is what writes use. `items` may reflect newer declarations. */
+  /**
+   * The catalogs from the last apply. Writes use these catalogs. `items` may also reflect later changes to plenum.yaml.
+   */
   readonly catalogs: Catalogs
   /** The catalogs of the projects in which the user can add entries. */
   readonly writable: readonly Catalog[]
@@ -92,8 +99,8 @@ const PRELOAD_TTL_MS = 2000
 const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
 /**
- * Starts loading an inventory. The next `readInventory` reuses the result, so that choosing the first screen does not
- * delay that screen.
+ * Starts loading an inventory. The next `readInventory` reuses the result, so the requests that are made to choose the
+ * first screen do not have to be repeated for that screen.
  */
 export function preloadInventory(env: string): Promise<Inventory> {
   const memory = memoryOf(env)
@@ -218,7 +225,10 @@ function isIn(folders: ReadonlySet<string>, { id, path }: Entry): boolean {
   return folders.has(path.slice(0, -id.length - 1))
 }
 
-/** Returns, by path, the entries shared with the user's projects by projects that the user cannot see. */
+/**
+ * Returns the entries that are shared with the user's projects but owned by projects that the user cannot see. The
+ * result is keyed by path.
+ */
 function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entry> {
   const open = new Set(catalogs.map(({ project }) => project))
   const entries = [...indexes.values()].flatMap(({ catalog, index }) =>
@@ -271,7 +281,7 @@ function knownIn({ kind, catalog, path }: Folder, indexes: Indexes, written: rea
   )
 }
 
-/** Finds the item's row in the indexes, and the project of an undeclared entry in a common folder. */
+/** Finds the item's row in the indexes. For an undeclared entry in a common folder, also finds the entry's project. */
 function attachIndexData(item: Item, history: History | undefined, isIndexed = false): void {
   const { entry } = item
   const { catalogs, indexes } = item.sources
@@ -289,7 +299,7 @@ function attachIndexData(item: Item, history: History | undefined, isIndexed = f
   item.indexed = indexedIn(indexes, item.entry)
 }
 
-/** Fills in an item's version from the index or from an earlier request, whichever is newer. */
+/** Fills in an item's version from the index or from an earlier request, whichever has the more recent information. */
 function fillFromCache(item: Item, changed: ReadonlySet<string>, isListed: boolean): void {
   attachIndexData(item, undefined)
   const { env, entry, indexed } = item
@@ -335,8 +345,8 @@ function setItemHistory(item: Item, history: History | undefined, isIndexed = fa
 }
 
 /**
- * Fills in the copies that no listing covers, from an earlier request or from the index. Otherwise marks them as still
- * to be fetched.
+ * Fills in the metadata of copies that are not in any folder listing, using an earlier request or the index. If neither
+ * has the metadata, marks the copies as still to be fetched.
  */
 function fillCopiesFromCache(item: Item, history: History): void {
   const { env, entry, indexed } = item
@@ -352,8 +362,8 @@ function fillCopiesFromCache(item: Item, history: History): void {
 }
 
 /**
- * Returns the items to check individually, most urgent first. Without an index, only changed entries and copies are
- * checked. An unchecked copy would be counted as an entry.
+ * Returns the items to check individually, most urgent first. If a project has no index, only its changed entries and
+ * its copies are checked. Copies must be checked because they would otherwise be counted as separate entries.
  */
 function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalogs: Catalogs): Item[] {
   const copies = new Set(catalogs.flatMap(({ entries }) => entries.flatMap((entry) => entry.copies ?? [])))
@@ -402,7 +412,7 @@ export function attentionTo(item: Item): Attention | undefined {
   }
 }
 
-/** Fetches the data that an item is missing or has only from the index. */
+/** Fetches the data that an item lacks, and any data that the item so far has only from the index. */
 export async function complete(item: Item): Promise<void> {
   const { env, entry } = item
   try {

@@ -1,5 +1,6 @@
 /**
- * Requests to the KV engine. Only `readValues` reads secret values, so the audit log shows exactly who has seen one.
+ * Requests to the KV engine. `readValues` is the only function that reads secret values, so the audit log shows exactly
+ * who has seen a value.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
@@ -44,8 +45,8 @@ export function historyOf(metadata: Metadata | undefined): History | undefined {
   const parse = ([key, one]: (typeof stored)[number]): Version => {
     const [version, at] = [Number(key), Date.parse(one.created_time)]
     const deleted = { action: 'delete', version, at: Date.parse(one.deletion_time) } as const
-    // With `delete_version_after`, the deletion time is in the future. The 5-minute margin allows for a browser clock
-    // that is behind.
+    // With `delete_version_after`, a version that is still readable has a deletion time in the future. The 5-minute
+    // margin allows for a browser clock that is behind Vault's clock.
     const isDeleted = deleted.at < Date.now() + 300_000
     return {
       ...versionOf({

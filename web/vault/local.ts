@@ -6,8 +6,8 @@ import { requestVault, sessions } from './session.ts'
 import { site, vaultIdOf } from './site.ts'
 
 /**
- * Whether a local `plenum ui` serves the web UI. If false, as on a company's shared server, show the equivalent command
- * instead of an action.
+ * Whether a local `plenum ui` serves the web UI. It is false on a company's shared server, for example. Screens should
+ * then show the equivalent command instead of offering the action.
  */
 export const isLocal = site.localOrigins?.includes(location.origin) === true
 

@@ -102,8 +102,9 @@ function refuseAdministrator(_: unknown, name: string): never {
 }
 
 /**
- * Adds a removal to the revocation log in Vault. Unlike the CLI, it does so even if Vault has no record of a backup,
- * because a browser cannot check the machine that makes the backups.
+ * Adds a removal to the revocation log in Vault. Unlike the CLI, the web UI logs the removal even if Vault has no
+ * record of a backup. A browser cannot check the machine that makes the backups, so it cannot rule out that a backup
+ * exists.
  */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at

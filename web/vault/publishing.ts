@@ -1,6 +1,6 @@
 /**
- * Waits for a local `plenum ui` to publish the indexes, which it does while the browser opens. Fires the `published`
- * event when it has finished.
+ * Waits for a local `plenum ui` to publish the indexes. The command publishes them while the browser is opening. Fires
+ * the `published` event once the indexes are published.
  */
 import type { UiHub } from '../../src/hub/ui-format.ts'
 import { pause } from './pause.ts'

@@ -1,6 +1,7 @@
 /**
- * Reads the catalogs that the user has access to. With `teams: apart` each team writes its own catalog, so folders and
- * names are taken from plenum.yaml instead, and an unusable catalog affects only its own project.
+ * Reads the catalogs that the user has access to. With `teams: apart`, each team writes its own catalog. Folders and
+ * names are therefore taken from plenum.yaml instead of from the catalogs, and an unusable catalog affects only its own
+ * project.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { abridged } from '../../src/base/text/plural.ts'
@@ -146,9 +147,9 @@ export function projectOf(vaultName: string): string {
 }
 
 /**
- * Returns the `teams:` mode applied in this environment, which may lag behind plenum.yaml. A catalog that says `apart`
- * is trusted, because teams can write catalogs only in that mode. Any other claim is verified: teams are not isolated
- * while Airflow's hub-wide read policy exists.
+ * Returns the `teams:` mode that was applied in this environment, which may lag behind plenum.yaml. A catalog that says
+ * `apart` is trusted, because teams can write catalogs only in that mode. If a catalog gives any other mode, the mode
+ * is verified against Vault: teams are not isolated as long as Airflow's hub-wide read policy exists.
  */
 async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['teams']> {
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'
@@ -159,8 +160,8 @@ async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['
 }
 
 /**
- * Returns the hub's Vault folders. The hub.json of an earlier release does not include them, so they are then taken
- * from the catalogs, which must all agree.
+ * Returns the hub's Vault folders. If hub.json was written by an earlier release, it does not include the folders. They
+ * are then taken from the catalogs, which must all agree.
  */
 function foldersOf([first, ...rest]: readonly Named[]): Catalog['vault'] {
   if (site.layout !== undefined) return site.layout.vault

@@ -31,8 +31,8 @@ const WAIT_MS = { tabs: 80, vault: 1500 }
 export const sessions = new Map<string, Session>()
 let preferred = site.environment
 
-// Name the channel after the Vault ids, so that the tabs of another hub served on this port later do not receive these
-// tokens.
+// Name the channel after the Vault ids. If another hub is later served on this port, its tabs use a different channel
+// and do not receive these tokens.
 const tabs = new BroadcastChannel(ENVIRONMENTS.map(vaultIdOf).join())
 const broadcastToTabs: (news: SessionMessage) => void = tabs.postMessage.bind(tabs)
 
@@ -190,8 +190,8 @@ async function endLogin(env: string, { id, token, isLent }: Login): Promise<void
 }
 
 /**
- * Records a sign-out on the server. A closed or suspended tab misses the broadcast and its token may still be valid, so
- * it learns of the sign-out from hub.json.
+ * Records a sign-out on the server. A closed or suspended tab misses the broadcast, and its token may still be valid.
+ * Such a tab learns of the sign-out from hub.json instead.
  */
 async function noteSignOut(id: string): Promise<void> {
   if (site.signedOut !== undefined) await fetch(`/ui/signed-out/${id}`, { method: 'POST' })

@@ -23,8 +23,8 @@ function mayHide({ kind, catalog, declared, sharedBy }: Entry): boolean {
 }
 
 /**
- * Returns the project that shares an entry with the same id as this team's undeclared entry, based only on the catalogs
- * and indexes.
+ * For a team's undeclared entry, returns the project that shares an entry with the same id with that team. Uses only
+ * the catalogs and indexes.
  */
 export function knownSharer(entry: Entry, catalogs: Catalogs, indexes: Indexes): string | undefined {
   if (!mayHide(entry) || entry.catalog === undefined) return undefined
@@ -86,8 +86,8 @@ export async function locateToRead(env: string, kind: Kind, id: string, project 
 }
 
 /**
- * Returns an entry's sharing problem, if any. `paths` limits which copies are checked (default: all). An entry that is
- * itself a copy is checked only if the user can see its original.
+ * Returns an entry's sharing problem, if any. `paths` limits which copies are checked (default: all). If the entry is
+ * itself a copy, it is checked only when the user can see the original entry.
  */
 export async function sharingIssue(seen: EntrySnapshot, paths?: readonly string[]): Promise<Attention | undefined> {
   const { env, entry, history } = seen

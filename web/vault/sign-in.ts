@@ -92,8 +92,8 @@ export function signInWithLink(link: readonly (readonly [env: string, wrapped: s
 const PENDING_SSO_KEY = 'plenum-sign-on'
 
 /**
- * Redirects to the identity provider. A nonce is stored in `sessionStorage` first, so that only this tab can finish the
- * sign-in and a crafted link cannot sign it in as another user.
+ * Redirects to the identity provider. A nonce is stored in `sessionStorage` first. This ensures that only this tab can
+ * finish the sign-in, and that a crafted link cannot sign the tab in as another user.
  */
 export async function startSsoSignIn(env: string, mount: string, role: string, to: string): Promise<void> {
   const nonce = crypto.randomUUID()

@@ -11,8 +11,8 @@ import { site } from './site.ts'
 
 export interface Status {
   /**
-   * `live` reads no values, while `full` does. `denied` means that the user lacks the hub-wide role needed to read the
-   * published status.
+   * The `live` check reads no values, whereas the `full` check does. `denied` means that the user lacks the hub-wide
+   * role needed to read the published status.
    */
   readonly source: 'live' | 'full' | 'published' | 'denied'
   readonly sections: readonly DatedSection[]

@@ -4,7 +4,7 @@ import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
 export interface Login {
-  /** A random id that identifies the login where the token must not appear. */
+  /** A random id for the login. It is used instead of the token wherever the token must not appear. */
   readonly id: string
   readonly token: string
   /** True if the token is borrowed from the user's CLI login. Signing out must not revoke it. */
@@ -22,7 +22,8 @@ export interface Session extends Login {
   readonly renewAt: number
   readonly hasEnded?: boolean
   /**
-   * Earlier logins that this session replaced. A closed tab may still have them, so signing out invalidates them too.
+   * The earlier logins that this session replaced. A closed tab may still have one of these logins stored, so signing
+   * out also invalidates them.
    */
   readonly replaced: readonly Login[]
 }

@@ -14,7 +14,8 @@ export function readStored(key: Key): Readonly<Record<string, unknown>> {
 /** Stores `value`, or removes the record if `value` is omitted. Returns false if the browser blocks the write. */
 export function store(key: Key, value?: object): boolean {
   const isStored = unlessBlocked(() => {
-    // Remove first, so that a failed write does not leave the previous record to be restored after a reload.
+    // Remove the previous record first. Otherwise, if the write failed, the previous record would be restored after a
+    // reload.
     sessionStorage.removeItem(key)
     if (value !== undefined) sessionStorage.setItem(key, JSON.stringify(value))
     return true

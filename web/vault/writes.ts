@@ -1,6 +1,7 @@
 /**
- * Prepares every write of the web UI for review: a description of the change, without values, and the `core/store`
- * steps that execute it. The original entry is written first, then its marks, then other teams' copies.
+ * Prepares every write of the web UI for review. A prepared write has a description of the change, without values, and
+ * the `core/store` steps that execute the change. The steps write the original entry first, then the entry's marks, and
+ * then the copies that other teams read.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { groupBy } from '../../src/base/collections/groups.ts'
@@ -103,8 +104,8 @@ async function runSteps({ steps }: Write): Promise<void> {
 }
 
 /**
- * Adds changed entries to the change lists. Other users' entry lists are built from the index, and refetch only the
- * entries on a change list.
+ * Adds changed entries to the change lists. Other users see an entry list that is built from the index, and their
+ * browsers refetch only the entries that are on a change list.
  */
 async function addToChangeLists(changed: readonly EntrySnapshot[]): Promise<void> {
   for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {
@@ -175,7 +176,10 @@ function errorsAsWarnings({ errors = [], warnings = [], ...write }: Write): Writ
   return { ...write, warnings: [...errors, ...warnings] }
 }
 
-/** Adds warnings to a write that reuses stored values, because they may have been revoked or deliberately replaced. */
+/**
+ * Adds warnings to a write that reuses stored values, because those values may have been revoked or deliberately
+ * replaced.
+ */
 async function withOldValues(write: Write, data: JsonObject, isRestore: boolean): Promise<Write> {
   const { seen, changes, steps, warnings = [], notes } = write
   if (steps.length === 0) return write
@@ -323,9 +327,9 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
 }
 
 /**
- * Returns the marks to write with a new version, or undefined to leave them unchanged. The version is recorded only for
- * an entry that can drift. For other entries, sync would assume that Airflow's database also had that version, and
- * would overwrite it with the database's old value.
+ * Returns the marks to write with a new version, or undefined to leave the marks unchanged. The marks record the new
+ * version number only if the entry can drift. If they recorded it for any other entry, sync would assume that Airflow's
+ * database also had that version. Sync would then overwrite the new version with the old value from the database.
  */
 function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
@@ -338,8 +342,8 @@ function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[
       [SOURCE]: UI_SOURCE,
     }
   }
-  // Updating the version mark would hide an earlier manual change, which the next apply would then overwrite without
-  // confirmation.
+  // If the entry was changed manually before this write, updating the version mark would hide that change. The next
+  // apply would then overwrite the change without confirmation.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
   return isDefinedInConfig(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift

@@ -13,7 +13,7 @@
 import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'
 
-/** Maps each upper-cased id to its spellings, and each spelling to the first file that uses it. */
+/** Maps each upper-cased id to its spellings, and maps each spelling to the first file that uses that spelling. */
 export type DagSpellings = ReadonlyMap<string, ReadonlyMap<string, string>>
 
 /** Finds how the files spell these ids. `ids` may be in any case. */

@@ -4,7 +4,10 @@
  */
 import type { Finding } from './found.ts'
 
-/** Merges findings that have the same code, location and id. The most severe one wins, at the position of the first. */
+/**
+ * Merges findings that have the same code, location and id. The most severe of the duplicates is kept, and takes the
+ * position of the first duplicate.
+ */
 export function dedupe(findings: readonly Finding[]): readonly Finding[] {
   const once = new Map<string, Finding>()
   for (const finding of findings) {

@@ -29,7 +29,7 @@ export function imageVersion(image: string): string | undefined {
 
 /**
  * Returns the version at the start of a tag, such as `2.9.3` for `2.9.3-python3.11`. Airflow 1 is ignored, because it
- * cannot read secrets in the form in which Plenum stores them in Vault.
+ * cannot read the format that Plenum uses for secrets in Vault.
  */
 export function versionIn(tag: string): string | undefined {
   return /^v?([2-9]\.\d{1,3}(?:\.\d{1,3})?)(?!\d)/.exec(tag)?.[1]

@@ -2,9 +2,10 @@
  * Finds credentials that are stored under several names. It compares keyed digests, so values are never stored or
  * shown.
  *
- * A credential is any field of a service secret, or a field or variable with a name such as `password`. Other variables
- * and environment variables are compared with credentials but not with each other, because twenty variables with the
- * value `eu` are not a problem. Short values are ignored, because they are usually ordinary words.
+ * Every field of a service secret counts as a credential. So does any other field or variable that has a name such as
+ * `password`. The remaining variables and environment variables are compared with the credentials but not with each
+ * other, because twenty variables with the value `eu` are not a problem. Short values are ignored, because they are
+ * usually ordinary words.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { isSecretName } from '../../airflow/detect/index.ts'

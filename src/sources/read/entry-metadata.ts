@@ -21,8 +21,8 @@ export interface EntryMetadata {
 }
 
 /**
- * Vault's limit of 64 keys, minus the keys for Plenum's marks and one key that is needed while older versions are
- * written.
+ * Vault's limit of 64 keys, minus the keys for Plenum's marks. One more key is reserved for use while an entry's older
+ * versions are being written.
  */
 const MAX_KEYS = MAX_METADATA_KEYS - OWN_KEYS.length - 1
 

@@ -73,9 +73,9 @@ interface Address {
 }
 
 /**
- * Matches the environment variable of a connection or variable. A team's entry has the form `AIRFLOW_CONN__TEAM___ID`.
- * The team name may contain underscores, but in multi-team mode Airflow does not support ids that contain `___`, so the
- * id starts after the last `___`.
+ * Matches the name of an environment variable that defines a connection or variable. For a team's entry, the name has
+ * the form `AIRFLOW_CONN__TEAM___ID`. The team name may contain underscores. However, in multi-team mode Airflow does
+ * not support ids that contain `___`, so the id starts after the last `___`.
  */
 const AIRFLOW_NAME = /^AIRFLOW_(?<what>CONN|VAR)_(?:_(?<team>[A-Za-z0-9_-]{3,50})___(?=.))?(?<id>.*)$/s
 

@@ -81,6 +81,7 @@ export function startupSecretFinding(name: string, where: string, what: string):
 function containsSecret(option: string, value: Sensitive<string>): boolean {
   if (findStandIn(value.reveal()) !== undefined) return false
   if (ALWAYS.test(option)) return true
-  // For an option that Airflow marks as sensitive, check only the value. For any other option, check the name too.
+  // If Airflow marks the option as sensitive, use only its value to decide whether it is a secret. For any other
+  // option, use its name as well.
   return classifyName(SENSITIVE_OPTIONS.has(option) ? 'value' : option, value).kind === 'secret'
 }

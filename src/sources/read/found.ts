@@ -47,7 +47,9 @@ export type ValueLocation =
       readonly file: string
       /** The name of the environment variable, if the entry came from one. */
       readonly name?: string
-      /** Clean-up instructions for this entry, if they differ from those for the source as a whole. */
+      /**
+       * Clean-up instructions for this entry. Set if they differ from the general instructions for the entry's source.
+       */
       readonly instruction?: string
     }
   | { readonly kind: 'vault'; readonly path: string; readonly version: number }
@@ -98,14 +100,14 @@ interface FoundAs<Kind extends string> {
    */
   readonly id: string
   /**
-   * The environment variable that the connection or variable came from. If it is set, `id` is in lower case, regardless
-   * of how DAGs spell it.
+   * The name of the environment variable that the connection or variable came from. If this field is set, `id` is in
+   * lower case, regardless of how DAGs spell the id.
    */
   readonly environmentName?: string | undefined
   /**
-   * The variables in the value that no file defines: they came from the calling shell or fell back to their default.
-   * Includes variables that are referenced through `.env`, and a bare `NAME` that is passed through. Absent if there
-   * are none.
+   * The variables that the value refers to but that no file defines. Each one either came from the calling shell or
+   * fell back to its default. The list includes variables that are referenced indirectly through `.env`, and a bare
+   * `NAME` that is passed through. Absent if there are none.
    */
   readonly fromShell?: readonly string[]
   readonly data: Sensitive<JsonObject>

@@ -58,7 +58,10 @@ function integerOf(written: string): GoScalar | undefined {
   return { kind: 'number', text: value.toString(), isExact: true }
 }
 
-/** Longer numbers are not converted, because that would be slow. Even the largest double has fewer digits. */
+/**
+ * A number with more digits than this is not converted, because the conversion would be slow. Even the largest double
+ * has fewer digits.
+ */
 const MAX_DIGITS = 400
 
 function decimalInteger(text: string): bigint | undefined {

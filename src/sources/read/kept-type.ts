@@ -2,9 +2,10 @@
  * Adds a note when a connection's type is stored unchanged although Airflow may normalise it (`postgresql` to
  * `postgres`, `-` to `_`).
  *
- * Airflow normalises only the types that it reads from a URI or from `AIRFLOW_CONN_…`. It keeps the type as written in
- * its database, in connection files and in `airflow connections add --conn-type`, so Plenum does the same for these
- * sources. Provider versions up to 4.7.1 read such a type from Vault unchanged, and later versions normalise it.
+ * Airflow normalises a type only when it reads the connection from a URI or from `AIRFLOW_CONN_…`. It keeps the type as
+ * written in its database, in connection files and in `airflow connections add --conn-type`, so Plenum does the same
+ * for these sources. When the HashiCorp provider reads such a type from Vault, versions up to 4.7.1 leave it unchanged
+ * and later versions normalise it.
  */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
 import type { Note } from './found.ts'

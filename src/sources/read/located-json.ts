@@ -55,7 +55,10 @@ class JsonProblem extends Error {
 const SPACE = /[ \t\n\r]*/y
 const PLAIN = /-?(?:\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|Infinity)|true|false|null|NaN/y
 
-/** Syntax from other formats that often ends up in JSON files: how it starts, and the message to show. */
+/**
+ * Syntax from other formats that often ends up in JSON files. Each item gives the start of the syntax and the message
+ * to show.
+ */
 const FOREIGN = [
   ['//', 'comments are not allowed in JSON'],
   ['/*', 'comments are not allowed in JSON'],

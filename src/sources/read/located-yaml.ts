@@ -123,8 +123,9 @@ type Block = CST.BlockMap | CST.BlockSequence
 const BATCH = 100
 
 /**
- * Tokenizes the text. The library's tokens need over 100 times as much memory as the text, so long mappings and lists
- * are converted to nodes in batches during parsing. Only the tokens of their last items are returned.
+ * Tokenizes the text. The YAML library's tokens need over 100 times as much memory as the text, so long mappings and
+ * lists are converted to nodes in batches during parsing. For such a mapping or list, the result contains only the
+ * tokens of its last items.
  */
 function parse(
   text: string,
@@ -134,8 +135,8 @@ function parse(
   const tokens: CST.Token[] = []
   const beginnings: ParsedPrefixes = new Map()
   const keptWhole = new Set<Block>()
-  // Do not batch if the text has a directive, because a directive changes what tags mean and a batch is parsed without
-  // it.
+  // Do not use batches if the text has a directive. A directive changes what tags mean, and each batch would be parsed
+  // without the directive.
   const hasDirective = /^%(?:TAG|YAML)/m.test(text)
   lines.addNewLine(0)
   for (const lexeme of new Lexer().lex(text)) {
@@ -152,8 +153,8 @@ function parse(
 }
 
 /**
- * Converts the first `BATCH` items of a block to nodes. Returns false if they contain an error, an anchor, an alias or
- * a merge, which must be parsed with the whole document.
+ * Converts the first `BATCH` items of a block to nodes. Returns false if the items contain an error, an anchor, an
+ * alias or a merge, because such items must be parsed together with the whole document.
  */
 function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: ParsedPrefixes): boolean {
   const value = { ...block }
@@ -212,8 +213,8 @@ class YamlProblem extends Error {
 }
 
 /**
- * Returns the offset at which the tokens are nested too deeply, if any. It is iterative, so it can safely run before
- * the recursive composer.
+ * Returns the offset at which the tokens are nested too deeply, if any. This function does not recurse, so it can
+ * safely run before the recursive composer.
  */
 function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   let level: CST.Token[] = tokens.flatMap((token) => (token.type === 'document' && token.value ? [token.value] : []))

@@ -31,8 +31,8 @@ export function mapRows(text: string): MapRow[] {
   const filled = recordsOf(linesOf(text)).filter(({ written }) => isRow(written))
   const heads = filled.slice(0, MAX_TITLES + 1).map(({ written }) => headOf(cellsOf(written, separatorOf(written))))
   const found = heads.findIndex((head) => head !== undefined)
-  // Rows above the header are titles. If one of them could be a rule, assume that there is no header, so that no rule
-  // is dropped.
+  // Rows above the header are skipped as titles. If one of those rows could be a rule, assume that there is no header,
+  // so that no rule is dropped.
   const at = found > 0 && filled.slice(0, found).some(({ written }) => isRule(written)) ? -1 : found
   const separator = separatorOf(filled[Math.max(at, 0)]?.written ?? '')
   const { pattern, project } = heads[at] ?? { pattern: 0, project: 1 }
@@ -71,8 +71,8 @@ function recordsOf(lines: readonly string[]): WrittenRow[] {
 }
 
 /**
- * Returns the index of the last line of the row that starts at `first`. A quote that does not close at the end of a
- * cell is ignored, so that it cannot swallow the rules below it.
+ * Returns the index of the last line of the row that starts at `first`. An opening quote is ignored unless its closing
+ * quote is at the end of a cell, so that a stray quote cannot swallow the rules below it.
  */
 function lastLineOf(lines: readonly string[], first: number): number {
   const bare = (at: number): string => (lines[at] ?? '').replaceAll('""', '')
@@ -92,8 +92,8 @@ function linesOf(text: string): string[] {
 }
 
 /**
- * Checks whether a line has content. Comments do not, and neither do the bare separators that spreadsheets write for
- * cleared rows.
+ * Checks whether a line has content. Returns false for a comment, and for a line that contains only separators, which
+ * spreadsheets write for a cleared row.
  */
 function isRow(line: string): boolean {
   return /[^\s,;"]/.test(line) && !/^\s*#/.test(line)

@@ -21,7 +21,8 @@ export function notAValue({ what, hint }: StandIn): NotAValue {
 }
 
 export function notAValueFinding(standIn: StandIn, id: string | undefined, where: string): Finding {
-  // Omit an id that is itself a placeholder, because SOPS also encrypts the names in a list.
+  // Omit the id if it is itself a placeholder. This can happen because SOPS encrypts the names in a list as well as the
+  // values.
   const name = id === undefined || findStandIn(id) !== undefined ? undefined : id
   return { severity: 'error', where, id: name, ...notAValue(standIn) }
 }
@@ -39,10 +40,10 @@ export function standInOf(found: FoundEntry): StandIn | undefined {
 }
 
 /**
- * Detects an unresolved `${NAME}` or `{{ … }}`. Both also occur in real values, such as shell scripts or Jinja that
- * Airflow renders, so they count only if they are the whole field. In Kubernetes files, which often go through
- * envsubst, `${NAME}` counts anywhere. JSON exports are exempt, because they usually come from Airflow and contain the
- * values that tasks get.
+ * Detects an unresolved `${NAME}` or `{{ … }}`. Both forms also occur in real values, such as shell scripts or Jinja
+ * templates that Airflow renders, so they count as placeholders only if they make up the whole field. Kubernetes files
+ * often go through envsubst, so in those files `${NAME}` counts anywhere in a field. JSON exports are not checked,
+ * because they usually come from Airflow and contain the values that tasks get.
  */
 function placeholderOf({ kind, id, data, origin }: FoundEntry): StandIn | undefined {
   if (origin.source === 'airflow-export' && !('file' in origin.place && /\.ya?ml$/.test(origin.place.file)))

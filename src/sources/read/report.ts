@@ -10,7 +10,7 @@ import { type ImportedEntry, LEFT_OUT_REASONS, type LeftOutReason, type Selectio
 import { dedupeLocations } from './dedupe.ts'
 
 export interface ReportedEntry extends Pick<ImportedEntry, 'kind' | 'id' | 'project' | 'because' | 'reason' | 'notes'> {
-  /** The locations where the entry was found. All of them have the same value. */
+  /** The locations where the entry was found. The entry has the same value in all of them. */
   readonly where: readonly string[]
 }
 

@@ -12,7 +12,10 @@ import type { ImportedEntry } from './selection.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
 export interface Unit extends Comparable {
-  /** The name of the environment variable, if the unit has yet to be merged into a secret as a field. */
+  /**
+   * The name of the environment variable. Set if the unit will become a field of a secret but has not been merged into
+   * that secret yet.
+   */
   readonly field: string | undefined
   /** The candidates that were merged into this unit. */
   readonly members: readonly [Candidate, ...Candidate[]]
@@ -63,7 +66,7 @@ export function placesOf(units: readonly Unit[]): string[] {
   return [...new Set(units.flatMap(({ origins }) => origins.map(({ where }) => where)))]
 }
 
-/** Returns one entry for each spelling of the unit's id, with the origins that need that spelling. */
+/** Returns one entry for each spelling of the unit's id. Each entry lists the origins that need its spelling. */
 export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
   const parts = members.flatMap((member) => member.targets.map((target) => ({ member, target })))
   return [...groupBy(parts, ({ target }) => target.id)].map(([id, group]) => {

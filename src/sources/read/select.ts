@@ -121,7 +121,7 @@ class Selector {
   /**
    * Skips environment variables that have different values in different compose services, such as POSTGRES_PASSWORD for
    * two databases. Vault stores one value per name, and the services would not read these values from Vault anyway.
-   * Each service keeps its own variable, which clean-up never removes.
+   * Each service keeps its own variable, and clean-up never removes that variable.
    */
   #leaveToServices(units: readonly Unit[]): readonly Unit[] {
     const groups = new Map<string, Unit[]>()
@@ -229,9 +229,9 @@ class Selector {
 }
 
 /**
- * Warns about entries that belong to an Airflow team. Airflow hides them from other teams' tasks, but in Vault every
- * task can read them with Airflow's role. With `teams: apart`, an entry stays hidden if its project has the team's
- * name.
+ * Warns about entries that belong to an Airflow team. Airflow hides these entries from other teams' tasks. Once they
+ * are in Vault, however, every task can read them with Airflow's role. With `teams: apart`, an entry stays hidden if
+ * its project has the same name as the team.
  */
 function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
   const teams = new Map<string, Unit[]>()
@@ -270,8 +270,9 @@ function obstacleText({ kind, others }: IdConflict): {
 }
 
 /**
- * Maps each additional spelling of an id to its first spelling, so that their values are compared. This is needed
- * because an environment variable overrides another source's entry under any spelling.
+ * Maps each additional spelling of an id to the id's first spelling, so that the values under all spellings are
+ * compared. This is needed because an environment variable overrides an entry from another source, regardless of how
+ * that entry's id is spelled.
  */
 function spellingsOf(units: readonly Unit[]): ReadonlyMap<string, string> {
   const names = units.flatMap((unit) => {
@@ -290,8 +291,9 @@ function inOrder(units: readonly Unit[]): Unit[] {
 const ENV_FORM = /^AIRFLOW_(?:CONN|VAR)_/
 
 /**
- * Checks whether a finding concerns an entry that `--only` and `--except` select. A finding has no kind, and its id may
- * be an environment variable name, so this tries every kind and both the lower-case and upper-case id.
+ * Checks whether a finding is about an entry that is selected by `--only` and `--except`. A finding does not record the
+ * entry's kind, and its id may be the name of an environment variable. The check therefore tries every kind, with the
+ * id in both lower and upper case.
  */
 function isAbout({ id }: Finding, { only, except }: SelectOptions): boolean {
   if (id === undefined) return true

@@ -36,7 +36,10 @@ export interface SelectOptions {
   readonly only: readonly string[]
   readonly except: readonly string[]
   readonly withDefaults: boolean
-  /** Suppresses the warning that, in Vault, every task can read entries that belong to one team in Airflow. */
+  /**
+   * Suppresses the warning about entries that belong to one team in Airflow but can be read by every task once they are
+   * in Vault.
+   */
   readonly openTeams?: boolean
   /** Whether teams are isolated, so that only the tasks of an entry's project can read the entry in Vault. */
   readonly areTeamsApart?: boolean
@@ -57,8 +60,8 @@ export interface SelectOptions {
   /** The entries that plenum.yaml declares, keyed by `kind:id`. */
   readonly declared: ReadonlyMap<string, Declared>
   /**
-   * How to spell ids whose source does not preserve case. By default they are lower case, unless a declaration or
-   * another source shows the spelling.
+   * How to spell an id whose source does not preserve case. By default the id is in lower case, unless a declaration or
+   * another source shows its spelling.
    */
   readonly spelling?: SpellingRules
 }

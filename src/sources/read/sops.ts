@@ -1,6 +1,6 @@
 /**
- * Detects SOPS-encrypted files, and reads from their metadata the addresses to which `sops` would send a Vault token.
- * Pure.
+ * Detects SOPS-encrypted files. Also reads their metadata to find the Vault addresses that `sops` would send a token
+ * to. Pure.
  */
 import { decodeLossy } from '../../base/text/index.ts'
 import { type Finding, ImportError } from './found.ts'

@@ -24,8 +24,8 @@ export interface TextFiles {
 export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files; save the file as UTF-8 and run the command again'
 
 /**
- * Returns the location of the lines that set a name, for `import finish` to edit. For a UTF-16 file it returns manual
- * instructions instead, because edits work on UTF-8 bytes.
+ * Returns the location of the lines that set a name, so that `import finish` can edit them. For a UTF-16 file, returns
+ * instructions for editing it by hand instead, because automatic edits work on UTF-8 bytes.
  */
 export function placeOfLines(
   file: TextFile,

@@ -1,9 +1,10 @@
 /**
- * Tracks which variables were substituted into a value. This matters because the shell that starts Airflow may set them
- * differently from the shell that runs Plenum. Pure.
+ * Tracks which variables were substituted into a value. This matters because these variables may have different values
+ * in the shell that starts Airflow and in the shell that runs Plenum. Pure.
  *
- * Invariant: a connection, variable or secret into which an empty variable was substituted is not imported. Airflow
- * checks Vault first, so the incomplete copy would hide the value that is supplied at startup.
+ * Invariant: a connection, variable or secret is not imported if an empty variable was substituted into its value.
+ * Airflow checks Vault first, so the incomplete value in Vault would hide the complete value that is supplied at
+ * startup.
  */
 import { classifyName, isSecretName } from '../../airflow/detect/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -38,8 +39,9 @@ export function withTrace(found: FoundEntry, { fromShell }: Trace): FoundEntry {
 }
 
 /**
- * Returns a finding if an empty variable leaves a value incomplete. Ordinary configuration gets no finding, because
- * `${EXTRA_OPTIONS:-}` is meant to be empty and the program that uses it never reads from Vault.
+ * Returns a finding if an empty variable leaves a value incomplete. Ordinary configuration gets no finding, because a
+ * value such as `${EXTRA_OPTIONS:-}` is meant to be empty. Also, the program that uses such a value never reads from
+ * Vault.
  */
 export function emptyVariableFinding(
   name: string,

@@ -48,8 +48,8 @@ export function readConnectionJson(id: string, json: Sensitive<string>): Written
 }
 
 /**
- * Parses connection fields that were converted to JSON, for sources in which Airflow does not normalise the type (see
- * `kept-type.ts`).
+ * Parses a connection whose separate fields were converted to JSON. Used for the sources in which Airflow does not
+ * normalise the connection type (see `kept-type.ts`).
  */
 export function readConnectionFields(id: string, json: Sensitive<string>): WrittenConnection {
   const written = readJson(id, json, { keepsType: true })
@@ -98,7 +98,10 @@ export function readConnectionUri(id: string, uri: Sensitive<string>): WrittenCo
   )
 }
 
-/** Adds the description from the field next to a URI, because a URI cannot contain one. */
+/**
+ * Adds the description to a connection that was parsed from a URI. The description comes from a separate field, because
+ * a URI cannot contain a description.
+ */
 function describedAs(description: string | undefined, written: WrittenConnection): WrittenConnection {
   if (written.kind === 'refused' || description === undefined || description === '') return written
   return { ...written, description, data: written.data.map((fields) => ({ ...fields, description })) }

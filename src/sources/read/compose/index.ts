@@ -38,8 +38,8 @@ export interface ComposeOptions {
   /** Reads referenced files: env files, other compose files and secret files. */
   readonly files: TextFiles
   /**
-   * The absolute path of the folder in which docker compose runs, if the compose files were selected from that folder.
-   * Its `.env` is read too.
+   * The absolute path of the folder in which docker compose runs. Set if the compose files were selected from that
+   * folder. The `.env` file in that folder is also read.
    */
   readonly calledIn?: string | undefined
 }

@@ -27,9 +27,12 @@ export type Interpolated =
       readonly used: readonly string[]
       /** Whether the template refers to an unset variable that has no default. */
       readonly hasUnset: boolean
-      /** The variables that were unset or empty in a form that allows it: `${NAME:-d}` or `${NAME:+a}`. */
+      /**
+       * The variables that were unset or empty, but are referenced with syntax that allows this: `${NAME:-d}` or
+       * `${NAME:+a}`.
+       */
       readonly defaulted: readonly string[]
-      /** The variables that were set in `${NAME:+a}`, so that `a` was substituted. */
+      /** The variables that are referenced as `${NAME:+a}` and were set, so `a` was substituted. */
       readonly tested: readonly string[]
       /** Whether a substituted value or default was the empty string. */
       readonly hasEmpty: boolean

@@ -1,6 +1,6 @@
 /**
- * Converts JSON with comments and trailing commas to plain JSON. Both are replaced with spaces, so that line and column
- * numbers stay the same. Pure.
+ * Converts JSON that has comments and trailing commas to plain JSON. The comments and trailing commas are replaced with
+ * spaces, so that line and column numbers stay the same. Pure.
  */
 
 const TOKEN =

@@ -50,8 +50,8 @@ const MIN_INTEGER = -(2n ** 63n)
 const MAX_INTEGER = 2n ** 64n - 1n
 
 /**
- * Parses an integer. Returns undefined if `digits` is not an integer or is too large for Go, which then parses it as a
- * float.
+ * Parses an integer. Returns undefined if `digits` is not an integer, or if it is too large for Go's integers. Go
+ * parses such a large number as a float.
  */
 function integerOf(digits: string): bigint | undefined {
   const groups = INTEGER.exec(digits)?.groups
@@ -66,12 +66,15 @@ function integerOf(digits: string): bigint | undefined {
         ? BigInt(`0o${octal}`)
         : BigInt(binary === undefined ? decimal : `0b${binary}`)
   const value = sign === '-' ? -size : size
-  // Go accepts integers above the int64 range only without a sign.
+  // Go accepts an integer above the int64 range only if it is written without a sign.
   if (value < MIN_INTEGER || value > MAX_INTEGER || (sign === '+' && value >= -MIN_INTEGER)) return undefined
   return value
 }
 
-/** Formats a float like Go's `%v`: the shortest exact digits, with an exponent if it is below 1e-4 or at least 1e6. */
+/**
+ * Formats a float like Go's `%v`, using the fewest digits that identify the value exactly. Uses an exponent if the
+ * value is below 1e-4 or at least 1e6.
+ */
 function goFloat(value: number): string {
   const [mantissa = '', exponent = ''] = value.toExponential().split('e')
   const power = Number(exponent)

@@ -154,8 +154,8 @@ function setting(
 }
 
 /**
- * Reads the image name. Reports no findings, because the name is only used to detect which program runs and docker
- * reports an invalid name itself.
+ * Reads the image name. Reports no findings, because Plenum uses the name only to detect which program runs. If the
+ * name is invalid, docker reports that itself.
  */
 function readImage(reader: ServiceContext, item: YamlItem | undefined): Service['image'] {
   const text = filledIn(reader, item)

@@ -176,8 +176,8 @@ function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBL
 }
 
 /**
- * Creates the entry. It has no line range for `import finish` to edit, because removing the source would make the item in
- * `secrets` invalid.
+ * Creates the entry. The entry has no line range for `import finish` to edit, because an item in `secrets` becomes
+ * invalid if the line that supplies its value is removed.
  */
 function object(
   { kind, name, spot }: Resource,

@@ -22,8 +22,8 @@ export interface Scope {
   readonly folder: string
   readonly lookup: Lookup
   /**
-   * Looks up a variable of the top-level project, ignoring variables that only an included project has. Compose uses
-   * this lookup for mapping keys that have no value.
+   * Looks up a variable of the top-level project. Variables that are defined only in an included project are ignored.
+   * Compose uses this lookup for mapping keys that have no value.
    */
   readonly projectLookup: Lookup
   /** Returns where a variable is set, such as `.env:3`, or undefined if it comes from the process environment. */
@@ -174,8 +174,8 @@ export const SET_VARIABLE_HINT =
   'set the variable in the environment or in the .env next to the compose file, then import again'
 
 /**
- * The message for an unset variable. It omits the variable's name, which is usually the part of a password that follows
- * a `$`.
+ * The message for an unset variable. It omits the variable's name, because the "name" is usually part of a password
+ * that contains a `$`.
  */
 export const IS_UNSET = 'a $ in the value refers to a variable that is not set'
 const ESCAPE_DOLLAR_HINT = `write $$ if the dollar sign is literal; otherwise ${SET_VARIABLE_HINT}`

@@ -107,8 +107,9 @@ export function mergeService(below: Service, top: Service): Service {
 }
 
 /**
- * Merges a service over its base service, or over its definition in an included file. The `!override` and `!reset` tags
- * of `below` are ignored. An `!override` on the whole of `top` applies only to earlier files, not to `below`.
+ * Merges the service `top` over `below`, which is either its base service or its definition in an included file. The
+ * `!override` and `!reset` tags of `below` are ignored. If `top` as a whole is tagged `!override`, it replaces the
+ * definitions in earlier files, but is still merged with `below`.
  */
 export function extendService(below: Service, top: Service): Service {
   const { isFresh } = top
@@ -134,8 +135,9 @@ export function untagged(service: Service): Service {
 }
 
 /**
- * Prepares a service for use by a file that extends or includes it. Removes its tags, which apply only in its own file,
- * and makes its env file paths relative to `folder`, because compose compares paths in that form.
+ * Prepares a service for use by a file that extends or includes it. Removes the service's tags, because they apply only
+ * in the file that defines the service. Also makes its env file paths relative to `folder`, because compose compares
+ * relative paths.
  */
 export function rebaseService(folder: string, service: Service): Service {
   const { uses } = service.envFiles
@@ -146,7 +148,10 @@ export function rebaseService(folder: string, service: Service): Service {
   return { ...untagged(service), envFiles: { isFresh: false, uses: distinctUses(seen) } }
 }
 
-/** Removes duplicate paths. The last use of a path wins, but takes the position of the first. */
+/**
+ * Removes duplicate paths. If a path is listed more than once, its last occurrence is kept and moved to the position of
+ * its first occurrence.
+ */
 export function distinctUses(uses: readonly EnvFileUse[]): EnvFileUse[] {
   return [...new Map(uses.map((use) => [use.path, use])).values()]
 }

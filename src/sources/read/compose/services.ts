@@ -1,6 +1,7 @@
 /**
- * Lists the services of compose files, with whether each may run Airflow and where its environment variables are set.
- * Clean-up checks this list before it removes a variable, because a program other than Airflow may read the variable.
+ * Lists the services of compose files. For each service, the list shows whether it may run Airflow and where its
+ * environment variables are set. Clean-up checks this list before it removes a variable, because a program other than
+ * Airflow may read the variable.
  */
 import { dirname } from 'node:path'
 import type { TextFile } from '../text-files.ts'
@@ -51,7 +52,10 @@ function variableOf({ name, written, spot, hides }: Setting): ServiceVariable {
 export const AIRFLOW_COMMAND: RegExp =
   /\bairflow\b|^\W*(?:api-server|celery|dag-processor|db|scheduler|standalone|triggerer|webserver|worker)\b/
 
-/** Checks whether a service could be running Airflow. A locally built image or any `AIRFLOW__` setting is enough. */
+/**
+ * Checks whether a service could be running Airflow. A service counts as soon as it has a locally built image or any
+ * `AIRFLOW__` setting.
+ */
 function mayRunAirflow({ image, commands }: Service, settings: readonly Setting[]): boolean {
   if (image === undefined || /airflow|astro/i.test(image.text)) return true
   if (settings.some(({ name }) => name.startsWith('AIRFLOW__'))) return true

@@ -22,7 +22,7 @@ export type Written =
       readonly used: readonly string[]
       /** The hint to show if the value refers to an unset variable. Otherwise undefined. */
       readonly unset: string | undefined
-      /** A note for the user if compose passes the value to the container in a different form than it is written. */
+      /** A note for the user. Set if compose reformats the value before passing it to the container. */
       readonly note: string | undefined
       /** Where the substituted variables came from. Absent if none was substituted. */
       readonly trace?: Trace
@@ -90,7 +90,7 @@ export function mergeLayers(below: Layer, top: Layer): Layer {
   return { isFresh: below.isFresh, settings, isListed: true }
 }
 
-/** Returns the layer with its `!override` and `!reset` tags removed, along with the settings that `!reset` deleted. */
+/** Returns the layer without its `!override` and `!reset` tags, and without the settings that `!reset` deleted. */
 export function withoutTags(layer: Layer): Layer {
   const settings = new Map(settingsOf(layer).map((setting) => [setting.name, setting]))
   return { ...layer, isFresh: false, settings }

@@ -77,7 +77,7 @@ function tracesOf({ values }: Dotenv): ReadonlyMap<string, Trace> {
   const traces = new Map<string, Trace>()
   for (const [name, { references }] of [...values].toSorted(([, a], [, b]) => a.line - b.line)) {
     const parts = references.flatMap(({ name: used, from, isEmpty }): Trace[] => [
-      // Do not record the name of an unset variable, because it may be part of a password.
+      // Do not record the name of an unset variable, because the "name" may be part of a password that contains a `$`.
       { fromShell: from === 'environment' || from === 'default' ? [used] : [], hasEmpty: isEmpty },
       (from === 'file' ? traces.get(used) : undefined) ?? NO_TRACE,
     ])

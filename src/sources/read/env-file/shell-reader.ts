@@ -1,6 +1,7 @@
 /**
  * Parses one assignment of a `.env` file as a POSIX shell would (`set -a; . ./.env`), without running anything. If the
- * shell would run a command or expand a variable, the result describes that instead of giving a value.
+ * shell would run a command or expand a variable, the result has no value and instead describes what the shell would
+ * do.
  */
 import type { Assignment } from './assignment.ts'
 
@@ -80,7 +81,10 @@ class Word {
     return UNCLOSED
   }
 
-  /** Handles a backslash inside double quotes. It escapes only a few characters, and is literal before any other. */
+  /**
+   * Handles a backslash inside double quotes. The backslash escapes only a few characters. Before any other character,
+   * it is a literal backslash.
+   */
   #escapeInQuotes(): void {
     const next = this.#rest.charAt(this.#at + 1)
     if (!'$`"\\\n'.includes(next)) {

@@ -22,7 +22,7 @@ export function sopsDifference(
   line: string,
   { where }: Origin,
 ): SopsDifference | undefined {
-  // `sops exec-env` does not set this name from `export NAME=…` or `NAME = …`.
+  // `sops exec-env` does not set the variable `NAME` if the line is written as `export NAME=…` or `NAME = …`.
   if (!line.startsWith(`${name}=`)) return undefined
   const text = line.slice(name.length + 1).replaceAll(String.raw`\n`, '\n')
   if (text === inDotenv.reveal()) return undefined

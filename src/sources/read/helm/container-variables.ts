@@ -48,7 +48,7 @@ export interface ChartVariables {
    * The keys of the Secrets and ConfigMaps that the chart creates. Their `holder` names are as written in the values.
    */
   readonly held: readonly Key[]
-  /** The Secrets and ConfigMaps whose keys are all passed to containers, through `extraEnvFrom`. */
+  /** The Secrets and ConfigMaps that are listed in `extraEnvFrom`, which passes all their keys to containers. */
   readonly taken: readonly {
     readonly holder: SecretOrConfigMap
     readonly prefix: string
@@ -81,7 +81,8 @@ export function collectChartVariables(
 const NO_COMPONENTS: ReadonlySet<string> = new Set(['env', 'config', 'extraSecrets', 'extraConfigMaps', 'airflow'])
 
 /**
- * In `lenient` mode, templates are returned as written and undecodable keys as `unreadable`, instead of being reported.
+ * In `lenient` mode, templates and undecodable keys are not reported as findings. A template is returned as written,
+ * and an undecodable key is returned as `unreadable`.
  */
 type Strictness = 'strict' | 'lenient'
 
@@ -292,7 +293,10 @@ export class VariableCollector {
     return list.items.map((item) => placedItem(from.file, item))
   }
 
-  /** Returns the node, or the YAML parsed from it if it is a string. Returns undefined if it is empty or unreadable. */
+  /**
+   * Returns the node. If the node is a string, parses the string as YAML and returns the result instead. Returns
+   * undefined if the node is empty or unreadable.
+   */
   #nested(from: LocatedNode): LocatedNode['node'] | undefined {
     if (isNothing(from.node)) return undefined
     // SOPS encrypts a whole block of YAML into one string without whitespace.

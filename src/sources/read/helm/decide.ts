@@ -30,8 +30,8 @@ export interface Decision {
 }
 
 /**
- * Returns the winning value of each variable. `outer` contains the keys from manifests, which are used only if
- * something refers to them. Every key that is referred to is added to `reached`.
+ * Returns the winning value of each variable. `outer` contains the Secret and ConfigMap keys from manifests. Such a key
+ * is used only if something refers to it. This function adds every referenced key to `reached`.
  */
 export function decide(
   { set, held, taken }: ChartVariables,
@@ -55,8 +55,8 @@ export function decide(
   return [...byName.values()].flatMap((places) => {
     const won = winner(places, findings)
     if (won === undefined) return []
-    // Exclude keys that containers also get under their own name through `extraEnvFrom`, because those are separate
-    // variables.
+    // Exclude a key if `extraEnvFrom` also passes it to containers under the key's own name, because the key is then a
+    // separate variable.
     const behind = places.flatMap((one) => keyBehind.get(one) ?? []).filter((key) => !isGivenWhole(key))
     const parts = [...new Set([...places, ...behind])]
     const obstacles = [
@@ -134,7 +134,7 @@ function winner(all: readonly ChartVariable[], findings: Finding[]): Omit<Decisi
   }
   const others = all.filter((one) => one !== given)
   const equal = others.filter((one) => isSame(one.value, given.value))
-  // Do not warn about differing secrets backend settings, because each team's workers have their own.
+  // Do not warn if the secrets backend settings differ, because each team's workers have their own settings.
   const isBackend = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/.test(given.name)
   for (const other of others.filter((one) => !isBackend && !equal.includes(one))) findings.push(differs(given, other))
   const { value } = given

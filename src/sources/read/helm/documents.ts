@@ -52,7 +52,10 @@ function listed(object: LocatedNode): LocatedNode[] {
 
 const ARGO_SOURCES = ['spec.source', 'spec.sources.*', 'spec.template.spec.source', 'spec.template.spec.sources.*']
 
-/** For each manifest kind: the paths at which a chart is specified, and the relative paths of that chart's values. */
+/**
+ * For each manifest kind: the paths at which the manifest specifies a chart, and the paths of the chart's values
+ * relative to each of those.
+ */
 const RELEASES: Readonly<Record<string, readonly [sources: readonly string[], values: readonly string[]]>> = {
   Application: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],
   ApplicationSet: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],
@@ -77,7 +80,7 @@ function releaseValues(object: LocatedNode, findings: Finding[]): LocatedNode[] 
     })
 }
 
-/** Returns the node, or the YAML parsed from it if it is a string. */
+/** Returns the node. If the node is a string, parses the string as YAML and returns the result instead. */
 function parsed(placed: LocatedNode, findings: Finding[], isExecuted: boolean): LocatedNode[] {
   if (placed.node.kind !== 'scalar') return [placed]
   const node = readNested(placed.node, placed, findings, isExecuted)

@@ -14,9 +14,10 @@ export const CHART_KEY: RegExp =
   /^(?:connection|kedaConnection|password|basicAuth|gitSshKey|(?:fernet|webserver-secret|api-secret)-key|jwt-secret|GIT_?SYNC_\w+)$/
 
 /**
- * Checks whether a file uses `key` of the Secret or ConfigMap `holder`. The file is read on its own, so a use counts
- * even if another values file overrides it. Text that cannot be parsed counts as a use if it mentions both names.
- * `envFrom` counts only if `pods` is `other`, because Airflow's own pods read the value from Vault instead.
+ * Checks whether a file uses `key` of the Secret or ConfigMap named `holder`. The file is read on its own, so a use
+ * counts even if another values file overrides it. If the text cannot be parsed, it counts as a use when it mentions
+ * both `holder` and `key`. `envFrom` counts only if `pods` is `other`, because Airflow's own pods read the value from
+ * Vault instead.
  */
 export function usesKey(source: TextFile, holder: string, key: string, pods: 'airflow' | 'other' = 'airflow'): boolean {
   const file = readYamlFile(source, [])
@@ -41,8 +42,8 @@ export function usesKey(source: TextFile, holder: string, key: string, pods: 'ai
 }
 
 /**
- * Checks whether a mapping that mentions the Secret uses `key`. `field` is the mapping's key that contains the Secret's
- * name, and `above` is the key of the mapping itself.
+ * Checks whether a mapping that mentions the Secret uses the Secret's key `key`. `field` is the field of the mapping
+ * that contains the Secret's name. `above` is the field of the parent that contains the mapping.
  */
 function refersTo(key: string, { entries }: YamlMap, field: string, above: string): boolean {
   const named = (entries.get('secretKey') ?? entries.get('key') ?? entries.get(`${field}Key`))?.node

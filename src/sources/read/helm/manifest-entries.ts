@@ -23,8 +23,8 @@ export interface ManifestEntries {
 }
 
 /**
- * Returns the keys that references can resolve to. Omits a key if Secrets of the same name in different namespaces have
- * different values for it.
+ * Returns the Secret and ConfigMap keys that a reference can resolve to. A key is omitted if it has different values in
+ * Secrets that have the same name but are in different namespaces.
  */
 export function usableKeys({ holders }: Manifests): Key[] {
   const all = groupBy(holders.flatMap(keysOf), ({ holder, name }) => keyOf(holder, name))

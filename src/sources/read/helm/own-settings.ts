@@ -13,7 +13,7 @@ import { containsTemplate } from './templates.ts'
 import { formatYamlLocation } from '../yaml-file.ts'
 
 export interface OwnSettings {
-  /** The options under `config`, keyed by their `AIRFLOW__…` environment variable names. */
+  /** The options under `config`, keyed by the names of their `AIRFLOW__…` environment variables. */
   readonly options: ReadonlyMap<string, Sensitive<string>>
   readonly findings: readonly Finding[]
 }
@@ -106,8 +106,8 @@ interface Option {
 }
 
 /**
- * Returns the options under `config`, named like their environment variables. The official chart nests them by section
- * and key, and the User-Community chart uses the variable names directly.
+ * Returns the options under `config`, each with the name of its environment variable. The official chart nests the
+ * options by section and key, whereas the User-Community chart uses the environment variable names directly.
  */
 function optionsOf(root: MergedMap): Option[] {
   const config = root.entries.get('config')?.node

@@ -121,8 +121,9 @@ function unmask(text: string, templates: readonly string[]): string {
 }
 
 /**
- * Returns the file line on which the embedded text starts. Returns 0 if its lines do not map to file lines, in which
- * case all of it is reported at its key.
+ * Returns the line of the file on which the embedded text starts. Returns 0 if the lines of the embedded text do not
+ * correspond to lines of the file. In that case, everything in the text is reported at the line of the key that
+ * contains it.
  */
 function firstLineOf(text: string, { span }: LocatedNode): number {
   let end = text.length

@@ -196,8 +196,8 @@ function versionNotes(versions: readonly number[], what: string): Note[] {
 }
 
 /**
- * Returns the custom metadata without Plenum's own keys. Those keys record the source hub and its sync state, which are
- * meaningless in this hub.
+ * Returns the custom metadata without Plenum's own keys. Those keys record the source hub and its sync state, which
+ * have no meaning in the hub that receives the import.
  */
 function foreignMetadata(metadata: CustomMetadata): { customMetadata: CustomMetadata; notes: readonly Note[] } {
   const isOurs = (key: string): boolean => OWN_KEYS.includes(key) || key.startsWith('plenum-')

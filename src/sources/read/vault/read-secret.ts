@@ -39,7 +39,10 @@ export type RawSecret =
       readonly settings?: SecretSettings | undefined
       /** Whether the latest version has no scheduled deletion time. */
       readonly isUntimed?: boolean
-      /** Whether the token can read the data but not the metadata, so that older versions are unknown. */
+      /**
+       * Whether the token can read the secret's data but not its metadata. In that case, the older versions are
+       * unknown.
+       */
       readonly isNewestOnly: boolean
     }
   | { readonly kind: 'deleted'; readonly version: number; readonly destroyed: boolean; readonly standing: number }

@@ -30,7 +30,7 @@ export interface Recognised {
 export interface RecogniseOptions {
   readonly mount: string
   /**
-   * The folder that was read. A secret outside the layout's folders gets its path relative to this folder as its id.
+   * The folder that was read. If a secret is outside the layout's folders, its id is its path relative to this folder.
    */
   readonly prefix: string
   readonly layout: SourceLayout

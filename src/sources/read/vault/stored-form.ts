@@ -79,9 +79,9 @@ function connectionForm(id: string, record: JsonObject): StoredForm {
 }
 
 /**
- * Normalises the numbers in a connection. A port such as `443.0`, which Airflow accepts, becomes a plain number. An
- * `extra` whose numbers would change becomes a JSON string, as for every source, because HashiCorp Vault's KV version 2
- * preserves such numbers only inside a string.
+ * Normalises the numbers in a connection. A port such as `443.0`, which Airflow accepts, becomes a plain number. If
+ * storing `extra` as an object would change its numbers, it is stored as a JSON string, as it is for every other
+ * source. HashiCorp Vault's KV version 2 preserves such numbers only inside a string.
  */
 function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
   const written = exactNumberText(port)
@@ -119,8 +119,8 @@ interface Texts {
 }
 
 /**
- * Converts the connection's string fields to strings. Airflow passes a number through unchanged, and every hook uses it
- * as a string.
+ * Ensures that the connection's string fields contain strings. If such a field contains a number, Airflow passes the
+ * number through unchanged, and every hook then uses it as a string.
  */
 function textsOf(connection: ReadConnection): Texts {
   const { connType, description, host, login, schema } = connection
