@@ -62,7 +62,7 @@ describe('docs/contributing/security-statements.md', () => {
       if (state !== 'tested') continue
       const [, file = '', title = ''] = /^`([^`]+)` “([^”]+)”/.exec(where) ?? []
       const text = tests.find(({ name }) => name === file)?.text ?? ''
-      const [numbers = ''] = /S\d+(?:, S\d+)*(?=: $)/.exec(text.slice(0, Math.max(0, text.indexOf(title)))) ?? []
+      const [numbers = ''] = /S\d+(?:, S\d+)*(?=: $)/.exec(text.slice(0, text.indexOf(`: ${title}`) + 2)) ?? []
       expect([number, numbers.split(', ').includes(`S${number}`)]).toEqual([number, true])
     }
   })

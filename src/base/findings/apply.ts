@@ -31,7 +31,7 @@ export const APPLY = {
   'plan-reference-contested': {
     happened:
       "a project's own file has a new reference to an environment variable, file or Vault path that another project already uses, and the project has no `allow` list",
-    fix: "use a different name, or add the name to the project's `allow` list in `plenum.yaml` (see [teams.md](teams.md#references-in-a-teams-file))",
+    fix: "use a different name, or add the name to the project's `allow` list in `plenum.yaml` (see [teams.md](access.md#references-in-project-files))",
   },
   'plan-reference-denied': {
     happened: 'the token is not allowed to read the secret that a `vault` reference points to',
@@ -40,7 +40,7 @@ export const APPLY = {
   'plan-reference-unlisted': {
     happened:
       'warning: teams are isolated, but a project with its own file has no `allow` list, so it can refer to any environment variable or file that no other project uses yet',
-    fix: 'add an `allow` list for the project in `plenum.yaml` (see [teams.md](teams.md#references-in-a-teams-file))',
+    fix: 'add an `allow` list for the project in `plenum.yaml` (see [teams.md](access.md#references-in-project-files))',
   },
   'plan-shadowed': {
     happened:
@@ -69,7 +69,7 @@ export const APPLY = {
   },
   'administrator-needed': {
     happened: 'the environment is confined, so only the Vault administrator can make this change',
-    fix: 'send the printed commands, or the output of `plenum admin`, to the Vault administrator (see [your-own-vault.md](your-own-vault.md#a-confined-hub))',
+    fix: 'send the printed commands, or the output of `plenum admin`, to the Vault administrator (see [your-own-vault.md](../operate/existing-vault.md#share-vault-with-other-teams))',
   },
   'apply-no-prompt': {
     happened: 'Plenum needs to prompt for a value, but is not running in a terminal',

@@ -41,7 +41,7 @@ export const BACKUP = {
   },
   'backup-gone': {
     happened: 'warning: the latest backup that is recorded in Vault is missing from its folder or bucket',
-    fix: 'find out what deleted the backup. If the bucket is versioned, you [may be able to recover it](backup.md#deleted-backups)',
+    fix: 'find out what deleted the backup. If the bucket is versioned, you [may be able to recover it](backups.md#deleted-backups)',
   },
   'backup-damaged': {
     happened: 'a snapshot or its encrypted file is missing, truncated or modified. Nothing was restored',
@@ -60,7 +60,7 @@ export const BACKUP = {
   'restore-active-engines': {
     happened:
       'warning: the backup contains secrets engines that start changing other systems as soon as it is restored',
-    fix: "notify the engines' owners before you restore (see [other teams' engines](backup.md#other-teams-engines))",
+    fix: "notify the engines' owners before you restore (see [other teams' engines](backups.md#effects-on-other-secrets-engines))",
   },
   'revocation-log-gap': {
     happened: 'warning: a copy of the revocation log is missing, damaged or possibly incomplete',
@@ -87,7 +87,7 @@ export const BACKUP = {
   'backup-not-isolated': {
     happened:
       'the snapshot contains secrets engines that could change live systems, and the temporary server that opens it cannot be isolated on this machine',
-    fix: 'install bubblewrap on Linux, or see [isolation](backup.md#isolation)',
+    fix: 'install bubblewrap on Linux, or see [isolation](backups.md#sandbox)',
   },
   'backup-not-opened': {
     happened: 'a server accepted the snapshot, but is not serving the restored data',
@@ -110,7 +110,7 @@ export const BACKUP = {
   'backup-unrecorded': {
     happened:
       'warning: the backup was taken but could not be recorded in Vault, so `plenum cluster status` does not show it',
-    fix: 'run the backup with the role that `plenum cluster harden` creates, or with a token that has [the same permissions](backup.md#rights)',
+    fix: 'run the backup with the role that `plenum cluster harden` creates, or with a token that has [the same permissions](backups.md#backup-permissions)',
   },
   'backup-target-in-use': {
     happened: 'the target of a full restore is a Vault that is already initialised or running. Nothing was changed',

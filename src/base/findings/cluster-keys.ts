@@ -66,7 +66,7 @@ export const CLUSTER_KEYS = {
   },
   'cluster-sign-in': {
     happened: "a password, a login session or a scheduled job's credentials are missing, or the cluster rejected them",
-    fix: 'run `plenum login --admin`. If the password is lost, see [cluster-keys.md](cluster-keys.md#the-way-back)',
+    fix: 'run `plenum login --admin`. If the password is lost, see [cluster-keys.md](servers.md#generate-a-new-root-token)',
   },
   'cluster-root-alive': {
     happened: 'warning: a root token is still valid',
@@ -75,7 +75,7 @@ export const CLUSTER_KEYS = {
   'cluster-root-refused': {
     happened:
       'the initial root token is no longer valid, or the cluster allows only a logged-in administrator to generate a new one',
-    fix: 'run `plenum login --admin`. If no one can log in, see [cluster-keys.md](cluster-keys.md#the-way-back)',
+    fix: 'run `plenum login --admin`. If no one can log in, see [cluster-keys.md](servers.md#generate-a-new-root-token)',
   },
   'cluster-backup': {
     happened: 'a restore test failed. This is only a warning if backups are missing, old or untested',

@@ -16,12 +16,12 @@ export const COMMAND = {
   'address-untrusted': {
     happened:
       'files in this folder specify a Vault or database address that you have not yet trusted for this folder, so no credentials were sent to it',
-    fix: 'if you [trust the folder](trust.md), confirm the prompt in a terminal or pass `--trust`',
+    fix: 'if you [trust the folder](cli.md#trusted-folders), confirm the prompt in a terminal or pass `--trust`',
   },
   'teams-interruption': {
     happened:
       'running tasks would lose access to their secrets, because the plan skips the `teams: moving` step, renames a team, removes a team that shares entries, or requires new settings on the workers. Nothing was changed',
-    fix: 'follow the steps in the hint (see [teams.md](teams.md)), or pass `--at-once` to apply the plan anyway',
+    fix: 'follow the steps in the hint (see [teams.md](../guides/team-isolation.md)), or pass `--at-once` to apply the plan anyway',
   },
   'teams-older-versions': {
     happened:
@@ -31,7 +31,7 @@ export const COMMAND = {
   'teams-same-id': {
     happened:
       "warning: a new entry has the same id as an entry in another team's folder, so each team will have a separate entry with that id",
-    fix: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [teams.md](teams.md#who-owns-an-id))",
+    fix: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [teams.md](access.md#id-conflicts-between-teams))",
   },
   'teams-whole-hub-first': {
     happened:
@@ -71,12 +71,12 @@ export const COMMAND = {
   },
   'login-refused': {
     happened: 'Vault or the identity provider rejected the login, or the login could not be completed',
-    fix: 'check the username, password and environment. Five failed attempts lock the user out for 15 minutes (see [people.md](people.md#log-in))',
+    fix: 'check the username, password and environment. Five failed attempts lock the user out for 15 minutes (see [people.md](../guides/team.md#log-in))',
   },
   'own-login': {
     happened:
       'this machine has no credential folder for the project, so `plenum exec` or `plenum env` uses your personal login',
-    fix: 'no action is needed on your own computer. For a deployed service, set up its [credential folder](services.md)',
+    fix: 'no action is needed on your own computer. For a deployed service, set up its [credential folder](../guides/services.md)',
   },
   'login-expired': {
     happened: 'your login has expired or was revoked',
@@ -135,7 +135,7 @@ export const COMMAND = {
   },
   'server-config': {
     happened: '`plenum server` cannot start, because its configuration file has a syntax error or an unsupported key',
-    fix: 'fix the file at the line and column in the message. See [server.md](server.md) for an example',
+    fix: 'fix the file at the line and column in the message. See [server.md](servers.md#server-configuration) for an example',
   },
   'up-detached-failed': {
     happened: 'the background process exited before the server was ready',

@@ -45,7 +45,7 @@ export const ENTRIES = {
   'entry-ambiguous': {
     happened:
       'two teams each have an entry with this id, and your login can change both, so the id is ambiguous. Nothing was changed',
-    fix: "use the web UI or the team's own login, or rename one of the entries (see [teams.md](teams.md#who-owns-an-id))",
+    fix: "use the web UI or the team's own login, or rename one of the entries (see [teams.md](access.md#id-conflicts-between-teams))",
   },
   'entry-decided-elsewhere': {
     happened:

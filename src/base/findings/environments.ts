@@ -3,7 +3,7 @@ export const ENVIRONMENTS = {
   'environment-token-unclear': {
     happened:
       'the command uses several Vaults, and Plenum cannot tell which one the token in `VAULT_TOKEN` or `~/.vault-token` belongs to, so the token was not sent',
-    fix: "set `VAULT_ADDR` to the token's server, and configure `auth` for the other environments (see [environments.md](environments.md#tokens))",
+    fix: "set `VAULT_ADDR` to the token's server, and configure `auth` for the other environments (see [environments.md](pipelines.md#tokens-for-multiple-environments))",
   },
   'promotion-held': {
     happened:

@@ -8,12 +8,12 @@ export const HUB = {
   'hub-agent': {
     happened:
       'the `agent` setting has an invalid duration, uses the same port twice, or assigns a port to a name that is not a read-only role',
-    fix: 'see [agent.md](agent.md) for the format of `agent`',
+    fix: 'see [agent.md](credentials.md#the-agent) for the format of `agent`',
   },
   'hub-airflow-auth': {
     happened:
       '`airflow_auth` or an item in `team_auth` is invalid. It must set exactly one of `kubernetes` and `jwt`, the declared provider version must support that login method, and it must not allow everyone, no one or another team to log in',
-    fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#airflow-without-a-stored-credential))',
+    fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#kubernetes-and-jwt-login-for-airflow))',
   },
   'hub-auth': {
     happened: '`auth` sets both `token` and `approle`, or neither',
@@ -68,7 +68,7 @@ export const HUB = {
   },
   'hub-missing-key': {
     happened: 'a required key is missing',
-    fix: 'add the key shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for where each key belongs',
+    fix: 'add the key shown in the message. See [plenum-yaml.md](plenum-yaml.md#top-level-keys) for where each key belongs',
   },
   'hub-name': {
     happened: 'a hub, project, environment or owner name is invalid',
@@ -115,7 +115,7 @@ export const HUB = {
   'hub-pipeline': {
     happened:
       'a pipeline does not specify exactly one repository, branch and JWT auth method, or belongs to a team that is unknown or not isolated',
-    fix: 'see [pipelines.md](pipelines.md#who-is-admitted) for the format of `pipeline`',
+    fix: 'see [pipelines.md](pipelines.md#pipeline-roles) for the format of `pipeline`',
   },
   'hub-reference-credential': {
     happened:
@@ -139,17 +139,17 @@ export const HUB = {
   'hub-override': {
     happened:
       "an environment's overrides refer to an unknown project, use a key other than `connections`, `variables` and `secrets`, or are in a file that cannot be read. This is only a warning if `null` removes something that is not declared",
-    fix: 'see [environments.md](environments.md#overrides) for the format of overrides',
+    fix: 'see [environments.md](pipelines.md#overrides) for the format of overrides',
   },
   'hub-project-file': {
     happened:
       "a project's file cannot be read, is a folder, is also used by another project, or contains keys that belong in `plenum.yaml`. Also reported if the project has unsupported keys next to `file`",
-    fix: 'declare the project like `trading: { file: projects/trading.yaml }`, and move everything that would go under `trading:` into that file (see [plenum-yaml.md](plenum-yaml.md#a-file-for-each-project))',
+    fix: 'declare the project like `trading: { file: projects/trading.yaml }`, and move everything that would go under `trading:` into that file (see [plenum-yaml.md](plenum-yaml.md#project-files))',
   },
   'hub-reference': {
     happened:
       'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. This is only a warning if a value looks like a file reference with an encoding but is not treated as one, or contains `${NAME}`, which Plenum does not expand',
-    fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#where-a-value-comes-from)). If the value is not a reference, use `{ literal: … }`',
+    fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#value-sources)). If the value is not a reference, use `{ literal: … }`',
   },
   'hub-same-path': {
     happened: 'two entries have the same path in Vault, so one would overwrite the other',
@@ -158,7 +158,7 @@ export const HUB = {
   'hub-share': {
     happened:
       '`shared` or `share_with` is malformed or refers to an unknown project, or a `vault` reference points to a value that is not shared with its project. This is only a warning if sharing has no effect because the hub does not set `teams`',
-    fix: 'see [teams.md](teams.md#sharing) for how to share entries',
+    fix: 'see [teams.md](access.md#shared-entries) for how to share entries',
   },
   'hub-teams': {
     happened:
@@ -172,7 +172,7 @@ export const HUB = {
   },
   'hub-type': {
     happened: 'a value has the wrong type, such as a string instead of a mapping',
-    fix: 'use the type shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for an example of every key',
+    fix: 'use the type shown in the message. See [plenum-yaml.md](plenum-yaml.md#top-level-keys) for an example of every key',
   },
   'hub-unknown-key': {
     happened: 'a key is not valid in this position. It may be misspelled or incorrectly indented',

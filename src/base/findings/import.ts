@@ -45,7 +45,7 @@ export const IMPORTING = {
   'import-setting-backend': {
     happened:
       'warning: a `…_SECRET` setting makes Airflow read one of its options from the secrets backend, but the import does not write that option to Vault',
-    fix: 'declare a secret with the value, and map the option to it under [`airflow.options`](plenum-yaml.md#airflows-own-options)',
+    fix: 'declare a secret with the value, and map the option to it under [`airflow.options`](plenum-yaml.md#airflow-options)',
   },
   'import-setting-secret': {
     happened:

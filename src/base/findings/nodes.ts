@@ -3,11 +3,11 @@ export const NODES = {
   'cluster-unworkable': {
     happened:
       'the options describe a cluster that cannot work, or conflict with the cluster that is already configured in the folder. Nothing was written',
-    fix: 'check the options against [cluster.md](cluster.md). To use a different seal or server type, use a new folder',
+    fix: 'check the options against [cluster.md](servers.md#cluster-configuration). To use a different seal or server type, use a new folder',
   },
   'cluster-config-broken': {
     happened: 'with this configuration, a node cannot start or take over as leader, or credentials expire too early',
-    fix: 'fix the line shown in the message (see [the rules](cluster.md#check-files-that-you-changed))',
+    fix: 'fix the line shown in the message (see [the rules](servers.md#validate-the-configuration))',
   },
   'cluster-config-unsafe': {
     happened:

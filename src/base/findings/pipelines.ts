@@ -33,7 +33,7 @@ export const PIPELINES = {
   'pipeline-setup': {
     happened:
       'the hub or its repository is missing something that the pipeline needs, or an existing pipeline file would be overwritten',
-    fix: 'follow the hint. See [pipelines.md](pipelines.md#set-it-up) for all setup steps',
+    fix: 'follow the hint. See [pipelines.md](../guides/environments-and-ci.md#set-up-a-pipeline) for all setup steps',
   },
   'pipeline-variable': {
     happened: 'a variable that the job needs is empty or unset, or the workflow does not pass it to the job',

@@ -18,12 +18,12 @@ export const REFUSALS = {
   'unsupported-path': {
     status: 404,
     happened: 'the server does not support the requested path',
-    fix: 'use one of the paths in [server-api.md](server-api.md)',
+    fix: 'use one of the paths in [server-api.md](../contributing/server-api.md)',
   },
   'unsupported-operation': {
     status: 405,
     happened: 'the path does not support this HTTP method',
-    fix: 'use a method that [server-api.md](server-api.md) lists for the path',
+    fix: 'use a method that [server-api.md](../contributing/server-api.md) lists for the path',
   },
   'too-large': {
     status: 413,

@@ -12,7 +12,7 @@ export const REVOKING = {
   'revocation-of-self': {
     happened:
       'the revocation would remove the permissions of the token that is running the command. Nothing was changed',
-    fix: 'log in as another administrator (see [emergency.md](emergency.md#the-operator))',
+    fix: 'log in as another administrator (see [emergency.md](backups.md#revoke-the-operator-role))',
   },
   'revocation-denied': {
     happened: 'the token is not allowed to write the policies that would block the revoked access. Nothing was changed',
@@ -25,12 +25,12 @@ export const REVOKING = {
   },
   'revocation-pending': {
     happened: 'a revocation in a confined hub is unfinished, or your login cannot check whether one is pending',
-    fix: 'ask the Vault administrator to run the script, then run `plenum revoke NAME` again. To cancel the revocation, pass `--lift` (see [your-own-vault.md](your-own-vault.md#take-access-away))',
+    fix: 'ask the Vault administrator to run the script, then run `plenum revoke NAME` again. To cancel the revocation, pass `--lift` (see [your-own-vault.md](existing-vault.md#revoke-access))',
   },
   'revocation-too-early': {
     happened:
       'lifting the revocation would restore access for credentials or tokens that may have been stolen. Nothing was changed',
-    fix: 'follow the steps in the message, or pass `--at-once` to accept the risk (see [emergency.md](emergency.md#lift-it))',
+    fix: 'follow the steps in the message, or pass `--at-once` to accept the risk (see [emergency.md](../operate/incidents.md#lift-a-revocation))',
   },
   'revocation-format': {
     happened: 'the `# revoked by plenum` line in a policy was edited, or was written by a newer version of Plenum',

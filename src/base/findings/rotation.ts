@@ -2,7 +2,7 @@
 export const ROTATION = {
   'rotation-no-rule': {
     happened: 'the entry has no `rotate` rule',
-    fix: 'add the lines shown in the error to the entry (see [rotation.md](rotation.md))',
+    fix: 'add the lines shown in the error to the entry (see [rotation.md](../guides/rotation.md))',
   },
   'rotation-provider': {
     happened:

@@ -21,17 +21,17 @@ export const STORE = {
   'store-vanished': {
     happened:
       "the environment's embedded store has disappeared from this machine. This is an error if the store is set with `store` and contained values that are not in any file. Otherwise it is a warning",
-    fix: '[restore a backup](backup.md#a-hub-that-runs-with-plenum-up), or accept the loss with `plenum init --new-store`',
+    fix: '[restore a backup](../operate/backup.md#restore-an-embedded-store), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
     happened:
       '`XDG_DATA_HOME` or the `store` setting in `plenum.yaml` has changed, but the data is still in the old location',
-    fix: 'undo the change, or [move the files](store.md#change-or-remove-the-key). To start with an empty store, run `plenum init --new-store`',
+    fix: 'undo the change, or [move the files](cli.md#rename-a-store-or-move-it-back). To start with an empty store, run `plenum init --new-store`',
   },
   'store-untrusted': {
     happened:
       'the `store` setting in `plenum.yaml` refers to a store that was created from a different folder, so Plenum did not open it',
-    fix: 'if both folders contain the same hub, run `plenum init` to [share the store](store.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name',
+    fix: 'if both folders contain the same hub, run `plenum init` to [share the store](cli.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name',
   },
   'store-unmoved': {
     happened:
@@ -52,7 +52,7 @@ export const STORE = {
   },
   'store-corrupt': {
     happened: 'the server cannot start, because the store is damaged. The message shows which file is affected',
-    fix: 'restore the folder from a backup. If you have no backup, see [reliability.md](reliability.md#a-damaged-store)',
+    fix: 'restore the folder from a backup. If you have no backup, see [reliability.md](../contributing/reliability.md#a-damaged-store)',
   },
   'store-unreadable': {
     happened: 'the server cannot read or write its store because of an operating system error',
@@ -69,7 +69,7 @@ export const STORE = {
   'snapshot-damaged': {
     happened:
       'the snapshot is incomplete or was modified, or the file is not a snapshot. The server responds with 400 and changes nothing',
-    fix: 'use another copy of the snapshot. To verify a copy, see [snapshots.md](snapshots.md#check)',
+    fix: 'use another copy of the snapshot. To verify a copy, see [snapshots.md](backups.md#check-a-snapshot)',
   },
   'snapshot-foreign': {
     happened:

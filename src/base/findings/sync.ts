@@ -3,7 +3,7 @@ export const SYNCING = {
   'sync-rows-gone': {
     happened:
       "many synced rows disappeared from Airflow's database at once. The database was probably reset or restored, or is the wrong database. Nothing was written",
-    fix: 'check that you specified the right database. If the rows were deleted on purpose, pass `--keep-gone` or `--delete-gone` (see [sync.md](sync.md#when-much-is-gone-at-once))',
+    fix: 'check that you specified the right database. If the rows were deleted on purpose, pass `--keep-gone` or `--delete-gone` (see [sync.md](../guides/airflow-ui.md#handle-a-bulk-deletion))',
   },
   'sync-no-team': {
     happened:
@@ -13,7 +13,7 @@ export const SYNCING = {
   'sync-other-team': {
     happened:
       'a row was not synced, because teams are isolated and the row may belong to a different team than the one that owns or declares its id',
-    fix: 'assign the row with `--project ID=PROJECT`, and remove the incorrect entry or declaration (see [sync.md](sync.md#with-teams-apart))',
+    fix: 'assign the row with `--project ID=PROJECT`, and remove the incorrect entry or declaration (see [sync.md](sync.md#team-isolation))',
   },
   'sync-copy-changed': {
     happened: 'sync did not update a copy of an entry, because the copy was changed by someone else',

@@ -25,7 +25,7 @@ export const TESTING = {
   },
   'testing-call': {
     happened: '`plenum server test` received a line that is not a supported call, or received a call before `start`',
-    fix: 'send one of the [supported calls](testing.md#other-languages) as a single line of JSON',
+    fix: 'send one of the [supported calls](library.md#other-languages) as a single line of JSON',
   },
   'testing-audit': {
     happened:

@@ -92,7 +92,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
         ? `run \`${commandLineFor('up', hub)}\` to serve the restored store; the backup records no port, so add --port to reuse the previous one`
         : `run \`${commandLineFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
       `credentials that are not in the backup no longer work; run \`${commandLineFor('up', hub)}\` or \`${commandLineFor('credentials renew', hub)}\` to replace them`,
-      'if `plenum adopt` had configured a git-ignored airflow.cfg, run `plenum adopt --yes`, because a newly created airflow.cfg does not use Vault',
+      'if the adoption configured a git-ignored airflow.cfg, run `plenum adopt --yes`, because a newly created airflow.cfg does not use Vault',
     ],
   }
 }
