@@ -25,6 +25,6 @@ const equal = outcome?.proof.filter((one) => one.outcome.kind === 'equal').lengt
 console.log(`${equal} of ${selection.entries.length} are in Vault as ${file} has them`)
 
 const { report, close } = await bringUpHere(openHub(options, observer), 0, { observer, signal })
-console.log(`${report.verify.lookups.length} look-ups as Airflow makes them: ${report.verify.ok ? 'passed' : 'failed'}`)
+console.log(`${report.verify.lookups.length} lookups as Airflow makes them: ${report.verify.ok ? 'passed' : 'failed'}`)
 await close()
 process.exitCode = report.verify.ok && equal === selection.entries.length ? 0 : 1

@@ -165,13 +165,13 @@ export function operatorRules(hub: Hub): PolicyRule[] {
  * Returns the rules for accessing the roles of auth methods other than AppRole. CI may read these roles but not write
  * them, because anyone who can write such a role could allow themselves to log in with it.
  */
-export function platformRoleRules(hub: Hub, mounts: readonly string[], rights: 'read' | 'write'): PolicyRule[] {
+export function platformRoleRules(hub: Hub, mounts: readonly string[], permissions: 'read' | 'write'): PolicyRule[] {
   return mounts.flatMap((mount): PolicyRule[] => [
     { path: { exact: `auth/${mount}/config` }, capabilities: ['read'], why: `see whether auth/${mount} is configured` },
     { path: { exact: `auth/${mount}/role` }, capabilities: ['list'], why: 'names of its roles' },
     {
       path: { startingWith: `auth/${mount}/role/${namePrefix(hub)}` },
-      capabilities: rights === 'read' ? ['read'] : ['create', 'read', 'update', 'delete'],
+      capabilities: permissions === 'read' ? ['read'] : ['create', 'read', 'update', 'delete'],
       why: "the hub's roles there: whom they admit",
     },
   ])
@@ -268,17 +268,17 @@ export const CI_ON_ENTRIES: EntryPermissions = [
  * CI's permissions plus `patch` on metadata. Sync uses `patch` to update individual keys in an entry's metadata, so
  * that concurrent writers do not overwrite each other's keys.
  */
-const SYNC_ON_ENTRIES: EntryPermissions = CI_ON_ENTRIES.map((rights) =>
-  rights.api === 'metadata'
+const SYNC_ON_ENTRIES: EntryPermissions = CI_ON_ENTRIES.map((permissions) =>
+  permissions.api === 'metadata'
     ? {
-        ...rights,
+        ...permissions,
         capabilities: ['create', 'read', 'update', 'patch', 'list'],
         // Sync writes `cas_required: false` to create the metadata of a new entry. This is the default value, so no
         // setting changes.
         parameters: { custom_metadata: 'any', cas_required: false },
         why: 'list entries, mark them, and keep the record of what was synced',
       }
-    : rights,
+    : permissions,
 )
 
 const OPERATOR_ON_ENTRIES: EntryPermissions = [
@@ -289,9 +289,9 @@ const OPERATOR_ON_ENTRIES: EntryPermissions = [
   { api: 'destroy', capabilities: ['create', 'update'], why: 'remove versions for good, after a leak' },
 ]
 
-export function entryRules(mount: string, folders: readonly string[], rights: EntryPermissions): PolicyRule[] {
+export function entryRules(mount: string, folders: readonly string[], permissions: EntryPermissions): PolicyRule[] {
   return folders.flatMap((folder) =>
-    rights.map(({ api, ...rest }): PolicyRule => ({ path: { below: `${mount}/${api}/${folder}` }, ...rest })),
+    permissions.map(({ api, ...rest }): PolicyRule => ({ path: { below: `${mount}/${api}/${folder}` }, ...rest })),
   )
 }
 

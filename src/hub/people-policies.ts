@@ -109,7 +109,7 @@ export function singlePathsOf(hub: PeopleHub, project: string): string[] | undef
 
 export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const { vault } = hub
-  const rights = ON_ENTRIES[right]
+  const permissions = ON_ENTRIES[right]
   const prefix = namePrefix(hub)
   const projects: PolicyRule = {
     path: { exact: `${vault.mount}/metadata/${catalogFolder(hub.name)}` },
@@ -125,7 +125,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
         capabilities: ['read'],
         why: 'what is declared',
       },
-      ...entryRules(vault.mount, foldersOf(hub), rights),
+      ...entryRules(vault.mount, foldersOf(hub), permissions),
       ...accessRules(hub),
       ...sharedRules(hub, { right }),
       ...changeLists,
@@ -136,8 +136,8 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   return [
     projects,
     ...catalogRules(hub, project, ['read']),
-    ...entryRules(vault.mount, isApart ? foldersOfProject(hub, project) : [projectFolder(hub, project)], rights),
-    ...rights
+    ...entryRules(vault.mount, isApart ? foldersOfProject(hub, project) : [projectFolder(hub, project)], permissions),
+    ...permissions
       .filter(({ api }) => api !== 'detailed-metadata')
       .flatMap(({ api, ...rest }): PolicyRule[] => [
         ...(newIds === null ? [] : OBJECT_KINDS).map((kind) => ({

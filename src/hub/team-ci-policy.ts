@@ -45,8 +45,8 @@ export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }:
     ...MOUNT_RULES,
     ...entryRules(mount, folders, CI_ON_ENTRIES),
     ...copies.flatMap((path) =>
-      CI_ON_ENTRIES.map(({ api, ...rights }) => ({
-        ...rights,
+      CI_ON_ENTRIES.map(({ api, ...permissions }) => ({
+        ...permissions,
         path: { exact: `${mount}/${api}/${path}` },
         why: 'a copy',
       })),

@@ -15,7 +15,7 @@ const root = resolve(import.meta.dirname, '../..')
 it('a cluster keeps its data when it is upgraded as documented', { timeout: 400_000 }, async () => {
   const hub = mkdtempSync(join(tmpdir(), 'plenum-upgrade-'))
   onTestFinished(async () => {
-    await stopRehearsal({ hub, environment: 'rehearsal' })
+    await stopRehearsal({ hub, environment: 'local' })
     rmSync(hub, { recursive: true })
   })
   const write = (name: string, text: string) => writeFileSync(join(hub, name), text, { mode: 0o700 })
@@ -41,20 +41,20 @@ it('a cluster keeps its data when it is upgraded as documented', { timeout: 400_
   write('holder.key', identity)
   write('password', 'canary-of-the-administrator')
   await shell(`
-    plenum cluster config -e rehearsal --node ${(await freeNodes(3)).join(' --node ')} >>plenum.yaml
-    plenum cluster up -e rehearsal
-    plenum cluster init -e rehearsal --holder ${await identityToRecipient(identity)}
-    plenum cluster harden -e rehearsal --identity holder.key --password-file password --yes`)
+    plenum cluster config -e local --node ${(await freeNodes(3)).join(' --node ')} >>plenum.yaml
+    plenum cluster up -e local
+    plenum cluster init -e local --holder ${await identityToRecipient(identity)}
+    plenum cluster harden -e local --identity holder.key --password-file password --yes`)
 
   const sections = readFileSync(join(root, 'docs/reference/servers.md'), 'utf8').split(/^## /m)
   const page = sections.find((section) => section.startsWith('Upgrade a cluster')) ?? ''
   for (const [, commands = ''] of page.matchAll(/```sh\n([^`]+)```/g)) await shell(commands)
   expect(readFileSync(join(hub, 'upgraded'), 'utf8')).toBe('bao-3\nbao-2\nbao-1\n')
 
-  expect(JSON.parse(await shell('plenum cluster renew -e rehearsal --force --json'))).toMatchObject({
+  expect(JSON.parse(await shell('plenum cluster renew -e local --force --json'))).toMatchObject({
     certificates: [{ renewed: true }, { renewed: true }, { renewed: true }],
     credentials: { issued: [], kept: expect.arrayContaining(['airflow']) },
   })
-  for (const secret of ['canary', 'PRIVATE KEY', readFileSync(join(hub, 'cluster/rehearsal/seal.key'), 'utf8')])
+  for (const secret of ['canary', 'PRIVATE KEY', readFileSync(join(hub, 'cluster/local/seal.key'), 'utf8')])
     expect(said).not.toContain(secret)
 })

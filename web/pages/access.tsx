@@ -57,9 +57,9 @@ function entryArea(catalogs: Catalogs, find: string): Area | undefined {
 }
 
 function strongest(may: CapabilityCheck, { paths, isEntry }: Area): string {
-  const rights = new Set(paths.map((path) => permissionOn(may, site.mount, path)))
-  const right = ENTRY_PERMISSIONS.find((one) => rights.has(one))
-  return right === undefined ? '' : rights.size === 1 || isEntry ? ROLE_OF[right] : `${ROLE_OF[right]} (some)`
+  const permissions = new Set(paths.map((path) => permissionOn(may, site.mount, path)))
+  const right = ENTRY_PERMISSIONS.find((one) => permissions.has(one))
+  return right === undefined ? '' : permissions.size === 1 || isEntry ? ROLE_OF[right] : `${ROLE_OF[right]} (some)`
 }
 
 export function Access({ env }: { env: string }) {
@@ -127,12 +127,12 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
     () =>
       holders.map((holder) => ({
         ...holder,
-        rights: areas.map((area) => strongest((...request) => grantedBy(holder.acl, ...request).length > 0, area)),
+        permissions: areas.map((area) => strongest((...request) => grantedBy(holder.acl, ...request).length > 0, area)),
       })),
     [holders, areas],
   )
-  const rows = judged.filter(({ name, kind, rights, isKnown }) =>
-    entry ? rights[0] || !isKnown : `${name} ${kind}`.toLowerCase().includes(find.toLowerCase()),
+  const rows = judged.filter(({ name, kind, permissions, isKnown }) =>
+    entry ? permissions[0] || !isKnown : `${name} ${kind}`.toLowerCase().includes(find.toLowerCase()),
   )
   if (rows.length === 0)
     return (
@@ -184,7 +184,7 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
                 {row.kind}
                 {!row.isPlenums && ', managed outside Plenum'}
               </td>
-              {row.rights.map((right, index) => (
+              {row.permissions.map((right, index) => (
                 <td data-title={areas[index]?.title}>
                   {right}
                   {!row.isKnown && <span class="warn">{right ? ', possibly more' : 'unknown'}</span>}

@@ -58,7 +58,7 @@ export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind;
     return { ...seen, indexed, issue }
   })
   const path = found.value?.entry.path
-  const rights = useLoad(
+  const permissions = useLoad(
     async () =>
       path === undefined
         ? undefined
@@ -67,15 +67,15 @@ export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind;
   )
   return (
     <>
-      {!rights.value && (
+      {!permissions.value && (
         <h1>
           <code>{id}</code> <Tag env={env} />
         </h1>
       )}
-      <Pending of={{ value: rights.value, error: found.error ?? rights.error }} />
+      <Pending of={{ value: permissions.value, error: found.error ?? permissions.error }} />
       {found.value && <Ignored env={env} vaultName={found.value.entry.catalog?.vaultName} />}
-      {found.value && rights.value && (
-        <OpenEntry loaded={found.value} may={rights.value} draft={draft} reload={found.reload} />
+      {found.value && permissions.value && (
+        <OpenEntry loaded={found.value} may={permissions.value} draft={draft} reload={found.reload} />
       )}
     </>
   )

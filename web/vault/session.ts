@@ -247,6 +247,8 @@ export async function list(env: string, path: string): Promise<string[]> {
 export type CapabilityCheck = (capability: 'read' | 'create' | 'update' | 'patch', path: string) => boolean
 
 export async function readOwnCapabilities(env: string, paths: readonly string[]): Promise<CapabilityCheck> {
-  const rights = await requestVault<Record<string, string[]>>(env, 'POST', 'sys/capabilities-self', { body: { paths } })
-  return (capability, path) => rights[path]?.some((one) => one === capability || one === 'root') === true
+  const permissions = await requestVault<Record<string, string[]>>(env, 'POST', 'sys/capabilities-self', {
+    body: { paths },
+  })
+  return (capability, path) => permissions[path]?.some((one) => one === capability || one === 'root') === true
 }

@@ -1,6 +1,6 @@
 """Trading: a connection, a variable in code and in Jinja, and a secret of the project's own.
 
-Nothing is looked up while the file is parsed: every look-up happens inside a task.
+Nothing is looked up while the file is parsed: every lookup happens inside a task.
 """
 
 from __future__ import annotations

@@ -60,7 +60,9 @@ export async function capabilitiesOn(
   paths: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<(path: string, ...wanted: readonly string[]) => boolean | undefined> {
-  const rights = await unlessDenied(() => capabilitiesSelf(client, [...new Set(paths)], signal))
+  const permissions = await unlessDenied(() => capabilitiesSelf(client, [...new Set(paths)], signal))
   return (path, ...wanted) =>
-    rights === 'hidden' ? undefined : (rights.get(path) ?? []).some((one) => one === 'root' || wanted.includes(one))
+    permissions === 'hidden'
+      ? undefined
+      : (permissions.get(path) ?? []).some((one) => one === 'root' || wanted.includes(one))
 }

@@ -229,7 +229,7 @@ class PersonSteps {
     const { name } = this.#user
     const policies =
       change.kind === 'link' ? { given: [], taken: [] } : await decidePolicies(this.#at, present ?? [], change)
-    const rights = describePolicies(hub, name, policies)
+    const permissions = describePolicies(hub, name, policies)
     // Read the policies again, because Vault has no check-and-set for users and the confirmation prompt may have been
     // open for a long time.
     const settings = async (): Promise<JsonRecord> => {
@@ -240,13 +240,15 @@ class PersonSteps {
     const invite = async (): Promise<void> => this.#invite(await settings())
     this.invites = present === undefined || change.kind === 'link'
     if (present === undefined)
-      return { says: [`add the user ${name} and create a single-use invite link`, ...rights], take: invite }
+      return { says: [`add the user ${name} and create a single-use invite link`, ...permissions], take: invite }
     if (change.kind === 'link')
       return this.#endingSessions(
         [`replace the password of ${name} and any earlier link with a new single-use link`],
         invite,
       )
-    return this.#endingSessions(rights, async () => writeUser(client, this.#user, sensitive(await settings()), signal))
+    return this.#endingSessions(permissions, async () =>
+      writeUser(client, this.#user, sensitive(await settings()), signal),
+    )
   }
 
   /**

@@ -49,14 +49,14 @@ export function editPolicy(
   })
 }
 
-export interface Rights {
+export interface PolicyPermissions {
   /** The paths of all rules, except templated ones. */
   readonly patterns: readonly string[]
   may(capability: 'read' | 'update', path: string): boolean
 }
 
 /** Returns the permissions that a token with these policies would have if nothing were revoked. Pure. */
-export function rightsIn(texts: readonly string[]): Rights {
+export function permissionsIn(texts: readonly string[]): PolicyPermissions {
   const policies = texts.map((text, index) => parsePolicy(`policy-${index}`, withoutDenials(text)))
   const acl = compileAcl(policies, undefined, 0)
   return {

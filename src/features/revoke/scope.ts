@@ -29,7 +29,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { AS_ADMINISTRATOR, notChecked, readAdministrators } from '../../core/people/administrators.ts'
 import { planLinkRemoval, planAdministratorRevocation } from '../people/index.ts'
-import { type Policies, readHubPolicies, type Rights, rightsIn } from './policies.ts'
+import { type Policies, readHubPolicies, type PolicyPermissions, permissionsIn } from './policies.ts'
 import { findSubject, isUser, labelOf, type Login, loginsOf } from './subject.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
@@ -82,10 +82,10 @@ export async function readScope(session: Session, name: string, auditLogs?: read
       : undefined
   const gaps = [...(adminRevocation?.gaps ?? [])]
   if (administrators === 'hidden' && of.startsWith('person:')) gaps.push(`${notChecked(of)}; ${AS_ADMINISTRATOR}`)
-  const rights = new Map<string, Rights>()
-  for (const policy of cut) rights.set(policy, await combinedRightsOf(session, policy, logins, gaps))
+  const permissions = new Map<string, PolicyPermissions>()
+  for (const policy of cut) permissions.set(policy, await combinedRightsOf(session, policy, logins, gaps))
   const could = (capability: 'read' | 'update', path: string) =>
-    [...rights.values()].some((one) => one.may(capability, path))
+    [...permissions.values()].some((one) => one.may(capability, path))
   const issuable = all.filter(
     (other) =>
       other.kind === 'approle' &&
@@ -127,7 +127,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
     for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
       gaps.push(`${titleOf(entry)} copies a value from the revoked entry: revoke it too`)
   const denials = [
-    ...[...rights].map(
+    ...[...permissions].map(
       ([policy, { patterns }]): PolicyDenial => ({
         policy,
         patterns: [...patterns, 'auth/token/renew-self'],
@@ -164,7 +164,7 @@ async function combinedRightsOf(
   policy: string,
   logins: readonly Login[],
   gaps: string[],
-): Promise<Rights> {
+): Promise<PolicyPermissions> {
   const names = new Set([policy])
   for (const login of logins.filter((one) => one.policy === policy)) {
     const held = isUser(login)
@@ -184,7 +184,7 @@ async function combinedRightsOf(
       )
     else if (text !== undefined) texts.push(text)
   }
-  return rightsIn(texts)
+  return permissionsIn(texts)
 }
 
 /**
@@ -241,8 +241,8 @@ function entryDenials(
   return [...new Set([...declared, ...stored])].flatMap((policy) => {
     const text = policies.get(policy)
     if (text === undefined || cut.includes(policy)) return []
-    const rights = rightsIn([text])
-    const open = (entry: Entry) => dataPaths(session, entry).filter((path) => rights.may('read', path))
+    const permissions = permissionsIn([text])
+    const open = (entry: Entry) => dataPaths(session, entry).filter((path) => permissions.may('read', path))
     const loses = owned.filter((entry) => isLiteral(entry) && open(entry).length > 0)
     return loses.length === 0 ? [] : { policy, patterns: loses.flatMap(open), loses }
   })
@@ -277,6 +277,6 @@ export async function needsAdministrator(session: Session, policies: readonly st
 }
 
 export async function notWritable({ client, signal }: Session, paths: readonly string[]): Promise<string[]> {
-  const rights = await capabilitiesSelf(client, paths, signal)
-  return paths.filter((path) => !rights.get(path)?.some((right) => right === 'update' || right === 'root'))
+  const permissions = await capabilitiesSelf(client, paths, signal)
+  return paths.filter((path) => !permissions.get(path)?.some((right) => right === 'update' || right === 'root'))
 }

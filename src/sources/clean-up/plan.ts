@@ -69,7 +69,7 @@ function removableLocations({ entries, isProven, pathOf, imported, readers, text
   const left: SkippedLocation[] = []
   // One variable may have been imported as several entries, one for each spelling of its id. The variable is removed
   // only if all of those entries are verified.
-  const unproven = new Set<string | undefined>()
+  const unverified = new Set<string | undefined>()
   const proven: ImportedEntry[] = []
   for (const entry of entries) {
     if (isProven(entry)) {
@@ -77,16 +77,16 @@ function removableLocations({ entries, isProven, pathOf, imported, readers, text
       continue
     }
     for (const origin of entry.origins) {
-      unproven.add(locationKey(origin))
+      unverified.add(locationKey(origin))
       left.push(skippedLocation({ entry, origin }, 'not-proven', NOT_VERIFIED))
     }
   }
-  unproven.delete(undefined)
+  unverified.delete(undefined)
   const readBy = stillReadOf(imported, readers, [...(texts?.files.values() ?? []), ...(texts?.readers ?? [])])
   const reported = new Set<string>()
   const places = proven.flatMap((entry) =>
     entry.origins.flatMap((origin): VerifiedLocation[] => {
-      if (unproven.has(locationKey(origin))) return []
+      if (unverified.has(locationKey(origin))) return []
       const reader = readBy({ entry, origin })
       if (reader === undefined) return [{ entry, origin, path: pathOf(entry) }]
       // When a `.env` is next to a compose file, two importers find the same location. Report it only once.

@@ -49,8 +49,8 @@ export function accessToEntry(
     for (const name of names) through.add(name)
     return names.length > 0
   }
-  const rights = new Set(paths.map((path) => permissionOn(may, mount, path)))
-  if (rights.has('read') && rights.has('replace')) rights.add('change')
-  const right = ENTRY_PERMISSIONS.find((one) => rights.has(one))
+  const permissions = new Set(paths.map((path) => permissionOn(may, mount, path)))
+  if (permissions.has('read') && permissions.has('replace')) permissions.add('change')
+  const right = ENTRY_PERMISSIONS.find((one) => permissions.has(one))
   return right && { right, policies: [...through].sort() }
 }

@@ -48,7 +48,7 @@ export const CLUSTER_COMMAND = defineCommand({
       summary: 'Stop the local test cluster',
       description: 'Stops the nodes that `plenum cluster up` started. Their data is not deleted.',
       options: LOCAL_OPTIONS,
-      examples: ['plenum cluster down -e local', 'plenum cluster down -e rehearsal --node bao-1'],
+      examples: ['plenum cluster down -e local', 'plenum cluster down -e local --node bao-1'],
       run: async (options, screen) => (await commands()).down(options, screen),
     }),
     ...KEY_COMMANDS,
