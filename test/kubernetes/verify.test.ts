@@ -170,7 +170,7 @@ it('prints a script that sets up the auth methods and changes nothing on a secon
   const [first] = await Promise.all([runScript(script), fillReviewerSecret()])
   expect(first.stdout + first.stderr).not.toMatch(ANY_JWT)
   await logsIn('admin')
-  expect((await runScript(script)).stdout.match(/was left unchanged/g)).toHaveLength(2)
+  expect((await runScript(script)).stdout.match(/was not changed/g)).toHaveLength(2)
 })
 
 it('sets up no token reviewer with --vault-runs inside', async () => {

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest'
 import { PLAIN } from '../../../src/terminal/screen.ts'
 import { addEntry, planHub, removeEntry, renameEntry, restoreEntry, sensitive } from '../../../src/index.ts'
 import { openImportHub } from '../../../src/features/import/import-hub.ts'
-import type { ImportOptions } from '../../../src/features/import/options.ts'
 import { renderPlan } from '../../../src/core/plan/index.ts'
 import { HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
 
@@ -92,7 +91,7 @@ describe.each([
     await expect(addEntry(hub.open('prod'), { ...mock, value: sensitive('x') }, HOW)).rejects.toThrow(
       'variable mock is excluded',
     )
-    const importing = openImportHub({ hub: hub.folder, environment: 'prod' } as ImportOptions, HOW.observer, [])
+    const importing = openImportHub({ hub: hub.folder, environment: 'prod' }, HOW.observer, [])
     expect(() => importing.declaring([mock])).toThrow('variable mock is excluded')
     expect(importing.declaring([{ ...mock, id: 'pager' }]).changed).toEqual([])
   })

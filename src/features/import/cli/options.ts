@@ -76,7 +76,7 @@ const MOVED = {
 
 export const FINISH_OPTIONS = {
   ...PREVIEW,
-  '--remove': 'delete the lines and rows, instead of blanking their values',
+  '--remove': 'delete lines and rows, instead of leaving a comment or an empty row',
   ...MOVED,
   ...CHECK_OPTIONS,
 } as const
