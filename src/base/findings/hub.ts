@@ -90,7 +90,7 @@ export const HUB = {
   },
   'hub-number': {
     happened:
-      'a number has too many digits or is infinite, so Airflow would get a different value. This is only a warning if just the formatting would change, such as `007` to `7`',
+      'a number has too many digits or is infinite, so Airflow would get a different value. If only the formatting would change, such as `007` to `7`, this is a warning instead of an error',
     fix: 'put the number in quotes',
   },
   'hub-option': {

@@ -12,7 +12,7 @@ import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 export const UP_COMMAND = defineCommand({
   name: 'up',
-  summary: "Start the embedded server, apply and print Airflow's settings",
+  summary: 'Start the embedded server and apply plenum.yaml',
   description:
     "Starts the embedded Vault server if the environment uses it, applies plenum.yaml, checks that Airflow can look up every entry, and writes Airflow's settings. Runs until you press Ctrl-C. Stopping the server does not delete its data.",
   options: UP_OPTIONS,
