@@ -1,6 +1,6 @@
 /**
  * docs/contributing/security-statements.md against the tests: every statement has its row, every row its tests, every test that carries a
- * number stands in that number's row. When this fails after a new test, add its file to the row.
+ * number is listed in that number's row. When this fails after a new test, add its file to the row.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'

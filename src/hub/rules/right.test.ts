@@ -121,7 +121,7 @@ const RIGHT: readonly (readonly [what: string, text: string, world?: World])[] =
     prod('{ address: https://v, airflow_auth: { jwt: { audience: a, claims: { c: [d, e] }, token_file: /t } } }'),
   ],
   ['a proxy path in the address', prod('{ address: https://example.com/vault/ }')],
-  ['a role_id in clear', prod('{ address: https://v, auth: { approle: { role_id: r, secret_id: { file: s } } } }')],
+  ['a role_id in plaintext', prod('{ address: https://v, auth: { approle: { role_id: r, secret_id: { file: s } } } }')],
   ['a token whose variable is not set', prod('{ address: https://v, auth: { token: { env: NOWHERE } } }')],
   ['old versions that are known', hub(HEAD.replace('"3.3"', '"2.11.2"').replace('"4.8"', '"4.7.1"'))],
 ]
