@@ -2,8 +2,8 @@
  * Parses the `shared` and `share_with` keys of a connection or variable. Pure.
  *
  * A variable's value can be any mapping, including one that has these keys. In a variable, the keys are therefore
- * treated as sharing settings only if two conditions hold: plenum.yaml sets `teams`, and the mapping has exactly one
- * other key, which specifies the value.
+ * treated as sharing settings only if two conditions hold. First, plenum.yaml sets `teams`. Second, the mapping has
+ * exactly one other key, which specifies the value.
  */
 import { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'

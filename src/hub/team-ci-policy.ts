@@ -3,7 +3,8 @@
  *
  * The pipeline cannot write any policy or role, not even its own, because it could then give the team's workers access
  * to other teams' folders. Outside the team's folders, the only paths that it can write are the copies of the team's
- * shared entries. Each copy is granted by exact path, so the pipeline cannot inject new ids for other teams.
+ * shared entries. The policy lists each copy by its exact path, so the pipeline cannot create entries with new ids for
+ * other teams to read.
  *
  * The pipeline cannot read the original of an entry that another team shares. Such access would include the versions
  * written before the entry was shared, because Vault cannot restrict access by version.
@@ -32,7 +33,7 @@ interface TeamRoles {
   readonly own: string
   /** The role names of the team's workers and services. */
   readonly readers: readonly string[]
-  /** The mounts of the auth methods, other than AppRole, in which this hub has roles. */
+  /** The mounts of the auth methods in which this hub has roles. AppRole is not included. */
   readonly mounts: readonly string[]
 }
 
@@ -73,8 +74,8 @@ export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }:
 }
 
 /**
- * Finds the entries of other teams from which a project copies values. Maps the path of each original to the path of
- * the shared copy that the project can read.
+ * Finds the entries from which a project copies values, if they belong to other teams. The result maps the path of each
+ * original entry to the path of its shared copy, which the project can read.
  */
 export function sharedSources(hub: Hub, project: string): Map<string, string> {
   if (hub.teams !== 'apart') return new Map()
@@ -96,9 +97,9 @@ export function sharedSources(hub: Hub, project: string): Map<string, string> {
 }
 
 /**
- * Removes from a team's policy the rules for reading shared entries from which the team copies values. Earlier releases
- * granted access to the originals instead of the shared copies. The team's pipeline keeps working with such an older
- * policy until the whole hub is applied.
+ * A team may copy values from entries that other teams share. This function returns the team's policy without the rules
+ * for reading those entries. Earlier releases granted access to the originals instead of the shared copies. The team's
+ * pipeline keeps working with such an older policy until the whole hub is applied.
  */
 export function withoutSharedSources({ vault }: Hub, text: string): { rest: string; hasOriginals: boolean } {
   const blocks = text.trimEnd().split('\n\n')

@@ -11,7 +11,9 @@ export interface UiHub {
   /** The environment whose Vault is served at `/v1/`. */
   readonly environment: string
   readonly environments: readonly UiEnvironment[]
-  /** IDs of signed-out sessions whose token is still valid. Only set by a local `plenum ui`. */
+  /**
+   * The IDs of sessions that have signed out but whose token is still valid. Only a local `plenum ui` sets this field.
+   */
   readonly signedOut?: readonly string[] | undefined
   /** The mount of the hub's userpass auth method, under `auth/`. */
   readonly userpass: string
@@ -26,7 +28,10 @@ export interface UiHub {
    * another web server may serve a saved copy of hub.json.
    */
   readonly localOrigins?: readonly string[]
-  /** Set while a local `plenum ui` that has just started is still publishing the indexes of embedded environments. */
+  /**
+   * Set while a local `plenum ui` is publishing the indexes of embedded environments, which it does right after it
+   * starts.
+   */
   readonly isPublishing?: true
 }
 
@@ -44,7 +49,7 @@ export type DeclaredProject = Pick<Catalog, 'project' | 'entries'>
 export const MAX_DECLARATIONS = 20
 
 export interface DeclarationRequest {
-  /** `restore` only works for declarations that were previously removed on this machine. */
+  /** `restore` requires that the declaration was previously removed on this machine. */
   readonly change: 'add' | 'remove' | 'restore'
   readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & { readonly project: string })[]
   readonly isDryRun: boolean
@@ -70,7 +75,7 @@ export interface UiTestResult {
 /** An environment whose Vault is served at `/env/<name>/v1/`. */
 export interface UiEnvironment {
   readonly name: string
-  /** The Vault address, for display only. `embedded` if the embedded server is not running. */
+  /** The Vault address, for display only. The value is `embedded` if the embedded server is not running. */
   readonly address: string
   /** Identifies the Vault of this hub and environment across restarts. Missing if an earlier release saved hub.json. */
   readonly id?: string
@@ -83,8 +88,8 @@ export interface UiEnvironment {
 }
 
 /**
- * The header that carries `UiEnvironment.id`. It prevents a browser tab left over from an earlier `plenum ui` from
- * sending its token to a different Vault.
+ * The header that carries `UiEnvironment.id`. A browser tab may be left over from an earlier `plenum ui`, and this
+ * header prevents such a tab from sending its token to a different Vault.
  */
 export const VAULT_ID_HEADER = 'x-plenum-vault'
 

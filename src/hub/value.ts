@@ -2,9 +2,9 @@
  * Parses a single value in plenum.yaml. A value is either a literal or a reference, such as `{ env: NAME }`, that
  * specifies where the value comes from. No other module distinguishes between the two.
  *
- * `extra` and variables accept any JSON. There, a mapping is a reference only if it has a single key and that key is a
- * kind of reference. `{ literal: … }` marks its content as neither a reference nor a secret. Everywhere else, a mapping
- * must be a reference. Where a string is expected, the mapping may also be `{ literal: … }`.
+ * `extra` and variables accept any JSON. In those places, a mapping is a reference only if its sole key names a kind of
+ * reference. `{ literal: … }` marks its content as neither a reference nor a secret. Everywhere else, a mapping must be
+ * a reference. Where a string is expected, the mapping may also be `{ literal: … }`.
  */
 import { resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -19,9 +19,9 @@ type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
 
 /**
- * The context of a value, which determines the allowed references. The `json` context also allows any literal. The
- * `credential` context allows only references that can be resolved without Vault, and is also used for a connection's
- * `uri`.
+ * The context of a value, which determines the allowed references. The `json` context also allows any literal. In the
+ * `credential` context, a reference must be resolvable without Vault. That context is used for credentials and for a
+ * connection's `uri`.
  */
 export type ValueContext = 'text' | 'port' | 'json' | 'credential'
 
@@ -256,8 +256,9 @@ function unknownKind(keys: readonly string[], place: ValueContext): ValueReading
 }
 
 /**
- * If the mapping's key is probably a misspelled keyword, returns the intended keyword. The key's value is used to
- * decide this. Where any JSON is allowed, a misspelled keyword would otherwise be silently stored as data.
+ * Returns the intended keyword if the mapping's key is probably a misspelled keyword. The key's value helps to decide
+ * whether it is one. Without this check, a misspelled keyword would be silently stored as data wherever any JSON is
+ * allowed.
  */
 export function misspelledKeyword(mapping: Mapping): string | undefined {
   const [only, ...more] = Object.entries(mapping).filter(([key]) => key !== 'value')

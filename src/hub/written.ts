@@ -41,7 +41,10 @@ export interface WrittenConnection extends WrittenSharing {
   readonly extra?: Readonly<Record<string, Json>> | undefined
 }
 
-/** A service secret: either a reference for each field with an optional `rotate`, or only `external`. */
+/**
+ * A service secret, in one of two forms. The first form has a reference for each field, and optionally a `rotate` key.
+ * The second form has only the key `external`.
+ */
 export type WrittenSecret = Readonly<Record<string, Json>>
 
 /**

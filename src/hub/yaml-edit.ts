@@ -32,8 +32,8 @@ export function setValue(text: string, keys: Keys, value: Json | undefined): str
 }
 
 /**
- * Like `setValue`, but does not verify the result, so the caller must. Use it when aliases are meant to pick up the new
- * value.
+ * Like `setValue`, but does not verify the result, so the caller must verify it. Use it when aliases are meant to pick
+ * up the new value.
  * @throws {NotEditable}
  */
 export function setUnchecked(parsed: ParsedText, keys: Keys, value: Json | undefined): string {

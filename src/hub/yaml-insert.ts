@@ -3,11 +3,11 @@
  * quotes, styles, line endings and the end of the file are preserved.
  *
  * New keys are inserted at positions reported by the parser, and the document is never re-serialized. There are two
- * exceptions: an empty `{}` (or `null`) is removed if it must become a block, and a flow mapping may be wrapped onto
- * more lines if it gets too long.
+ * exceptions to preserving the existing text. An empty `{}` (or `null`) is removed if it must become a block. A flow
+ * mapping may be wrapped onto more lines if it gets too long.
  *
- * A document that cannot be edited this way (because of an alias or an unusual layout) is either rejected here or
- * caught when the caller parses the result again (see `declare.ts`).
+ * An alias or an unusual layout can make such an edit impossible. The document is then either rejected here or caught
+ * when the caller parses the result again (see `declare.ts`).
  */
 import { isAlias, isMap, isScalar, type LineCounter, type Node, type Pair, type YAMLMap } from 'yaml'
 import { keyText } from './node-index.ts'
@@ -72,8 +72,8 @@ class Inserter {
   }
 
   /**
-   * Adds `branch` to a mapping. Additions under the mapping's existing keys are made first, so that they end up before
-   * any keys added to the mapping itself.
+   * Adds `branch` to a mapping. Keys that are nested under the mapping's existing keys are added first. They therefore
+   * appear in the file before any keys that are added to the mapping itself.
    */
   #edit(map: YAMLMap, branch: Branch): void {
     const pairs = new Map((map.items as Pair<Node, Node | null>[]).map((pair) => [keyText(pair.key), pair] as const))

@@ -50,8 +50,8 @@ export interface ServerOptions {
   /** The resources of this process that audit devices may use. The store's folder is always excluded. */
   readonly auditPlace?: Omit<AuditEnvironment, 'keepOut'> | undefined
   /**
-   * The default lease TTL and the maximum lease TTL, in seconds. If omitted, each is 768 hours, as in Vault. If
-   * `default` is omitted and `max` is shorter than 768 hours, `max` is also used as the default TTL.
+   * The default lease TTL and the maximum lease TTL, in seconds. If omitted, each is 768 hours, as in Vault. An omitted
+   * `default` is capped at `max`, so a `max` below 768 hours also becomes the default TTL.
    */
   readonly leaseTtl?: { readonly default?: number | undefined; readonly max?: number | undefined } | undefined
   /** The path of the caller's PID file, as reported by `sys/config/state/sanitized`. Default: none. */
@@ -93,7 +93,7 @@ export interface EmbeddedServer extends LocalServer {
   readonly core: Core
   /**
    * Reloads the certificate, key and client CA of each open TLS listener. The new values come from the item in
-   * `listeners` that has the same address, and its other settings are ignored. Only new connections are affected. A
+   * `listeners` that has the same address. That item's other settings are ignored. Only new connections are affected. A
    * listener keeps its old settings if the new ones cannot be used.
    */
   renewTls(listeners: readonly Listener[]): readonly TlsRenewal[]

@@ -3,7 +3,7 @@
  *
  * Policy and role names include the hub and project names, which leads to these restrictions:
  *
- * - Vault ignores case in them, so two projects that differ only in case would share a role.
+ * - Vault ignores case in policy and role names, so two projects that differ only in case would share a role.
  * - A role name ends with the project name, and Vault requires it to end with a letter, a digit or `_`.
  * - A hub name that contains `-project-` could collide with another hub's policy names.
  */

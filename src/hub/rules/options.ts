@@ -1,6 +1,6 @@
 /**
- * Checks that `airflow.options` lists options that Airflow can read from Vault, and maps each to a secret that has a
- * value.
+ * Checks `airflow.options`. Each listed option must be one that Airflow can read from Vault, and must map to a secret
+ * that has a value.
  */
 import { SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'

@@ -3,9 +3,9 @@
  * of service secrets are not checked here, because `schema.ts` already rejects literals for them. Values in `{ literal:
  * … }` are exempt, because the author has declared them not secret.
  *
- * A near-certain secret is an error: its name is one that Airflow masks, or it contains a private key or a URL with a
- * password. A value that only looks like a secret is a warning, so that a file stays valid when later Plenum versions
- * detect more kinds of secrets.
+ * A value that is almost certainly a secret is an error. This applies if Airflow masks values with that name, or if the
+ * value contains a private key or a URL with a password. A value that only looks like a secret is a warning. A file
+ * therefore stays valid when later Plenum versions detect more kinds of secrets.
  */
 import { isSensitiveName } from '../../airflow/index.ts'
 import { findSecrets, type FoundSecret, jsonOf } from '../../airflow/detect/index.ts'
@@ -38,8 +38,8 @@ interface PlaintextSecretFinding {
 }
 
 /**
- * Returns the first finding in a field that is certainly a secret, or else the first that is possibly a secret. One
- * finding is enough, because the whole field must be changed anyway.
+ * Returns the field's first certain secret. If there is none, returns its first possible secret. One finding is enough,
+ * because the whole field must be changed anyway.
  */
 function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): PlaintextSecretFinding | undefined {
   const isVariable = entry.kind === 'variable'

@@ -43,7 +43,7 @@ export function checkReferences(context: RuleContext): void {
 
 /**
  * Checks one reference, and returns false if it refers to an unset variable. A disallowed reference is an error only if
- * the command needs its value, so that one team's file cannot block `plenum revoke`.
+ * the command needs its value. This way, one team's project file cannot block `plenum revoke`.
  */
 function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
@@ -131,8 +131,8 @@ function checkFile(
 }
 
 /**
- * Resolves the path relative to the project file. Paths must be relative to plenum.yaml, so this detects a user who
- * assumed otherwise.
+ * Resolves the path relative to the project file. Paths must be relative to plenum.yaml, so the result is used to
+ * detect a path that was mistakenly written relative to the project file.
  */
 function resolveFromProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file

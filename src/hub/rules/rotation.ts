@@ -1,6 +1,6 @@
 /**
- * Checks rotation rules. A rotated value must not be stored anywhere but in Vault, so that an apply cannot restore the
- * old value. A project file may not specify a command or an admin, because the operator's timer executes the rules.
+ * Checks rotation rules. A rotated value must be stored only in Vault, so that an apply cannot restore the old value. A
+ * project file may not specify a command or an admin, because the operator's timer executes the rules.
  */
 import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
@@ -23,7 +23,8 @@ export function checkRotation({ draft: { hub, entries }, findings }: RuleContext
 
 function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command }: RotationRule): RotationProblem {
   const isTeams = hub.projects.some(({ name, file }) => name === entry.project && file !== undefined)
-  // Use `covers`, not `isOverridden`: overriding `uri` replaces every field but not the rotation rule.
+  // Use `covers`, not `isOverridden`. An override of `uri` replaces every field of the connection, but leaves the
+  // rotation rule in place.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
   // When a rotation logs in to the database, it sends these fields to a host that the team controls. A reference in one
   // of the fields could therefore leak another project's secret to the team.

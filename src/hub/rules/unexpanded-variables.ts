@@ -18,7 +18,8 @@ export function checkUnexpandedVariables({ draft, findings }: RuleContext): void
 }
 
 /**
- * Builds the hint. It shows the variable name only if it is upper-case, because anything else may be part of a secret.
+ * Builds the hint. The hint shows the variable name only if the name is upper-case, because any other name may be part
+ * of a secret.
  */
 function hintFor({ name: field, literal }: DraftField, name: string): string | undefined {
   if (field === 'conn_type') return undefined

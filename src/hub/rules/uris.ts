@@ -1,7 +1,7 @@
 /**
- * Checks connections that have a `uri`: Airflow must be able to parse it, it must contain no plaintext secret, and the
- * connection must have no other fields, because Airflow would not combine them. URIs from references are checked in
- * `references.ts`.
+ * Checks connections that have a `uri`. The URI must be one that Airflow can parse, and must contain no plaintext
+ * secret. The connection must have no other fields, because Airflow would not combine them with the URI. URIs from
+ * references are checked in `references.ts`.
  */
 import { findSecrets } from '../../airflow/detect/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'

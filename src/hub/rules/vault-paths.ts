@@ -1,9 +1,9 @@
 /**
  * Checks that the mount and its three folders (`vault` in plenum.yaml) are valid paths that do not overlap.
  *
- * The most common mistakes are starting a folder with the mount and including `data/`. Clients add both themselves, so
- * Plenum and Airflow would use different paths. Overlapping folders would let a connection and a variable share a path,
- * and a policy for one would grant access to the other.
+ * The most common mistakes are starting a folder path with the mount, and including `data/` in the path. Clients add
+ * the mount and `data/` themselves, so Plenum and Airflow would use different paths. Overlapping folders would let a
+ * connection and a variable share a path, and a policy for one would grant access to the other.
  */
 import type { Hub } from '../hub.ts'
 import { OWN_ROOT } from '../layout.ts'

@@ -3,9 +3,9 @@
  * piece, so that audit entries can still be written while the operator frees space.
  *
  * Invariants: the ballast releases only as much space as an entry needs, so another process that is filling the disk
- * cannot take the whole reserve at once. The ballast never causes a shortage itself, because it grows only if the
- * remaining free space would be at least the ballast's full size. If anything other than this user's own file is at the
- * ballast's path, it is left untouched.
+ * cannot take the whole reserve at once. The ballast never causes a shortage itself. It grows only if the free space
+ * left afterwards would be at least the ballast's full size. The ballast's path is modified only if it holds a file
+ * that belongs to this user. Anything else at that path is left untouched.
  */
 import { closeSync, constants, ftruncateSync, lstatSync, openSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'

@@ -2,8 +2,9 @@
  * The audit broker sends every audit entry to every device. A request proceeds if at least one device has stored the
  * entry.
  *
- * Invariant: when a device is enabled, no request is executed before its request entry is stored, and no response is
- * sent before its response entry is stored. With no device, auditing is off and all requests proceed, as in Vault.
+ * Invariant: while a device is enabled, a request is executed only after its request entry is stored. Likewise, a
+ * response is sent only after its response entry is stored. With no device, auditing is off and all requests proceed,
+ * as in Vault.
  */
 import { Durations, type DurationSummary } from '../logical/durations.ts'
 import { LogicalError } from '../logical/index.ts'
@@ -212,7 +213,9 @@ export class AuditBroker {
     if (!stored.includes(true)) throw new LogicalError('internal', 'internal error', 'wrapped')
   }
 
-  /** Records the duration of a write. If it contained two entries, the full duration counts for each. */
+  /**
+   * Records the duration of a write. If the write contained two entries, the full duration is recorded for each entry.
+   */
   #noteTime({ count, response }: Stored, began: number): void {
     const ended = this.#elapsed()
     if (count === 2 || response === undefined) this.#requestTimes.note(ended - began, ended)

@@ -26,7 +26,7 @@ export interface DeviceSettings {
 type Options = Readonly<Record<string, string>>
 
 /**
- * Parses a device's options. As in Vault, unknown options are ignored, such as those of other Vault versions.
+ * Parses a device's options. As in Vault, unknown options (such as those of other Vault versions) are ignored.
  * @throws {LogicalError} `invalid-request`. The message includes the option's name, never its value.
  */
 export function readDeviceSettings(type: string, options: Options): DeviceSettings {
@@ -74,7 +74,7 @@ function readSocket(options: Options): DeviceTarget {
   const address = options['address'] ?? ''
   if (address === '') throw invalidRequest('address is required')
   const seconds = parseDurationSeconds(options['write_timeout'] ?? String(DEFAULT_TIMEOUT_SECONDS))
-  // Vault treats 0 as no timeout. Reject it, because one hung collector would then block every request.
+  // Vault treats 0 as no timeout. This server rejects 0, because one hung collector would then block every request.
   if (seconds === undefined || seconds <= 0) throw invalidRequest('write_timeout must be a duration greater than 0')
   return {
     kind: 'socket',

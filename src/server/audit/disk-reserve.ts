@@ -1,8 +1,8 @@
 /**
  * Monitors the free disk space in each folder that has audit logs. A full disk makes the server reject every request,
  * so this module warns early. It reports once when the free space falls below the reserve, and once when the free space
- * recovers. If the reserve is held in a ballast file (`ballast.ts`) and the disk fills up, the module releases the
- * reserved space for new entries and reports an error to the operator.
+ * recovers. The reserve may be held in a ballast file (`ballast.ts`). If the disk then fills up, the module releases
+ * the reserved space for new entries and reports an error to the operator.
  *
  * Entries are written until the disk is completely full, because rejecting them earlier would cause the very outage
  * that the warning is meant to prevent.

@@ -63,7 +63,7 @@ export interface EntryOptions {
 
 /**
  * Creates the line formatter for one device. The JSON for a token, a mount or a list of granting policies is built
- * once, and is cached for as long as the token, mount or list exists in memory.
+ * once. The JSON is then cached for as long as the token, mount or list exists in memory.
  */
 export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const { prefix } = options

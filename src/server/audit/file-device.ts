@@ -2,9 +2,10 @@
  * The file audit device: appends to one regular file.
  *
  * Invariants: the file has the configured mode (0600 by default) regardless of the umask, and is never executable. A
- * symlink, pipe or device at the path is rejected, because only the folder was approved, not a link's target. The path
- * is checked before each batch of writes. If the file was deleted, rotated or replaced, the device switches to the file
- * now at the path, creating it if needed, so no request is logged to a file that can no longer be found.
+ * symlink, pipe or device at the path is rejected, because the server approved only the folder, and a link could point
+ * outside it. The path is checked before each batch of writes. If the file was deleted, rotated or replaced, the device
+ * switches to the file now at the path, creating it if needed. No request is therefore logged to a file that can no
+ * longer be found.
  *
  * Lines are not fsynced individually. As in Vault, the log survives a crash of the process but not of the host.
  */
@@ -53,7 +54,7 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
 
   function reopen(): void {
     // Open the new file before closing the old one. If the new file cannot be opened, the old file keeps receiving
-    // entries as long as it is still at the path.
+    // entries provided that it has not been moved from the path.
     const next = openLog(path, name, mode & READ_WRITE_BITS, withRoom)
     const last = file
     file = next

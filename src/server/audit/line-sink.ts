@@ -36,8 +36,8 @@ export interface LineDevice {
   readonly name: string
   /**
    * Called before each batch to open the output if needed. Returns `same` if the output is still the one used for the
-   * previous batch. If the output was newly opened, returns `whole` if its last line is complete, and `torn` if the
-   * last line is incomplete. Throws if the output cannot be opened.
+   * previous batch. For a newly opened output, the result describes the last line: `whole` means complete, and `torn`
+   * means incomplete. Throws if the output cannot be opened.
    */
   begin(): 'same' | 'whole' | 'torn'
   /**

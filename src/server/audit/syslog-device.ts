@@ -5,7 +5,7 @@
  * runs `logger` from util-linux, which is present wherever syslog is, and passes the lines on its standard input.
  *
  * Invariant: a delivery succeeds only if `logger` exits with status 0 and writes nothing to stderr. When a line is too
- * long or the log is unavailable, `logger` reports it only on stderr and still exits with status 0.
+ * long or the log is unavailable, `logger` reports the problem on stderr but still exits with status 0.
  */
 import { createBatchSink } from './batch-sink.ts'
 import type { AuditSink } from './line-sink.ts'

@@ -2,11 +2,12 @@
  * User lockout: after too many failed logins, a user is rejected for a while, even with the correct credentials.
  *
  * Invariant: failures are counted per mount accessor and per name, as normalized by the auth method (S2). Concurrent
- * logins share the counter. Once it reaches the threshold, logins still in progress are rejected too (`core/login.ts`).
+ * logins share the counter. Once the counter reaches the threshold, logins still in progress are rejected too
+ * (`core/login.ts`).
  *
  * The counters are in memory only, so sealing resets them. Above 100,000 names, those with the oldest failures are
- * evicted. Forcing an eviction takes longer than a lockout lasts, because each failed login for an unknown user costs a
- * password hash.
+ * evicted. An attacker cannot end a lockout early by forcing an eviction. Each failed login for an unknown user costs a
+ * password hash, so filling the table takes longer than a lockout lasts.
  */
 import { LRUCache } from 'lru-cache'
 import type { LoginName } from '../logical/index.ts'

@@ -4,7 +4,8 @@
  *
  * Invariant: an altered entry causes an error. It is never treated as absent or returned as other data (S46). The
  * barrier cannot detect that an entry was deleted or rolled back to an older value of the same path. Code that must
- * detect this stores a revision in a second entry, as KV does. A rollback of the whole store is not detectable either.
+ * detect such changes stores a revision in a second entry, as KV does. A rollback of the whole store is not detectable
+ * either.
  *
  * While sealed, the barrier has no keys or plaintext values in memory (S45).
  */
@@ -47,14 +48,20 @@ export interface Barrier {
   changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void>
   /** Encrypts data that is not stored in the barrier (batch tokens). Decryption needs the same context. */
   encrypt(context: string, plain: Uint8Array): Buffer
-  /** Returns `undefined` if the bytes were altered, or were encrypted by another barrier or for another context. */
+  /**
+   * Returns `undefined` if the bytes were altered. Also returns `undefined` if they were encrypted by another barrier
+   * or for another context.
+   */
   decrypt(context: string, bytes: Uint8Array): Buffer | undefined
   /**
    * Encrypts data that is exported and restored together with the whole store. Decryption needs the same root key and
    * context.
    */
   encryptUnderRoot(context: string, plain: Uint8Array): Buffer
-  /** Returns `undefined` if the bytes were altered, or were encrypted with another root key or for another context. */
+  /**
+   * Returns `undefined` if the bytes were altered. Also returns `undefined` if they were encrypted with another root
+   * key or for another context.
+   */
   decryptUnderRoot(context: string, bytes: Uint8Array): Buffer | undefined
   /** Stores a new keyring encrypted with `rootKey`. The barrier stays sealed. */
   createKeyring(rootKey: Buffer): Promise<void>

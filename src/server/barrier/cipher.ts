@@ -4,8 +4,8 @@
  *     | term, 4, big-endian | 2 | nonce, 12 | ciphertext | tag, 16 |
  *
  * The 2 is the layout version. In this version the entry's path is authenticated, so ciphertext moved to another path
- * fails to decrypt. The term is not authenticated, but a different term selects a different key, so decryption fails
- * too.
+ * fails to decrypt. The term is not authenticated, but a different term selects a different key, so changing the term
+ * also makes decryption fail.
  */
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 

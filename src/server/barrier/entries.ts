@@ -8,8 +8,8 @@
 import { LRUCache } from 'lru-cache'
 
 /**
- * The cache size in estimated bytes. Engines keep their own caches of parsed entries. This cache avoids decrypting the
- * remaining entries again.
+ * The cache size in estimated bytes. Engines keep their own caches of parsed entries. This cache avoids repeated
+ * decryption of the entries that those caches do not hold.
  */
 const CACHE_BYTES = 16 * 1024 * 1024
 const MAX_BYTES = 1024 * 1024
@@ -73,8 +73,8 @@ interface Change {
   /** Number of in-progress batches that include the path. */
   readonly batches: number
   /**
-   * True if two batches that include this path have been in progress at the same time, at any point since the first
-   * batch began.
+   * True if two batches have written this path concurrently at any time since the first of the in-progress batches
+   * began.
    */
   readonly contended: boolean
 }

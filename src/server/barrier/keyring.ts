@@ -9,8 +9,9 @@
  *
  * The 2 is the format version. Version 1, which has no rotation settings, is still readable and is upgraded on the next
  * write. Terms are in ascending order. The last term encrypts, and the others are used only to decrypt. `installed` and
- * `interval` are in milliseconds. `reserved` is an upper bound on the number of encryptions with the key. It is stored
- * in blocks before the encryptions happen, so a crash can only make it too large.
+ * `interval` are in milliseconds. `reserved` is an upper bound on the number of encryptions with the key. The number is
+ * raised in blocks and stored before the encryptions happen. After a crash it may therefore be too large, but never too
+ * small.
  *
  * Keys are held in Buffers, never in strings, so that `wipe` can erase them (S45).
  */
@@ -47,7 +48,10 @@ const KEY_BYTES = 32
 const ROTATION_AT = 1 + 2 * KEY_BYTES
 const ROTATION_BYTES = 1 + 8 + 8
 const TERM_BYTES = 4 + 8 + 8 + KEY_BYTES
-/** Maximum number of encryptions per key. It is safely below 2^32, beyond which random nonces risk colliding. */
+/**
+ * Maximum number of encryptions per key. Random nonces risk colliding after 2^32 encryptions, and this limit is safely
+ * below that number.
+ */
 export const MAX_ENCRYPTIONS = 3_865_470_566
 
 const DEFAULT_KEY_ROTATION: Rotation = { enabled: true, maxOperations: MAX_ENCRYPTIONS, interval: 0 }

@@ -9,8 +9,8 @@
  * Encryption is deterministic, so a path can be looked up again. The same name in a different folder encrypts
  * differently. Decryption verifies a name against its folder, so an altered or moved name causes an error.
  *
- * Visible on disk: the number of entries in a folder, and the length and depth of each name. Deleted names and entries
- * cannot be detected.
+ * Visible on disk: the number of entries in a folder, and the length and depth of each name. The barrier cannot detect
+ * that a name or an entry was deleted.
  */
 import { type Cipher, createCipheriv, createHmac, timingSafeEqual } from 'node:crypto'
 import QuickLRU from 'quick-lru'

@@ -216,8 +216,8 @@ export class Unsealed {
     const { rootKey = this.#rootKey, alongside = [] } = newRoot ?? {}
     try {
       await storeKeyring(keyring, rootKey, this.#nonces.take(), this.#options.lower, alongside)
-      // The barrier may have been sealed during the write. A root key change still succeeds in that case, because the
-      // new root key is already stored and the caller must learn that it has taken effect.
+      // The barrier may have been sealed during the write. A root key change still succeeds in that case. The new root
+      // key is already stored, so the caller must learn that the change has taken effect.
       if (this.#wiped && newRoot === undefined) throw sealed()
     } catch (error) {
       newRoot?.rootKey.fill(0)

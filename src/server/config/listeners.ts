@@ -150,7 +150,7 @@ function readLimits(section: Section): Pick<TcpListener, 'maxBodyBytes' | 'reque
   const size = section.whole('max_request_size', ANY)
   const duration = section.duration('max_request_duration')
   const idle = section.duration('http_idle_timeout')
-  // 0 means the default, as in Vault.
+  // A value of 0 selects the default, as in Vault.
   return {
     maxBodyBytes: size === 0 ? undefined : size,
     requestTimeoutMs: milliseconds(duration),

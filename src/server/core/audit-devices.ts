@@ -1,12 +1,14 @@
 /**
  * The persisted table of enabled audit devices. Each device has its own salt.
  *
- * Invariant: a device is enabled only after a test entry has been written to it, unless the caller skips the test. If
- * devices are enabled but none can be opened, the server does not unseal, so a missing disk cannot make it run
- * unaudited. If at least one opens, the others are reported and retried on every entry, as in Vault.
+ * Invariant: a test entry is written to a device before the device is enabled. The caller may skip this test. If none
+ * of the enabled devices can be opened, the server does not unseal. A missing disk therefore cannot make the server run
+ * unaudited. If at least one device opens, the server reports the other devices and retries them for every entry, as in
+ * Vault.
  *
- * Files and Unix sockets must be inside the audit folders configured at startup, and line prefixes must be allowed at
- * startup. Without these limits, a caller could write arbitrary content to arbitrary files (S13).
+ * Files and Unix sockets must be inside the audit folders configured at startup, and a line prefix can be used only if
+ * the startup settings allow prefixes. Without these limits, a caller could write arbitrary content to arbitrary files
+ * (S13).
  *
  * Relative paths are resolved against the current location of the first audit folder, so the store and that folder can
  * be moved together.

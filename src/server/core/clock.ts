@@ -4,7 +4,7 @@
  * Invariant: between two readings, this clock advances at least as much as the monotonic clock. The one exception is
  * when the system clock steps back by less than a second: this clock then pauses until the system clock catches up.
  * Setting the system clock back therefore cannot extend the life of a token, secret ID or wrapped response, or restore
- * a deleted version. If the system clock is set forward, this clock follows immediately, and whatever expires as a
+ * a deleted version. If the system clock is set forward, this clock follows immediately. Anything that expires as a
  * result stays expired.
  *
  * No state is persisted, so after a restart this clock matches the system clock again.

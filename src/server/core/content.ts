@@ -2,7 +2,8 @@
  * Copies the decrypted contents of one store into a new store, from one barrier to the other.
  *
  * Invariant: the old store's keys and tokens do not work on the new store. The new store has new keys, so old batch
- * tokens are invalid. Other tokens, their associated data and backed-up key shares are not copied.
+ * tokens are invalid. All other tokens are left out of the copy, along with their associated data. Backed-up key shares
+ * are also left out.
  */
 import type { Barrier, Rotation } from '../barrier/index.ts'
 import { keysInSlices, listInSlices, type Write } from '../storage/index.ts'

@@ -1,8 +1,8 @@
 /**
  * The server core: storage, barrier, seal and, while unsealed, a session. All requests enter through `handle`.
  *
- * The core wires together every server module except http, and contains none of their logic. Requests go to `handle.ts`
- * and the pipeline. Endpoints that work while sealed are in `status.ts`.
+ * The core wires together every server module except http. It contains none of the modules' logic. Requests go to
+ * `handle.ts` and the pipeline. Endpoints that work while sealed are in `status.ts`.
  */
 import { randomFillSync } from 'node:crypto'
 import { createBarrier, keySpace } from '../barrier/index.ts'
@@ -82,9 +82,13 @@ export interface Core {
   readonly storeId: string
   /** Returns all stored data except tokens, to initialize another store. @throws {BarrierError} while sealed */
   content(): Content
-  /** Leaves the server sealed, as Vault does. A crash leaves it uninitialised or fully initialised. */
+  /**
+   * Leaves the server sealed, as Vault does. After a crash, the server is either uninitialised or fully initialised.
+   */
   initialize(options: InitializeOptions): Promise<{ readonly keys: readonly Buffer[]; readonly rootToken: string }>
-  /** @throws if the key does not belong to this store, or if audit devices are enabled but none can be opened. */
+  /**
+   * @throws if the key does not belong to this store. Also throws if audit devices are enabled but none can be opened.
+   */
   unsealWithKey(key: Buffer): Promise<void>
   /** Checks the key without unsealing. @throws if the key does not belong to this store */
   verifyKey(key: Buffer): void

@@ -2,9 +2,10 @@
  * Server events for the operator. Events are structured data, and the host program decides how to present them (in a
  * log, on screen, or not at all).
  *
- * Invariant (S10): events contain no client input, except the mount paths, audit device paths and role names that an
- * administrator chose. Logs therefore cannot reveal a value, a token or a path under a mount. The exception is `error`,
- * whose message may contain anything, so it must be filtered through `terminal/error-reason.ts`.
+ * Invariant (S10): the only client input in events consists of names that an administrator chose: mount paths, audit
+ * device paths and role names. Logs therefore cannot reveal a value, a token or a path under a mount. The `error` field
+ * is an exception. Its message may contain anything, so the message must be filtered through
+ * `terminal/error-reason.ts`.
  */
 import type { AuditEvent, Notice } from '../audit/index.ts'
 import type { LoginFailureReason } from '../logical/index.ts'
@@ -18,7 +19,7 @@ export type Flaw =
   | 'tls'
   /** The request did not arrive before the timeout. */
   | 'late'
-  /** An HTTP/2 connection repeatedly reset streams or exceeded their limits. */
+  /** An HTTP/2 connection repeatedly reset streams or exceeded the limits on streams. */
   | 'resets'
   /** The X-Forwarded-For header was rejected, or was required but missing. */
   | 'source'

@@ -89,7 +89,10 @@ function hostFacts(): JsonObject {
   }
 }
 
-/** Appends the current version to the store's version history (oldest first), if it has changed. */
+/**
+ * Appends the current version to the store's version history if it differs from the last recorded version. The history
+ * is ordered oldest first.
+ */
 export async function noteVersion(versions: Setting<readonly InstalledVersion[]>, installed: number): Promise<void> {
   if (versions.get().at(-1)?.version === VAULT_VERSION) return
   await versions.change((before) => [...before, { version: VAULT_VERSION, installed }])

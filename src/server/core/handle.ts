@@ -1,6 +1,6 @@
 /**
- * Runs one request through the pipeline. Rejects some requests before authentication, builds the `Exchange`, and
- * records that the request is in flight, whether it was slow, and its status.
+ * Runs one request through the pipeline. Rejects some requests before authentication, and builds the `Exchange` for the
+ * others. Also tracks the request while it is in flight, and records its status and whether it was slow.
  */
 import { randomUUID } from 'node:crypto'
 import type { JsonObject } from '../../base/json/index.ts'

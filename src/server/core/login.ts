@@ -2,8 +2,8 @@
  * Runs a login through its auth method and counts failures for user lockout.
  *
  * Invariant: the lockout is checked twice. The first check happens before the auth method runs, so that a login by a
- * locked-out user costs no work. The second check happens afterwards, so that concurrent guesses get no more results
- * than sequential guesses would (S2).
+ * locked-out user costs no work. The second check happens afterwards, so that concurrent guesses cannot test more
+ * passwords than sequential guesses could (S2).
  */
 import { LogicalError, type LogicalResponse, type LoginName, permissionDenied } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'

@@ -1,8 +1,9 @@
 /**
  * The mount table, which maps path prefixes to backends.
  *
- * Invariant: a mount is persisted before it is served, and removed from the table before its data is deleted. At worst,
- * a crash leaves unreachable data. Mount paths end in `/` and never overlap each other or the built-in mounts (S41).
+ * Invariant: a mount is persisted before it is served. A mount is removed from the table before its data is deleted. At
+ * worst, a crash leaves unreachable data. Mount paths end in `/` and never overlap each other or the built-in mounts
+ * (S41).
  */
 import { invalidRequest, LogicalError } from '../logical/index.ts'
 import type { Backend } from '../logical/index.ts'
@@ -118,7 +119,7 @@ export class MountTable {
     }
   }
 
-  /** Adds a built-in mount. Call this before `load`. Only the mount's tuned settings are stored. */
+  /** Adds a built-in mount. Call this before `load`. The mount itself is not stored, but its tuned settings are. */
   addFixed(entry: MountEntry, backend: Backend): void {
     this.#serve({ entry, backend })
   }
@@ -146,13 +147,13 @@ export class MountTable {
     return [...this.#mounts.values()].sort((a, b) => (a.entry.path < b.entry.path ? -1 : 1))
   }
 
-  /** Returns a mount's current entry by UUID, which also works after the mount has moved. */
+  /** Returns the current entry of the mount with this UUID. The lookup still works after the mount has moved. */
   current(uuid: string): MountEntry | undefined {
     for (const { entry } of this.#mounts.values()) if (entry.uuid === uuid) return entry
     return undefined
   }
 
-  /** Returns the auth mounts or all other mounts, sorted by path. */
+  /** Returns either the auth mounts or the non-auth mounts, depending on `wanted`. The result is sorted by path. */
   list(wanted: 'auth' | 'secret'): MountEntry[] {
     return [...this.#mounts.values()]
       .map(({ entry }) => entry)

@@ -58,7 +58,8 @@ export async function runPipeline(exchange: Exchange, session: Session): Promise
 async function execute(exchange: Exchange, session: Session, refusal: Refused | undefined): Promise<Outcome | Refused> {
   const { audit } = session
   if (!audit.enabled) return refusal ?? perform(exchange, session)
-  // Rate-limited requests are not audited unless configured, so that a flood cannot fill the audit log's disk.
+  // Rate-limited requests are audited only if the quota configuration asks for it, so that a flood cannot fill the
+  // audit log's disk.
   if (exchange.limit?.kind === 'exceeded' && refusal !== undefined && !session.rateLimits.config.auditRefusals)
     return refusal
 

@@ -79,7 +79,8 @@ export function dataOf(outcome: Outcome): JsonObject | undefined {
     case 'list':
       return Object.assign(Object.create(null) as JsonObject, outcome.more, { keys: [...outcome.keys] })
     case 'raw':
-      // The body is a single string, so the audit log hashes all of it and none of it appears in plaintext (S11).
+      // The body is a single string, so the audit log hashes the whole body and no part of it appears in plaintext
+      // (S11).
       return {
         http_content_type: outcome.contentType ?? 'application/json',
         http_raw_body: outcome.body,
@@ -205,7 +206,7 @@ function wireAuth(auth: AuthBlock): Record<string, unknown> {
   }
 }
 
-/** Adds the rate limit headers to a reply, if they are enabled. */
+/** Adds the rate limit headers to a reply, if those headers are enabled. */
 export function withLimit(reply: CoreReply, verdict: Verdict | undefined, headersEnabled: boolean): CoreReply {
   if (!headersEnabled || verdict === undefined || verdict.kind === 'unlimited') return reply
   const wait = String(verdict.waitSeconds)

@@ -1,10 +1,10 @@
 /**
  * Saves and restores snapshots of the store.
  *
- * Invariant: a restore verifies the whole archive and then replaces the store in one crash-safe step, or changes
- * nothing. The server is sealed first, so state from the old store cannot be written into the new one. Without `force`,
- * the archive must be unmodified and come from this store with the same unseal keys. Concurrent saves are limited,
- * because each occupies one of the store's reader slots.
+ * Invariant: a restore either replaces the whole store or changes nothing. It verifies the whole archive first, and
+ * then replaces the store in one crash-safe step. The server is sealed first, so state from the old store cannot be
+ * written into the new one. Without `force`, the archive must be unmodified, must come from this store, and must use
+ * the store's current unseal keys. Concurrent saves are limited, because each occupies one of the store's reader slots.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { type Barrier, hasKeyring } from '../barrier/index.ts'
@@ -146,8 +146,8 @@ async function* withClientErrors(chunks: AsyncGenerator<Uint8Array>): AsyncGener
 }
 
 /**
- * Converts archive and disk errors into client errors, because they help the caller fix the problem. Any other error is
- * a bug and is returned unchanged.
+ * Converts archive and disk errors into client errors, because their messages help the caller fix the problem. Any
+ * other error is a bug and is returned unchanged.
  */
 function forClient(error: unknown): unknown {
   if (error instanceof SnapshotError) return invalidRequest(error.message)

@@ -103,7 +103,7 @@ async function init({ body = {} }: CoreRequest, host: StatusHost): Promise<CoreR
     shares,
     threshold,
     // Encrypt the key shares and the root token before anything is stored. If the store were initialised first and
-    // encryption then failed, no one would receive the shares, so no one could ever unseal the store.
+    // encryption then failed, no one would receive the shares. No one could then ever unseal the store.
     beforeCommit: async (keys, _, rootToken) => {
       encrypted = await encryptFor(recipients, keys, rootToken)
     },

@@ -27,8 +27,8 @@ export function limitRate(exchange: Exchange, session: Session): void {
 }
 
 /**
- * Authenticates the request. Missing, unknown, expired and revoked tokens all get the same error, and a token used from
- * a disallowed network is also denied.
+ * Authenticates the request. Missing, unknown, expired and revoked tokens all get the same error. A valid token is
+ * denied if it is used from a disallowed network.
  */
 export function authenticate(exchange: Exchange, session: Session): void {
   // Unauthenticated paths ignore the token, so that a stale token cannot make a login fail.

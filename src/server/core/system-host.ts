@@ -121,7 +121,7 @@ export function createSystemHost(
       await mounts.move(from, to, () => tokens.revokeByPath(from))
       await rateLimits.mountMoved(from, to)
       tokens.moveRenewals(from, to)
-      // Revoke again, to catch tokens from logins that were in flight during the move.
+      // Revoke the tokens a second time, because logins that were in flight during the move may have issued new ones.
       await tokens.revokeByPath(from)
     },
     status: {
@@ -194,7 +194,7 @@ function authsPort(mounts: MountTable, tokens: TokenStore, rateLimits: RateLimit
       // would leave its tokens valid.
       const endTokens = (): Promise<void> => tokens.revokeByPath(`auth/${path}`)
       await mounts.disable(`auth/${path}`, 'token credential backend cannot be disabled', endTokens)
-      // Revoke again, to catch tokens from logins that were in flight.
+      // Revoke the tokens a second time, because logins that were in flight may have issued new ones.
       await endTokens()
       await rateLimits.mountMoved(`auth/${path}`, undefined)
     },

@@ -1,8 +1,9 @@
 /**
  * Response wrapping: stores the response under a wrapping token and returns only that token.
  *
- * Invariant: if wrapping was requested, no response data is sent unwrapped. Only errors and empty responses (204, an
- * empty 404) are sent as they are. The request has been fully executed and recorded before its response is wrapped.
+ * Invariant: if wrapping was requested, no response data is sent unwrapped. Errors and empty responses (204, an empty
+ * 404) are the only responses that are then sent unwrapped. The request has been fully executed and recorded before its
+ * response is wrapped.
  */
 import { stringField } from '../logical/fields.ts'
 import { badWrappingToken, invalidRequest } from '../logical/index.ts'
@@ -29,7 +30,8 @@ const OPENS_WRAPPING = /^sys\/wrapping\/(?:unwrap|rewrap)$/
 
 /**
  * Validates the wrapping token before the request is authenticated. A client may authenticate with the wrapping token
- * itself. If that token was already used, this order gives the client a specific error instead of a generic 403.
+ * itself. If that token was already used, validating it first gives the client a specific error instead of a generic
+ * 403.
  */
 export function checkWrappingToken({ path, data, request }: Exchange, session: Session): void {
   if (!OPENS_WRAPPING.test(path)) return
@@ -41,8 +43,8 @@ export async function wrapOutcome(exchange: Exchange, session: Session, outcome:
   // A rewrap response is already wrapped.
   if (outcome.kind === 'wrapped') return outcome
   if (outcome.kind === 'stream') throw invalidRequest('this response is too large to be wrapped')
-  // On unauthenticated paths only logins can be wrapped. Otherwise anyone could fill the store with wrapped public
-  // responses.
+  // On an unauthenticated path, a response can be wrapped only if it is a login response. Otherwise anyone could fill
+  // the store with wrapped public responses.
   if (exchange.open && outcome.kind !== 'auth')
     throw invalidRequest(
       'responses from this unauthenticated endpoint cannot be wrapped: remove the X-Vault-Wrap-TTL header',

@@ -4,9 +4,9 @@
  * Invariant: parsing either returns a complete tree or throws `HclSyntaxError`. It never returns a partial tree or
  * throws another error.
  *
- * Only the subset that policies and the server configuration use is supported: no expressions, interpolation or
- * templates. As in HCL1, a key may be followed by `=` and a value or block, a labelled block must not have `=` (`path
- * "a" = {` is an error), and a comma after an entry is optional.
+ * The parser supports only the subset of HCL1 that policies and the server configuration use. It does not support
+ * expressions, interpolation or templates. As in HCL1, a key may be followed by `=` and then a value or block. A
+ * labelled block must not have `=` (`path "a" = {` is an error). A comma after an entry is optional.
  */
 import { Scanner, type Token } from './scan.ts'
 import { MAX_DEPTH, malformed, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from './syntax.ts'

@@ -1,9 +1,9 @@
 /**
  * Parses the JSON form of HCL into the shared syntax tree.
  *
- * `JSON.parse` is not used because it keeps only the last of two duplicate keys: in a policy, a second `"path"` object
- * would silently replace the first, including any deny rule in it. This parser keeps both, with their positions.
- * Otherwise it is strict JSON, with no comments or trailing commas.
+ * `JSON.parse` is not used because it keeps only the last of two duplicate keys. In a policy, a second `"path"` object
+ * would silently replace the first, including any deny rule in it. This parser keeps both keys, with their positions.
+ * In all other respects it accepts only strict JSON, with no comments or trailing commas.
  */
 import { MAX_DEPTH, malformed, type Position, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from './syntax.ts'
 

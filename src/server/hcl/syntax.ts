@@ -31,8 +31,8 @@ export interface SyntaxObject {
 }
 
 /**
- * Thrown when the input is neither valid HCL1 nor valid JSON. The position is in `line` and `column`. The message also
- * contains the position if Vault's message for the same error does.
+ * Thrown when the input is neither valid HCL1 nor valid JSON. The position is in `line` and `column`. If Vault includes
+ * the position in its message for the same error, this message includes it too.
  */
 export class HclSyntaxError extends Error {
   readonly code = 'hcl-syntax'

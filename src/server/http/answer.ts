@@ -163,7 +163,7 @@ function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Sourc
 
 /**
  * Waits for the core's response, or returns 504 after the request timeout. The request may still complete after the
- * timeout, so the status must be one that clients do not retry automatically (Airflow retries 500, 502 and 503).
+ * timeout. The status must therefore be one that clients do not retry automatically (Airflow retries 500, 502 and 503).
  */
 async function withRequestTimeout(
   answer: Promise<CoreReply>,

@@ -22,9 +22,9 @@ export interface BodyBudget {
 }
 
 /**
- * Reads a request body. Resolves with the complete body, or early with `too-large` if it exceeds `maxBytes` or
- * `crowded` if it exceeds the connection's budget. `declared` is the Content-Length header. Rejects if the client
- * disconnects.
+ * Reads a request body. Normally resolves with the complete body. If the body exceeds `maxBytes`, resolves early with
+ * `too-large`. If the body exceeds the connection's budget, resolves early with `crowded`. `declared` is the
+ * Content-Length header. Rejects if the client disconnects.
  */
 export function readBody(
   body: Readable,

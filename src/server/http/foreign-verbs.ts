@@ -3,8 +3,9 @@
  * (nodejs/node#33699).
  *
  * Only connections that send one of these verbs are affected. Node reports where its parser stopped. This file then
- * detaches the socket and passes it to the server again as a new stream, with the verb replaced by one that Node
- * supports and no Vault client sends. Only the first request on that stream is treated as the foreign verb.
+ * detaches the socket and passes it to the server again as a new stream. In that stream, the foreign verb is replaced
+ * by a verb that Node supports but no Vault client sends. Only the first request on that stream is treated as the
+ * foreign verb.
  *
  * Invariants:
  * - Node decides message boundaries. A verb counts as foreign only if it starts where the parser says a message began.
@@ -27,8 +28,8 @@ interface VerbSubstitution {
   readonly start: Buffer
   readonly standIn: Buffer
   /**
-   * How many letters of the verb Node's parser consumes before it fails. It accepts the first letters because they also
-   * start a verb that it knows (LINK, SEARCH, HEAD).
+   * How many letters of the verb Node's parser consumes before it fails. The parser accepts the first letters because
+   * they are also the start of a standard verb (LINK, SEARCH, HEAD).
    */
   readonly taken: number
 }
@@ -227,8 +228,8 @@ export function acceptForeignVerbs(
 const NOOP = (): void => undefined
 
 /**
- * If the rejected request line starts with a foreign verb, returns that verb and the received data from the start of
- * that line. In the returned data, the foreign verb is replaced with a verb that Node accepts.
+ * Checks whether the rejected request line starts with a foreign verb. If so, returns the verb and all data received
+ * from the start of the line onward. In the returned data, the foreign verb is replaced with a verb that Node accepts.
  */
 function foreignRequest({ rawPacket, bytesParsed }: ParseError): { verb: ForeignVerb; first: Buffer } | undefined {
   if (rawPacket === undefined || bytesParsed === undefined) return undefined
@@ -255,8 +256,8 @@ function handOver(before: Duplex, theirs: Listeners, connection: TakenConnection
 }
 
 /**
- * Detaches the first parser from the socket. Removes the listeners that the HTTP server added to the socket, and calls
- * the `close` listeners among them so that Node releases the parser.
+ * Detaches the first parser from the socket. Removes the listeners that the HTTP server added to the socket. Any
+ * `close` listeners among them are called, so that Node releases the parser.
  */
 function detachListeners(wire: Socket, theirs: Listeners): void {
   for (const [event, listeners] of theirs) {

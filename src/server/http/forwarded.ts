@@ -1,8 +1,8 @@
 /**
  * Determines a request's client address from X-Forwarded-For. Pure.
  *
- * Invariant: only a peer in `trusted` may forward another client's address (S30). For any other peer, the request is
- * rejected or the socket address is used. The error messages follow Vault's.
+ * Invariant: a peer must be listed in `trusted` to forward another client's address (S30). For any other peer, the
+ * request is rejected or the socket address is used. The error messages follow Vault's.
  */
 import { isIP } from 'node:net'
 import { cidrsAllow } from '../logical/cidr.ts'

@@ -6,7 +6,8 @@
  * - Each connection has a limit on requests in progress and on buffered body bytes. A reset request still counts,
  *   because a reset frees the stream but does not stop the work.
  * - A connection that repeatedly resets streams or exceeds the request limit is closed (CVE-2023-44487).
- * - The timeouts for receiving and handling a request are the same as for HTTP/1.1. The client has the same time again
+ * - The timeouts for receiving and handling a request are the same as for HTTP/1.1. The client then gets the same
+ *   length of time
  *   to read the response.
  * - nghttp2 validates the framing. A wrong length, a header that HTTP/2 forbids or a CR in a value closes the stream or
  *   connection before this file sees the request (S47).
@@ -36,7 +37,10 @@ import { sendStream } from './stream.ts'
  * connection for every 100 requests.
  */
 const MAX_IN_PROGRESS = 100
-/** The maximum size of a decompressed header block. The longest accepted token takes up at most half of this size. */
+/**
+ * The maximum size of a decompressed header block. The longest Vault token that the server accepts takes up at most
+ * half of this size.
+ */
 const MAX_HEADER_BYTES = 64 * 1024
 /**
  * Limits how often a connection may reset a stream or exceed the limit on concurrent requests. The values are a burst
@@ -165,8 +169,8 @@ function closeAbusiveSession({ session, peerAddress }: Connection, { noteMalform
 }
 
 /**
- * Serves one request. Resolves once the work is done and either the response has been sent or the client has stopped
- * waiting for it.
+ * Serves one request. Resolves once the request has been processed and its response has been sent. If the client has
+ * stopped waiting for the response, resolves once processing is done.
  */
 async function serve(
   { peerAddress, peerPort, budget }: Connection,

@@ -15,7 +15,7 @@ export interface TlsSettings {
   readonly maxVersion?: TlsVersion | undefined
   /**
    * Whether to request a client certificate. With `ask` (the default), clients can connect without a certificate or
-   * with an untrusted one, and the certificate is only validated when it is used to log in. With `require`, the
+   * with an untrusted one. The certificate is then validated only when it is used to log in. With `require`, the
    * handshake fails unless `clientCa` signed the certificate.
    */
   readonly clientCertificate?: 'none' | 'ask' | 'require' | undefined

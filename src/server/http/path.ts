@@ -13,8 +13,8 @@ export type CanonicalPath =
 const PREFIX = '/v1/'
 /**
  * Matches paths that are already canonical (no percent-encoding, dot segments or double slashes), so that they can skip
- * further processing. Each character can match in only one way, so even a long path that does not match is scanned only
- * once.
+ * further processing. Each character can match in only one way, so the pattern never backtracks repeatedly. Even a long
+ * path that fails to match is scanned only once.
  */
 const PLAIN = /^[\w\-~:@!$&'()*+,;=]+(?:[./][\w\-~:@!$&'()*+,;=]+)*\/?$/
 

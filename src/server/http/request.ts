@@ -88,8 +88,8 @@ function refused(status: number, text: string | undefined, flaw: Flaw | undefine
 }
 
 /**
- * Returns the X-Vault-Token header, or else the bearer token. Returns an empty string if there is neither, and
- * `undefined` if the value cannot be a valid token (S56).
+ * Returns the X-Vault-Token header, or else the bearer token. Returns an empty string if the request has neither.
+ * Returns `undefined` if the value cannot be a valid token (S56).
  */
 function tokenOf(headers: IncomingHttpHeaders): string | undefined {
   const { authorization } = headers

@@ -3,7 +3,7 @@
  * logins and policy templates need are implemented.
  *
  * Invariant: each login name (as normalized by the auth method) maps to the same entity for as long as its mount exists
- * (S54). The entity is created on the first login and stored before the token that refers to it.
+ * (S54). The entity is created on the first login and is stored before any token that refers to it is stored.
  *
  * The rest of Vault's identity engine is not implemented. Entities cannot be viewed, merged, disabled or given policies
  * or metadata, and there are no groups.

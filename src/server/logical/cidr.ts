@@ -31,7 +31,7 @@ export function cidrsAllow(cidrs: readonly string[], address: string): boolean {
 
 /**
  * Validates CIDR blocks and returns them in canonical form: host bits cleared, IPv6 shortened, and mapped IPv4 as plain
- * IPv4. No prefix is added to a bare address, so it reads back as it was written.
+ * IPv4. No prefix is added to a bare address, so the address reads back as it was written.
  *
  * @throws {LogicalError} 400 if a value is not a valid CIDR block
  */

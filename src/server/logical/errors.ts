@@ -1,7 +1,7 @@
 /**
  * The errors that an engine, an auth method or the request pipeline can return, with their HTTP status.
  *
- * Vault formats errors in two ways: a *response* error is shown as is, and an error *value* is wrapped as `1 error
+ * Vault formats errors in two ways. A *response* error is shown as is. An error *value* is wrapped as `1 error
  * occurred:\n\t* text\n\n`. `channel` selects the format. Messages are sent to clients and written to the audit log in
  * plaintext, so they must never contain a submitted value (S10).
  */
@@ -73,8 +73,8 @@ export function upgrading(): LogicalError {
   )
 }
 /**
- * Creates a 400 error for a login with wrong credentials. Unlike `invalidRequest`, it counts towards the user's
- * lockout.
+ * Creates a 400 error for a login with wrong credentials. Unlike an error from `invalidRequest`, this error counts
+ * towards the user's lockout.
  */
 export function invalidCredentials(text: string, flaw?: LoginFailureReason): LogicalError {
   return new LogicalError('invalid-credentials', text, 'bare', { flaw })

@@ -1,9 +1,9 @@
 /**
  * Reads request fields as the types that an endpoint expects, using Vault's conversion rules.
  *
- * Invariant: a value of the wrong type causes a 400 error that includes the field name and expected type, but never the
- * value (S10). A missing or `null` field is returned as `undefined`, so an endpoint can distinguish "not set" from "set
- * to empty".
+ * Invariant: a value of the wrong type causes a 400 error. The error includes the field name and expected type, but
+ * never the value (S10). A missing or `null` field is returned as `undefined`, so an endpoint can distinguish "not set"
+ * from "set to empty".
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import { invalidRequest, type LogicalError } from './errors.ts'

@@ -3,14 +3,14 @@
  * backend. The term "logical" comes from OpenBao.
  *
  * Invariant: backends make no access decisions. Before `handle` is called, the pipeline has checked the token, the
- * policy and the audit device, and these checks cannot be bypassed. A backend sees paths relative to its mount.
+ * policy and the audit device. These checks cannot be bypassed. A backend sees paths relative to its mount.
  */
 import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 import type { Description } from './declared-fields.ts'
 
 /**
- * The requested operation, in Vault's terms. `create` is an update of something that does not exist yet, according to
- * the existence check. `scan` is OpenBao's recursive list.
+ * The requested operation, in Vault's terms. An update counts as `create` if the existence check reports that its
+ * target does not exist yet. `scan` is OpenBao's recursive list.
  */
 export type Operation = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan'
 
@@ -123,7 +123,9 @@ export interface LogicalRequest {
   readonly data: JsonObject
   /** `undefined` on unauthenticated paths. */
   readonly caller: TokenEntry | undefined
-  /** The client's token, for the `-self` endpoints. It has not been validated on unauthenticated paths. */
+  /**
+   * The client's token, for the `-self` endpoints. On unauthenticated paths, the pipeline does not validate this token.
+   */
   readonly clientToken: string
   /** True if the caller is root or has the `sudo` capability on this path. */
   readonly sudo: boolean

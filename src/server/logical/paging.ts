@@ -3,8 +3,8 @@ import type { JsonObject } from '../../base/json/json.ts'
 import { intField, stringField } from './fields.ts'
 
 /**
- * Reads `after` and `limit`. The returned limit is 0, meaning no limit, if the request has a limit of 0, a negative
- * number or `max` (which asks for as many entries as the policy allows).
+ * Reads `after` and `limit`. A returned limit of 0 means no limit. It is returned if the requested limit is 0, a
+ * negative number or `max`. The value `max` asks for as many entries as the policy allows.
  */
 export function pageFields(data: JsonObject): { readonly after: string; readonly limit: number } {
   const limit = data['limit'] === 'max' ? 0 : (intField(data, 'limit') ?? 0)
@@ -13,7 +13,7 @@ export function pageFields(data: JsonObject): { readonly after: string; readonly
 
 /**
  * Applies a policy's `pagination_limit` to the fields of a list request (S31). If `limit` is missing, empty, 0 or
- * `max`, it is set to the policy's limit. A higher limit is rejected, as in OpenBao.
+ * `max`, it is set to the policy's limit. A request for more than the policy's limit is rejected, as in OpenBao.
  *
  * @returns `undefined` if the request must be rejected
  */

@@ -4,15 +4,16 @@
  * A caller's policies are compiled once. `authorize` then runs on every request and allocates nothing for a rule
  * without conditions.
  *
- * Exactly one rule decides. It is the first match among: the exact path, the exact path without a list's trailing
- * slash, the best pattern, and the best pattern without that slash. No other rule is consulted, so a broad grant never
- * overrides a more specific deny (S5 in docs/contributing/security-statements.md).
+ * Exactly one rule decides each request. The lookup first tries a rule for the exact path, and then a rule for the
+ * exact path without a list's trailing slash. Next it tries the best pattern for the path, and finally the best pattern
+ * for the path without that slash. The first match wins. No other rule is consulted, so a broad grant never overrides a
+ * more specific deny (S5 in docs/contributing/security-statements.md).
  *
  * Invariant: pure. The same policies and request always give the same decision, regardless of policy order. Requests
  * are never stored or modified. Anything unrecognized is denied.
  *
  * This file does not track which paths require sudo: an allowed decision reports whether the caller has sudo, and the
- * pipeline checks that. `mfa_methods` is not enforced.
+ * pipeline checks that flag. `mfa_methods` is not enforced.
  */
 import type { JsonObject } from '../../base/json/json.ts'
 import type { Operation } from '../logical/logical.ts'
@@ -68,7 +69,7 @@ export type Decision = Allowed | Denied
 export interface Acl {
   /** True for the root policy, which allows everything. */
   readonly root: boolean
-  /** When the ACL must be recompiled, in Unix milliseconds. Infinity unless a rule has an `expiration`. */
+  /** When the ACL must be recompiled, in Unix milliseconds. The value is infinity if no rule has an `expiration`. */
   readonly validUntil: number
   /** True if any rule path is a template, so the rules depend on the caller's identity. */
   readonly templated: boolean
@@ -238,8 +239,8 @@ class RuleAcl implements Acl {
   }
 
   /**
-   * Returns true if a `+` pattern grants access under the mount. A pattern is ignored if a rule that denies the whole
-   * mount takes precedence over that pattern.
+   * Returns true if a `+` pattern grants access under the mount. Another rule may deny the whole mount. If that rule
+   * takes precedence over a pattern, the pattern is ignored.
    */
   #segmentsReachBelow(mount: string): boolean {
     const cover = this.#prefixTable.longestOf(mount)

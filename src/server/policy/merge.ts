@@ -1,5 +1,5 @@
 /**
- * Merges the rules that a caller's policies have for the same path into one rule.
+ * If several of a caller's policies have a rule for the same path, this module merges those rules into one.
  *
  * Invariant: the order of the policies does not matter, and `deny` in any of them overrides every other capability.
  */
@@ -28,8 +28,8 @@ interface MergedRules {
 }
 
 /**
- * Merges the rules of all policies by path. Drops rules that have expired at `now` (Unix milliseconds) and templated
- * paths that cannot be resolved for the subject.
+ * Merges the rules of all policies by path. Drops rules that have expired at `now` (Unix milliseconds). Also drops
+ * templated paths that cannot be resolved for the subject.
  */
 export function mergePolicies(
   policies: readonly Policy[],

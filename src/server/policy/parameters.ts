@@ -1,13 +1,13 @@
 /**
  * Checks request data against a rule's parameter constraints. Pure: the data is never stored or modified.
  *
- * Parameter names in a rule are lower case. Required names are compared with the request's keys as sent, and allowed
- * and denied names with the lower-cased keys. Only top-level keys are checked, which for KV v2 means `data` and
- * `options`.
+ * Parameter names in a rule are lower case. Required names are compared with the request's keys exactly as they were
+ * sent. Allowed and denied names are compared with the lower-cased keys. Only top-level keys are checked, which for KV
+ * v2 means `data` and `options`.
  *
- * A value is matched as a whole, and also element by element if it is a list or a comma-separated string. It is denied
- * if any element is denied, and allowed if every element is allowed. This matches Vault 1.20 and later. OpenBao checks
- * only the whole value.
+ * A value is matched as a whole, and also element by element if it is a list or a comma-separated string. The value is
+ * denied if any element is denied. It is allowed if every element is allowed. This matches Vault 1.20 and later.
+ * OpenBao checks only the whole value.
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import type { ParameterRules } from './policy.ts'
@@ -64,8 +64,8 @@ function matchesAny(rules: readonly JsonValue[], value: JsonValue | undefined): 
 }
 
 /**
- * Matches a value against a glob. `*x*` matches a value that contains `x`, `*x` a value that ends with `x`, and `x*` a
- * value that starts with `x`. Any other glob, including a lone `*`, must equal the value exactly.
+ * Matches a value against a glob. `*x*` matches a value that contains `x`. `*x` matches a value that ends with `x`.
+ * `x*` matches a value that starts with `x`. Any other glob, including a lone `*`, must equal the value exactly.
  */
 function matchesGlob(rule: string, value: string): boolean {
   if (rule.length < 2) return rule === value

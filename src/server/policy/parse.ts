@@ -4,8 +4,8 @@
  * Invariant: parsing either returns a complete policy or throws `PolicySyntaxError`. Clients see the error's message
  * after `failed to parse policy: `.
  *
- * This parser is stricter than OpenBao's in two ambiguous cases, both errors here: a duplicate key in one rule (OpenBao
- * keeps only one of the two), and a `path` block without a path.
+ * This parser is stricter than OpenBao's in two ambiguous cases. It rejects a duplicate key in one rule, whereas
+ * OpenBao keeps one of the two keys. It also rejects a `path` block without a path.
  */
 import { byteLength } from '../../base/json/byte-length.ts'
 import {

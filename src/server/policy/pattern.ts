@@ -1,8 +1,8 @@
 /**
  * Path patterns of policy rules. They are parsed once here, so no other file interprets `*` or `+`.
  *
- * `*` is a wildcard only as the last character, and `+` only as a whole segment. As in Vault, a path with a segment
- * that merely starts with `+` is classified as a wildcard pattern, but that segment is matched literally.
+ * `*` is a wildcard only as the last character, and `+` is a wildcard only as a whole segment. As in Vault, a path with
+ * a segment that merely starts with `+` is classified as a wildcard pattern, but that segment is matched literally.
  */
 import { byteLength } from '../../base/json/byte-length.ts'
 export type Segment = { readonly literal: string } | { readonly any: true }
@@ -50,9 +50,15 @@ export function formatPattern(pattern: PathPattern): string {
 }
 
 /**
- * Returns a positive number if `a` is more specific than `b`, and zero only for equal patterns. The first of these
- * criteria that tells the patterns apart decides which is more specific: it is an exact path, its first wildcard comes
- * later, it has no trailing `*`, it has fewer `+` signs, it is longer, or it sorts later lexicographically.
+ * Returns a positive number if `a` is more specific than `b`, and zero only for equal patterns. The following criteria
+ * are tried in order until one tells the patterns apart. The more specific pattern is the one that:
+ *
+ * - is an exact path
+ * - has its first wildcard at a later position
+ * - has no trailing `*`
+ * - has fewer `+` signs
+ * - is longer
+ * - sorts later lexicographically
  */
 export function comparePrecedence(a: PathPattern, b: PathPattern): number {
   return (

@@ -3,7 +3,7 @@
  *
  * The prefixes are sorted, and each records its parent: the longest other prefix that it starts with. A lookup finds
  * the last prefix that sorts at or before the string. Anything that sorts between `p` and `p…` starts with `p`, so the
- * longest match is that prefix or one of its ancestors.
+ * longest match is either the prefix that the lookup found or one of its ancestors.
  */
 export class PrefixTable<T> {
   readonly #prefixes: readonly string[]

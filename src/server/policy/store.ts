@@ -168,8 +168,8 @@ export class PolicyStore {
   #policies(names: readonly string[]): Policy[] {
     const policies: Policy[] = []
     for (const name of new Set(names.map(normalizePolicyName))) {
-      // A root token has a policy named exactly `root`. A name that becomes `root` only after normalization never
-      // grants root access (S3).
+      // A root token has a policy named exactly `root`. No other name grants root access, even if it normalizes to
+      // `root` (S3).
       if (name === ROOT_POLICY && !names.includes(ROOT_POLICY)) continue
       const policy = this.#policy(name)
       if (policy !== NO_POLICY) policies.push(policy)

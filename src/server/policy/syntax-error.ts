@@ -2,8 +2,8 @@ import type { Position } from '../hcl/index.ts'
 
 /**
  * Thrown when a policy cannot be parsed. Clients see the message with the prefix `failed to parse policy: `. The
- * position is in `line` and `column`. The message also contains the position if Vault's message for the same error
- * does.
+ * position is in `line` and `column`. If Vault includes the position in its message for the same error, this message
+ * includes it too.
  */
 export class PolicySyntaxError extends Error {
   readonly code = 'policy-syntax'

@@ -6,7 +6,10 @@
 import { LRUCache } from 'lru-cache'
 
 export interface Limit {
-  /** The number of requests per interval. This is also the burst size, with a minimum of one. */
+  /**
+   * The number of requests per interval. This is also the burst size, except that the burst size is always at least
+   * one.
+   */
   readonly rate: number
   readonly intervalSeconds: number
   /** How long a client is blocked after exceeding the limit. With 0, the client only waits for the bucket to refill. */
@@ -25,8 +28,8 @@ export interface LimiterResult {
   /** The number of requests that the client can still make right now. */
   readonly remaining: number
   /**
-   * If the request was rejected, the time until the next one is allowed. Otherwise, the time until the bucket is full.
-   * Rounded up to whole seconds.
+   * If the request was rejected, this is the time until the next request is allowed. Otherwise, it is the time until
+   * the bucket is full. Rounded up to whole seconds.
    */
   readonly waitSeconds: number
 }

@@ -2,8 +2,8 @@
  * Rate-limit quotas: finds the rule that applies to a request and checks whether its limit is exceeded (S30).
  *
  * Only the most specific rule applies: an exact path, then the longest path ending in `*`, then the mount, then the
- * global rule. Rules are matched against the canonical path that policies and routing use, without a list's trailing
- * slash, so spelling a path differently cannot bypass a rule. With no rules, the check costs nothing.
+ * global rule. Rules are matched against the same canonical path that policies and routing use, but without a list's
+ * trailing slash. Spelling a path differently therefore cannot bypass a rule. With no rules, the check costs nothing.
  *
  * The rules are stored as one document. Counters are kept in memory, and are reset when the server is unsealed or their
  * rule is rewritten. Vault's per-role login limits are not supported.

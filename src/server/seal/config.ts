@@ -3,8 +3,9 @@
  *
  *     core/seal-config    {"version":1,"type":"shamir","secret_shares":5,"secret_threshold":3,"nonce":"","storeId":"<uuid>"}
  *
- * A store counts as initialised once this entry exists, so it is written last or in the same commit as everything else.
- * Tampering with it can prevent unsealing but reveals nothing, because only the shares can unseal the store.
+ * A store counts as initialised once this entry exists. The entry is therefore written last, or in the same commit as
+ * everything else. Tampering with the entry can prevent unsealing but reveals nothing, because only the shares can
+ * unseal the store.
  */
 import { parseRecord } from '../../base/json/index.ts'
 import { invalidRequest } from '../logical/index.ts'

@@ -5,9 +5,9 @@
  *
  *     {"format":"plenum-unseal-key","version":1,"store":"<uuid>","key":"<64 hexadecimal digits>"}
  *
- * Invariant: the file is accessible only to its owner (0600), is created atomically, and is never overwritten. The key
- * exists only in Buffers: its digits are read and written byte by byte, and are zeroed before the rest of the file is
- * converted to a string.
+ * Invariant: the file is accessible only to its owner (0600), is created atomically, and is never overwritten. In
+ * memory, the key exists only in Buffers. Its digits are read and written byte by byte, and they are zeroed before the
+ * rest of the file is converted to a string.
  */
 import { timingSafeEqual } from 'node:crypto'
 import {

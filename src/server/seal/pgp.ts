@@ -1,8 +1,9 @@
 /**
- * Encrypts key shares and root tokens with PGP, so that only the key's holder can use the response.
+ * Encrypts key shares and root tokens with PGP, so that only the holder of the PGP private key can decrypt them.
  *
- * Invariant: every recipient is a single public key that could encrypt when it was read: not expired, not revoked and
- * not signing-only. The plaintext is passed as bytes and zeroed after use. Error messages never include a key.
+ * Invariant: every recipient is a single public key that was usable for encryption when it was read. This means that
+ * the key was not expired, revoked or signing-only. The plaintext is passed as bytes and zeroed after use. Error
+ * messages never include a key.
  *
  * The OpenPGP implementation is the optional `openpgp` package (LGPL), which is loaded on first use. Its internal
  * copies of the plaintext cannot be zeroed.

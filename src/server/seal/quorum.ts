@@ -29,8 +29,8 @@ export class Quorum {
 
   /**
    * Combines the shares into a key, which the caller must zero. Returns `undefined` if the shares are incompatible. The
-   * quorum is emptied immediately, so a share that is submitted while the combining is still running starts a new
-   * round.
+   * quorum is emptied immediately. If another share is submitted while the shares are still being combined, it starts a
+   * new round.
    */
   async combine(): Promise<Buffer | undefined> {
     const shares = this.#given

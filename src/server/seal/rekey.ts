@@ -1,10 +1,10 @@
 /**
  * Rekeying: a quorum of the current shares generates new shares and a new root key. Only one rekey can run at a time.
  *
- * Invariant: the old shares unseal the store until the moment the new ones do. With verification, the switch happens
- * once a quorum of the new shares has been submitted. Without verification, it happens when the last old share is
- * submitted, so losing that response means losing all shares, unless a backup was requested. The backup is stored
- * before the switch and contains only PGP-encrypted shares.
+ * Invariant: the old shares keep working until the store switches to the new shares. With verification, the switch
+ * happens once a quorum of the new shares has been submitted. Without verification, the switch happens when the last
+ * required old share is submitted. If the response to that request is lost, all of the new shares are lost, unless a
+ * backup was requested. The backup is stored before the switch and contains only PGP-encrypted shares.
  *
  * The new seal key is kept only in memory, and is zeroed after use, on cancellation and on sealing. Nonces identify a
  * rekey and are not secret.

@@ -1,9 +1,9 @@
 /**
  * Generates a new root token from a quorum of key shares (`sys/generate-root`). Only one attempt can run at a time.
  *
- * Invariant: the token is created once per attempt, after the shares have been verified. It is only ever returned XORed
- * with a one-time password (OTP) of the same length or encrypted for one PGP key, so the response alone reveals
- * nothing. The OTP is kept in a Buffer and zeroed when the attempt ends.
+ * Invariant: the token is created once per attempt, after the shares have been verified. The token is never returned in
+ * plaintext. It is either XORed with a one-time password (OTP) of the same length, or encrypted for one PGP key. The
+ * response alone therefore reveals nothing. The OTP is kept in a Buffer and zeroed when the attempt ends.
  *
  * Authorization is handled by the pipeline, and OpenPGP by `pgp.ts`.
  */
@@ -107,8 +107,8 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
     const { required, pgpFingerprint } = status()
     attempt = undefined
     try {
-      // Test the PGP key before creating the root token. If the key has expired, the token could not be encrypted, so a
-      // root token would exist that no one had received.
+      // Test the PGP key before creating the root token. An expired key cannot encrypt the token. Without this test, an
+      // expired key would leave behind a root token that no one had received.
       if (cover.kind === 'pgp') await cover.recipient.encrypt(Buffer.alloc(otpLength))
       const encodedToken = await encode(await createRoot(), cover)
       const done = { started: true, nonce, progress: required, required, otpLength, pgpFingerprint }

@@ -3,8 +3,8 @@
  *
  *     shares  ->  seal key  ->  root key, at core/hsm/barrier-unseal-keys  ->  keyring, see the barrier
  *
- * The root key is encrypted with the seal key in the barrier's format and bound to the store ID, so a record copied
- * from another store cannot be decrypted.
+ * The root key is encrypted with the seal key in the barrier's format and bound to the store ID. A root key record that
+ * was copied from another store therefore cannot be decrypted.
  *
  * Invariants:
  * - Initialisation is all or nothing. Its last write is `core/seal-config`.
@@ -87,7 +87,8 @@ export interface Seal {
   sealNow(): void
   /**
    * Compares the seal of the store in `other` with the seal of this store. Returns `same` if this store's shares also
-   * unseal the other store, `other` if it needs different shares, and `none` if Plenum did not seal it.
+   * unseal the other store. Returns `other` if the other store needs different shares. Returns `none` if Plenum did not
+   * seal the other store.
    * @throws {SealError} if a newer version of Plenum sealed the other store, or its seal configuration is damaged
    */
   relationOf(other: Pick<Storage, 'get'>): 'same' | 'other' | 'none'
@@ -126,7 +127,10 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
    */
   let changing: Promise<unknown> = Promise.resolve()
 
-  /** Returns the seal configuration, cached once it exists. After that, only `changeSealKey` changes it. */
+  /**
+   * Returns the seal configuration. Once the configuration exists it is cached, because from then on only
+   * `changeSealKey` changes it.
+   */
   function findConfig(): SealConfig | undefined {
     if (config !== undefined) return config
     config = configIn(lower)

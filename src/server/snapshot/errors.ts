@@ -8,7 +8,10 @@ export type SnapshotErrorCode =
   /** The snapshot was written by a newer version of Plenum. */
   | 'snapshot-version'
   | 'snapshot-too-large'
-  /** The snapshot needs different unseal keys, or was created by someone who did not have the store's keys. */
+  /**
+   * The snapshot needs different unseal keys than this store, or it was created by someone who did not have the store's
+   * keys.
+   */
   | 'snapshot-other-seal'
 
 export class SnapshotError extends CodedError<SnapshotErrorCode> {}

@@ -2,8 +2,8 @@
  * Reads and validates a snapshot archive, passing on its store entries as they are read.
  *
  * Invariant: reading succeeds only if the archive is intact: it has exactly the expected files, and all checksums
- * match, including gzip's own. Until then, the caller must not trust the entries that it has received. Verifying who
- * created the archive needs a key, so that is left to the caller.
+ * match, including gzip's own. Until reading has succeeded, the caller must not trust the entries that it has received.
+ * Verifying who created the archive needs a key, so that is left to the caller.
  */
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'

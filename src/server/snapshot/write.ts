@@ -1,7 +1,7 @@
 /**
  * Writes a snapshot: a point-in-time copy of the encrypted store. It is a compressed archive in the layout that Vault
- * and OpenBao clients expect from `sys/storage/raft/snapshot` (they report an archive without SHA256SUMS.sealed as
- * incomplete).
+ * and OpenBao clients expect from `sys/storage/raft/snapshot`. Those clients report an archive as incomplete if it
+ * lacks SHA256SUMS.sealed.
  *
  *     meta.json           describes the archive, see manifest.ts
  *     state.bin           every entry exactly as stored (encrypted), see records.ts
@@ -9,8 +9,8 @@
  *     SHA256SUMS.sealed   the same checksums, encrypted and authenticated with the store's root key
  *
  * Invariant: everything that is encrypted in the store stays encrypted, and the archive contains no key that can
- * decrypt it. The snapshot reads from a frozen view, so writes to the store continue. The view is held from the first
- * byte requested until the last, or until the reader stops.
+ * decrypt it. The snapshot reads from a frozen view, so writes to the store continue. The view is opened when the first
+ * byte is requested. It is released after the last byte, or when the reader stops.
  */
 import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream/promises'

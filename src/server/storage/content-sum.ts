@@ -1,10 +1,10 @@
 /**
  * A checksum of a store's entire contents, kept in the store and updated in the same transaction as each change.
  *
- * Invariant: recomputing the checksum of an undamaged file gives the stored value. If an entry was lost, had its key
- * changed, or reverted to an old value (a write that the disk lost), this is detected when the store is opened, so it
- * is never served as missing or stale. The checksum is not a signature: anyone who modifies the file deliberately can
- * also update it.
+ * Invariant: recomputing the checksum of an undamaged file gives the stored value. Opening the store detects an entry
+ * that was lost or whose key has changed. It also detects an entry that reverted to an old value because the disk lost
+ * a write. A damaged entry is therefore never served as missing or stale. The checksum is not a signature: anyone who
+ * modifies the file deliberately can also update the checksum.
  *
  *     key     one NUL byte, which no storage key starts with
  *     value   | 1 | number of entries, 6 | sum of their CRC-32 over key and value, modulo 2^48, 6 |     big-endian

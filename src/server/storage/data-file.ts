@@ -11,9 +11,10 @@
  *     tree       | page size 4 (free tree only) | flags 2 | depth 2 | counts 32 | root page 8 |
  *     entry      | low 2 | high 2 | flags 2 | key size 2 | key | value, or where its pages are |
  *
- * The check walks both trees from the newer meta page and computes the checksum of all entries (`content-sum.ts`),
- * which the caller compares. The values of the free tree are internal to LMDB and are not checked. A lost write of the
- * latest meta page cannot be detected, because the file then looks like the store one transaction earlier.
+ * The check walks both trees from the newer meta page and computes the checksum of all entries (`content-sum.ts`). The
+ * caller compares the result with the stored checksum. The values of the free tree are internal to LMDB and are not
+ * checked. A lost write of the latest meta page cannot be detected, because the file then looks like the store one
+ * transaction earlier.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { StoreError } from './errors.ts'
@@ -201,8 +202,8 @@ class Pages {
   }
 
   /**
-   * Checks that the pages exist and are referenced only once. The file size alone proves nothing, because LMDB may omit
-   * free pages at the end.
+   * Checks that the pages exist and are referenced only once. The file size alone cannot show whether pages are
+   * missing, because LMDB may omit free pages at the end.
    */
   #mustHold(page: number, count: number): void {
     const { pageSize, lastPage } = this.newest

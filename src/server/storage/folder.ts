@@ -8,13 +8,13 @@
  *     replacement/   a new data.mdb that is being prepared, see replacement.ts
  *
  * `store.json` is written first, so a non-empty folder without it is not a store and is never modified. Its `data`
- * field is `new` until data is written, so a data file that later goes missing is reported as lost instead of starting
- * a new store. To use what remains of a damaged store, the user sets the field to `damaged`.
+ * field is `new` until data is written. If the data file goes missing after that, Plenum reports the loss instead of
+ * starting a new store. To use what remains of a damaged store, the user sets the field to `damaged`.
  *
- * Version 1 has no rotation settings in the keyring. Version 2 has no content checksum, which is added when the store
- * is opened. Opening an older store marks it with the current version, so that an older Plenum rejects it by version
- * number instead of reporting damage. Each entry records its own format and is upgraded when it next changes. A store
- * with a newer version is rejected.
+ * Version 1 has no rotation settings in the keyring. Version 2 has no content checksum, so Plenum adds one when it
+ * opens such a store. Opening an older store marks it with the current version. An older Plenum then rejects the store
+ * because of its version number, instead of reporting damage. Each entry records its own format and is upgraded when it
+ * next changes. Plenum rejects a store whose version is newer than the one it supports.
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -37,8 +37,8 @@ const LOCK_FILE = 'server.lock'
 const DATA_FILE = 'data.mdb'
 
 /**
- * The disk space to keep free. LMDB's native code can corrupt its own memory after a write fails on a full disk, and
- * crashes if there is no space for its reader table. A write that might not fit is therefore never started.
+ * The disk space to keep free. LMDB's native code can corrupt its own memory after a write fails on a full disk. It
+ * also crashes if there is no space for its reader table. A write that might not fit is therefore never started.
  */
 const RESERVE = 512 * 1024
 /**
@@ -182,7 +182,10 @@ interface Format {
   /** No data has been written yet. */
   readonly isNew: boolean
   readonly version: number
-  /** True if the user chose to continue with a damaged store. This applies only to the next open. */
+  /**
+   * True if the user chose to continue with a damaged store. The choice applies only the next time that the store is
+   * opened.
+   */
   readonly isDamageAccepted: boolean
 }
 

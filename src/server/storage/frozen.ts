@@ -3,7 +3,7 @@
  * so the process can do other work.
  *
  * LMDB cannot reuse pages that the transaction might read, so the file grows with every write while the view is open.
- * Close it promptly.
+ * Close the view promptly.
  */
 import { type Database, FIRST_KEY, readOrFailCorrupt } from './database.ts'
 import { storeReplacedError } from './errors.ts'

@@ -4,13 +4,13 @@
  * Invariant: LMDB syncs the data and then the meta page before a commit resolves or becomes visible. A failed commit
  * leaves no trace, and no commit starts without enough disk space. All reads in one event loop turn see the same state.
  *
- * Two settings ensure this. `overlappingSync: false` stops readers from seeing a commit that could still fail to reach
- * the disk. `eventTurnBatching: false` avoids an internal lmdb promise whose unhandled rejection on a full disk would
- * crash the process.
+ * Two settings ensure this invariant. `overlappingSync: false` stops readers from seeing a commit that could still fail
+ * to reach the disk. `eventTurnBatching: false` avoids an internal lmdb promise whose unhandled rejection on a full
+ * disk would crash the process.
  *
- * Only one transaction runs at a time, because with concurrent transactions lmdb 3.5.6 reports success for some that
- * the disk rejected (in one of four runs on a busy machine). Commits that arrive in the meantime are queued, and then
- * share one transaction and one sync.
+ * Only one transaction runs at a time. With concurrent transactions, lmdb 3.5.6 reports success for some transactions
+ * that the disk rejected. This happened in one of four runs on a busy machine. Commits that arrive in the meantime are
+ * queued, and then share one transaction and one sync.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import {

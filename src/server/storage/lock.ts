@@ -3,8 +3,9 @@
  *
  *     server.lock    {"pid":4711,"started":"<boot id>:<start time of the process>"}
  *
- * Invariant: the file is created atomically (written under another name, then linked). Exactly one process can replace
- * a stale lock, because it must first acquire a second lock that is specific to the stale one.
+ * Invariant: the file is created atomically (written under another name, then linked). To replace a stale lock, a
+ * process must first acquire a second lock that is specific to the stale lock. Exactly one process can therefore
+ * replace it.
  *
  * A process is identified by its PID and start time, so a reused PID is not mistaken for the holder. Without /proc,
  * only the PID is checked. Containers with separate PID namespaces must not share a store, because each would consider

@@ -1,7 +1,7 @@
 /**
- * Entries with rollback detection (S46). Each entry is stored as a value and a separate mark, which contain the same
+ * Entries with rollback detection (S46). Each entry is stored as a value and a separate mark. Both contain the same
  * revision and are written in one commit. If someone with disk access restores an older value or mark, or deletes
- * either one, the next read detects it.
+ * either one, the next read detects the change.
  *
  *     <values><path>   +--------+---------------------+-----------+
  *                      | 1      | revision, 8 bytes   | the value |     big-endian
@@ -52,7 +52,8 @@ export class MarkedEntries {
 
   /** @throws {MarkedEntryError} */
   get(path: string): Buffer | undefined {
-    // A commit may become visible between reading the value and the mark, so retry once on a mismatch.
+    // A commit may become visible after the value is read and before the mark is read. If the two do not match, retry
+    // once.
     const pair = this.#pair(path)
     const { value, mark } = matches(pair) ? pair : this.#pair(path)
     if (value === undefined && mark === undefined) return undefined

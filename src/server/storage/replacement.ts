@@ -1,6 +1,6 @@
 /**
- * Replaces the contents of an on-disk store. The new data is written to `replacement/` in the store's folder. Once it
- * is complete and synced, a single rename replaces `data.mdb`.
+ * Replaces the contents of an on-disk store. The new data is written to `replacement/` in the store's folder. Once the
+ * new data is complete and synced, a single rename replaces `data.mdb`.
  *
  * Invariant: after a crash at any point, `data.mdb` has either the old or the new contents. Anything left in
  * `replacement/` is removed when the store is next opened. That folder is not touched after the store is closed,

@@ -15,7 +15,7 @@ export type Write =
 export interface Storage {
   /**
    * Returns a copy of the value at `key`, which the caller may keep and modify, or `undefined` if the key does not
-   * exist. A corrupt value throws and is never reported as missing.
+   * exist. If the value is corrupt, this method throws instead of reporting the key as missing.
    */
   get(key: string): Uint8Array | undefined
 
@@ -36,9 +36,9 @@ export interface Storage {
   pieces(prefix: string, most: number): Iterable<readonly string[]>
 
   /**
-   * Applies all writes atomically. Once the promise resolves, they are durable (fsync) and visible to `get` and `list`.
-   * Until then, readers see either none or all of the batch. If the promise rejects, nothing was written. Deleting a
-   * missing key is not an error. The values are copied before this call returns.
+   * Applies all writes atomically. Once the promise resolves, the writes are durable (fsync) and visible to `get` and
+   * `list`. Until then, readers see either none or all of the batch. If the promise rejects, nothing was written.
+   * Deleting a missing key is not an error. The values are copied before this call returns.
    */
   commit(writes: readonly Write[]): Promise<void>
 

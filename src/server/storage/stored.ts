@@ -1,8 +1,8 @@
 /**
  * Reads all entries of an on-disk store for inspection or copying, even while another process has it open.
  *
- * Invariant: the store is neither modified nor locked. If it is not in use, the data file is read and validated
- * directly. Otherwise it is opened read-only through LMDB, which gives a consistent view of one commit.
+ * Invariant: the store is neither modified nor locked. If the store is not in use, the data file is read and validated
+ * directly. Otherwise the store is opened read-only through LMDB, which gives a consistent view of one commit.
  */
 import { openDatabase } from './database.ts'
 import { isInUse, readStoreFolder, unreadable } from './folder.ts'

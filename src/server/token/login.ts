@@ -75,8 +75,8 @@ function displayNameOf(mountPoint: string, name: string): string {
 }
 
 /**
- * Chooses the token type. If the mount's token type is `service` or `batch`, it always wins. If the mount's token type
- * is `default-…`, it applies only if the role does not set a type.
+ * Chooses the token type. If the mount's token type is `service` or `batch`, that type is always used. A `default-…`
+ * type on the mount is a fallback for roles that do not set a type.
  */
 function typeOf(role: AuthGrant['tokenType'], mount: string): 'service' | 'batch' {
   if (mount === 'service' || mount === 'batch') return mount

@@ -1,7 +1,7 @@
 /**
  * Reads and writes stored tokens, with a bounded cache.
  *
- * Invariant: a token's record and its accessor, parent and expiry indexes change in one atomic commit, and its
+ * Invariant: a token's record and its accessor, parent and expiry indexes change in one atomic commit. A token's
  * cubbyhole is deleted in the same commit as the token. The cache is updated after each commit, so it always matches
  * the store. This relies on commits being applied in the order in which they were requested.
  *
@@ -61,8 +61,8 @@ export class TokenRecords {
   }
 
   /**
-   * Returns a batch token's record. The record is cached so that the token does not have to be decrypted again. As for
-   * a service token, the cache key is the token's salted HMAC.
+   * Returns a batch token's record. The record is cached so that the token does not have to be decrypted again. The
+   * cache key is the token's salted HMAC, as it is for a service token.
    */
   readBatch(token: string, open: () => TokenEntry | undefined): TokenEntry | undefined {
     const name = this.idOf(token)

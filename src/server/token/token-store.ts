@@ -4,7 +4,7 @@
  * Invariants:
  * - Only a token's salted HMAC is stored, never the token itself (`record.ts` shows the layout).
  * - A token is valid if it has not expired, has uses left, is not being revoked, and is either an orphan or has a valid
- *   parent. `lookup` checks all of this every time, so a token's descendants become invalid as soon as it does.
+ *   parent. `lookup` checks all of this every time, so a token's descendants become invalid together with that token.
  * - Revocation survives a crash. Its first commit deletes the token and writes a marker, which the next startup uses to
  *   remove the descendants (S40).
  * - Uses are counted one at a time, and are stored before the request continues (S37).
@@ -158,8 +158,8 @@ export class TokenStore {
   }
 
   /**
-   * Counts the stored service tokens, and those with an expiry time. Includes expired tokens that have not been removed
-   * yet.
+   * Counts the stored service tokens, and how many of them have an expiry time. Includes expired tokens that have not
+   * been removed yet.
    */
   count(): { readonly stored: number; readonly expiring: number } {
     return { stored: this.#records.count(), expiring: this.#expiry.count() }
@@ -208,7 +208,7 @@ export class TokenStore {
 
   /**
    * Replaces a childless token with a new one in a single commit, which also includes the writes returned by `beside`.
-   * Returns `undefined` if the old token is no longer valid or has already been replaced.
+   * Returns `undefined` if the old token is no longer valid, or if it has already been replaced.
    */
   replace(
     { id }: TokenEntry,

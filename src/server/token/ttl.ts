@@ -1,6 +1,6 @@
 /**
  * Calculates token TTLs the way Vault does. Pure. Durations are in whole seconds and times in Unix milliseconds.
- * Increments are measured from now, and maximum TTLs from the time of issue.
+ * Increments are measured from now, and maximum TTLs are measured from the time of issue.
  */
 import { shortDuration } from '../logical/duration.ts'
 import { invalidRequest } from '../logical/errors.ts'
@@ -39,8 +39,8 @@ export function calculateTtl(request: TtlRequest): Ttl {
 }
 
 /**
- * Calculates a periodic token's TTL. The period is capped at the mount's maximum, and only an explicit maximum TTL
- * stops renewals.
+ * Calculates a periodic token's TTL. The period is capped at the mount's maximum TTL. The token can be renewed
+ * indefinitely unless it has an explicit maximum TTL.
  */
 function periodicTtl({ period, mount, explicitMaxTtl, issuedAt, now }: TtlRequest): Ttl {
   const capped = Math.min(period, mount.max)
@@ -58,7 +58,7 @@ function limitedTtl(request: TtlRequest): Ttl {
   const wanted = request.increment > 0 ? request.increment : request.backendTtl > 0 ? request.backendTtl : mount.default
   const left = secondsUntil(issuedAt + max * 1000, now)
   if (wanted <= left) return requirePositiveTtl(wanted, [])
-  // Warn that the TTL was capped only if a specific TTL was requested.
+  // Include the warning about a capped TTL only if a specific TTL was requested.
   const asked = request.increment > 0 || request.backendTtl > 0
   return requirePositiveTtl(left, asked ? [exceeded('TTL', wanted, 'TTL', left)] : [])
 }

@@ -84,8 +84,8 @@ export class WrappingTokens {
   }
 
   /**
-   * Unwraps a response and revokes the token, so only the first caller receives it. Other kinds of token are not
-   * affected.
+   * Unwraps a response and revokes the token, so only the first caller receives the response. Other kinds of token are
+   * not affected.
    */
   async take(token: string): Promise<Wrapped | undefined> {
     const { tokens } = this.#options
@@ -99,8 +99,8 @@ export class WrappingTokens {
   }
 
   /**
-   * Returns the response for a caller that already consumed the wrapping token by authenticating with it. The caller
-   * must revoke the token.
+   * Returns the wrapped response when the client has already consumed the wrapping token by authenticating with it. The
+   * code that calls this method must revoke the token.
    */
   takeSpent(entry: TokenEntry): Wrapped | undefined {
     return this.#options.tokens.isSpent(entry) ? this.#read(entry) : undefined

@@ -13,7 +13,7 @@ export const OLD_SECRET = 'plenum-airflow'
 export type Kwargs = Readonly<Record<string, unknown>>
 
 /**
- * The backend's keyword arguments. `own` means that Plenum wrote them to a file or a Secret, and `unknown` that they
+ * The backend's keyword arguments. `own` means that Plenum wrote them to a file or a Secret. `unknown` means that they
  * cannot be read.
  */
 export type Reach = Kwargs | 'own' | 'unknown'
@@ -48,7 +48,7 @@ export function connectsToServer(
   return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? defaultAddress))
 }
 
-/** Checks whether the backend reads entries of this kind only from the hub's folders. */
+/** Checks whether the hub's folders are the only place from which the backend reads entries of this kind. */
 export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKind): boolean {
   const folders = backendFolders(kwargs).filter((one) => one.kind === kind)
   const isHubs = ({ mount, path, isVersioned }: (typeof folders)[number]): boolean =>
@@ -58,8 +58,8 @@ export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKi
 
 /**
  * Returns the entries in `stored` that a process can find with the backend settings `own`. With team isolation, one
- * process is not expected to find every entry. If the process reads the hub's folders, an entry is therefore also
- * returned when any of the processes in `all` finds it.
+ * process is not expected to find every entry. For a process that reads the hub's folders, the result therefore also
+ * includes the entries that any process in `all` finds.
  */
 export function reachableEntries(
   stored: Store,

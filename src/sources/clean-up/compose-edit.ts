@@ -1,9 +1,9 @@
 /**
  * Removes environment variables from a compose file, or replaces them with a comment. Pure.
  *
- * An entry is identified by its name and line range, and is edited only once even if several services use it through a
- * YAML anchor. An anchored value in an `x-…` block is removed together with the last entry that uses it. An emptied
- * mapping becomes `{}` and an emptied list becomes `[]`, because compose rejects an empty `environment:`.
+ * An entry is identified by its name and line range. Each entry is edited only once, even if several services use it
+ * through a YAML anchor. An anchored value in an `x-…` block is removed together with the last entry that uses it. An
+ * emptied mapping becomes `{}` and an emptied list becomes `[]`, because compose rejects an empty `environment:`.
  *
  * Invariant: the edited file must parse to the original data minus the removed entries. Otherwise nothing is edited and
  * every variable is kept.
@@ -78,8 +78,8 @@ function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] 
 }
 
 /**
- * Cancels the removal of an entry if another entry stays in the file and uses its value through a YAML alias. Returns
- * the entries that are kept for this reason.
+ * Cancels the removal of an entry if a remaining entry uses that entry's value through a YAML alias. Returns the
+ * entries that are kept for this reason.
  */
 function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []
@@ -128,8 +128,8 @@ function isBeingRemoved(toRemove: ReadonlyMap<Item, Target>, offset: number): bo
 }
 
 /**
- * Builds the edits that remove the entries. Returns undefined if a collection would become empty and `{}` or `[]`
- * cannot be written for it.
+ * Builds the edits that remove the entries. A collection that becomes empty must be written as `{}` or `[]`. Returns
+ * undefined if that is not possible.
  */
 function editsOf(
   text: string,

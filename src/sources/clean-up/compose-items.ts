@@ -1,6 +1,6 @@
 /**
- * Finds the entries in a compose file or chart values that may set environment variables, along with their positions:
- * `NAME: value` in mappings, and `- NAME=value` or `- name: NAME` in lists. Pure.
+ * Finds the entries in a compose file or chart values that may set environment variables, and records their positions.
+ * Such an entry has the form `NAME: value` in a mapping, and `- NAME=value` or `- name: NAME` in a list. Pure.
  *
  * Entries from all mappings and lists are returned, not only from `environment`, because an `x-…` block may be merged
  * into `environment`. The importer that read the file has already determined which entries are environment variables.

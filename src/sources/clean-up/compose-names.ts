@@ -1,6 +1,7 @@
 /**
- * Finds the variables that a compose file reads from the environment or `.env` without using `${…}`: names with no
- * value under `environment`, and `environment: NAME` in a secret or config. Pure.
+ * Finds the variables that a compose file reads from the environment or `.env` without using `${…}`. These are the
+ * names listed with no value under `environment`, and the names given as `environment: NAME` in a secret or config.
+ * Pure.
  *
  * Such a variable must stay in `.env` for as long as the compose file reads it.
  */

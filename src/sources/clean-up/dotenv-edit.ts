@@ -2,7 +2,7 @@
  * Removes variables from a `.env` file, or replaces them with a comment. Pure.
  *
  * Every assignment of a variable is removed, since an earlier, overridden one would otherwise take effect. A variable
- * is kept if a remaining line uses it as `${NAME}` or another file needs it.
+ * is kept if a remaining line uses it as `${NAME}`. It is also kept if another file needs it.
  *
  * Invariant: when the edited file is parsed again, every other variable must have its original value. Otherwise nothing
  * is edited and every variable is kept.

@@ -1,6 +1,6 @@
 /**
- * Sets one variable in a `.env` file. Preserves `export`, whitespace, the trailing comment and all other lines, as well
- * as the quote style if it can represent the new value. Pure.
+ * Sets one variable in a `.env` file. Preserves `export`, whitespace, the trailing comment and all other lines. Also
+ * preserves the quote style, if that style can represent the new value. Pure.
  *
  * Invariant: the result is parsed again and must contain the new value, with all other variables unchanged.
  */

@@ -3,9 +3,9 @@
  * by one.
  *
  * Nothing is changed until the undo record has been read back from Vault. Each row and file is then compared with the
- * record. It is changed if it is still in its original state, counted as done if it is already in the planned state,
- * and otherwise skipped and reported. As a result, `continueFinish` can resume a run that was interrupted at any point,
- * and running twice has the same effect as running once.
+ * record. If the row or file is still in its original state, it is changed. If it is already in the planned state, it
+ * counts as done. In any other state, it is skipped and reported. As a result, `continueFinish` can resume a run that
+ * was interrupted at any point. Running a clean-up twice has the same effect as running once.
  */
 import type { DatabaseIdentity } from '../../airflow/db/index.ts'
 import { FinishError } from './errors.ts'

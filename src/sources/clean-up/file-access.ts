@@ -8,8 +8,8 @@ export interface FileAccess {
   read(path: string): Buffer
   /**
    * Atomically replaces the content `before` with `after` by renaming a new file over the old one, preserving the mode
-   * and owner. Throws FinishError 'finish-file-changed' if the content is not `before`, or the system error if the file
-   * cannot be written.
+   * and owner. Throws FinishError 'finish-file-changed' if the content is not `before`. Throws the system error if the
+   * file cannot be written.
    */
   replace(path: string, before: Buffer, after: Buffer): void
 }

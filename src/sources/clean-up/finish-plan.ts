@@ -2,8 +2,8 @@
  * The input and result types of clean-up planning, with helpers that identify and compare source locations. The
  * planning logic is in `plan.ts`.
  *
- * Invariant: fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains one
- * is wrapped in `Sensitive`.
+ * Invariant: fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains a
+ * secret value is wrapped in `Sensitive`.
  */
 import type { Columns, RawRow } from '../../airflow/db/index.ts'
 import type { CodeFile } from '../dags/index.ts'
@@ -125,8 +125,8 @@ export class ImportedValues {
 }
 
 /**
- * Returns a key that identifies a source location. Returns undefined for an entry from another Vault or from a file
- * that is not edited line by line.
+ * Returns a key that identifies a source location. Returns undefined for an entry from another Vault. Also returns
+ * undefined for an entry from a file that is not edited line by line.
  */
 export function locationKey({ place }: Origin): string | undefined {
   if (place.kind === 'lines') return JSON.stringify([place.file, place.line, place.name])

@@ -2,9 +2,9 @@
  * Removes entries from a YAML flow collection (`{A: x, B: y}`, `["A=x", "B=y"]`), including multi-line collections and
  * JSON. Pure.
  *
- * Each entry is removed with its preceding comma, except that leading entries are removed with their following comma.
- * Line breaks and comments between entries are preserved. The replacement comment with the Vault path cannot go inside
- * a flow collection, so it is placed above the outermost one.
+ * An entry is normally removed together with the comma before it. Entries at the start of the collection are removed
+ * together with the comma after them. Line breaks and comments between entries are preserved. The replacement comment
+ * with the Vault path cannot go inside a flow collection, so it is placed above the outermost flow collection.
  */
 import type { CST } from 'yaml'
 import type { Item } from './compose-items.ts'

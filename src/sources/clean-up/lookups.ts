@@ -65,8 +65,8 @@ function fromEnvironment({ environment }: AirflowProcess, { kind, id }: Lookup):
 }
 
 /**
- * Returns one change for each lookup whose result differs between `before` and `after`. If a process runs no DAG code,
- * the comparison covers only the values that were explicitly passed to that process.
+ * Returns one change for each lookup whose result differs between `before` and `after`. For a process that runs no DAG
+ * code, the comparison is limited to the values that were explicitly passed to that process.
  */
 export function lookupChanges(
   lookups: readonly Lookup[],

@@ -1,6 +1,6 @@
 /**
- * Finds code that does not read from Vault yet, and still uses a key of a Kubernetes Secret or a variable set in chart
- * values or a compose file. Pure.
+ * Finds code that does not read from Vault yet. Such code still uses a key of a Kubernetes Secret, or a variable that
+ * is set in chart values or a compose file. Pure.
  */
 import type { CodeFile } from '../dags/index.ts'
 import type { Part } from '../read/found.ts'
@@ -24,8 +24,8 @@ const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
 }
 
 /**
- * Finds the variables that are mentioned in the scripts, commands or Python code embedded in files of this kind. Maps
- * each variable to the file that mentions it.
+ * Files of this kind may embed scripts, commands or Python code. This function finds the variables that the embedded
+ * code mentions. Maps each variable to the file that mentions it.
  */
 export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof NO_USE): Map<string, string> {
   const noUse = new RegExp(NO_USE[kind].join('|'), 'gm')
@@ -41,8 +41,8 @@ export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof N
 }
 
 /**
- * Returns a message naming the first file that passes one of the keys in `parts` to a pod, or undefined if no file
- * does.
+ * Finds the first file that passes one of the keys in `parts` to a pod, and returns a message that names this file.
+ * Returns undefined if there is no such file.
  */
 export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): string | undefined {
   for (const { holder, name: key } of parts) {

@@ -3,14 +3,15 @@
  * which steps are manual. Pure.
  *
  * Invariants:
- * - A value is removed only if it is verified to be in Vault, the programs that use it read from Vault (`readers.ts`),
- *   and its source still contains the imported value (checked by reading the source again and comparing keyed
- *   fingerprints).
+ * - A value is removed only if three conditions hold. The value is verified to be in Vault. The programs that use it
+ *   read from Vault (`readers.ts`). Its source still contains the imported value, which is checked by reading the
+ *   source again and comparing keyed fingerprints.
  * - A row that contains binary data (`unreadable`) is skipped. Those bytes are missing from its parsed columns, so an
  *   undo could not restore them.
  * - Edits to text files must not change the meaning of the remaining content. The importers read the edited files
  *   again, and an edit that changes anything else is dropped.
- * - Fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains one is wrapped
+ * - Fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains a secret is
+ *   wrapped
  *   in `Sensitive`.
  */
 import type { ImportedEntry } from '../read/selection.ts'
@@ -59,8 +60,8 @@ export function planFinish(input: FinishInput): FinishPlan {
 }
 
 /**
- * Splits the source locations into those that can be cleaned up (the value is in Vault, and the programs that use it
- * read from Vault) and those that must be skipped.
+ * Splits the source locations into those to clean up and those to skip. A location can be cleaned up if its value is in
+ * Vault and the programs that use the value read from Vault.
  */
 function removableLocations({ entries, isProven, pathOf, imported, readers, texts }: FinishInput): {
   readonly places: readonly VerifiedLocation[]
@@ -89,7 +90,7 @@ function removableLocations({ entries, isProven, pathOf, imported, readers, text
       if (unverified.has(locationKey(origin))) return []
       const reader = readBy({ entry, origin })
       if (reader === undefined) return [{ entry, origin, path: pathOf(entry) }]
-      // When a `.env` is next to a compose file, two importers find the same location. Report it only once.
+      // When a `.env` is next to a compose file, two importers find the same location. Report that location only once.
       const key = locationKey(origin) ?? origin.where
       if (!reported.has(key))
         left.push({ ...skippedLocation({ entry, origin }, 'still-read', reader.text), name: reader.name })

@@ -1,9 +1,9 @@
 /**
  * Determines whether a program still reads a value from its original location instead of from Vault. Pure.
  *
- * Airflow reads its connections and variables from Vault. A Postgres container, Airflow's entrypoint, a service that
- * runs alongside Airflow, and code that reads the environment directly do not. Variables that they use are therefore
- * kept, as are files that a container reads.
+ * Airflow reads its connections and variables from Vault. Other programs do not read from Vault: a Postgres container,
+ * Airflow's entrypoint, a service that runs alongside Airflow, and code that reads the environment directly. The
+ * variables that these programs use are therefore kept. Files that a container reads are also kept.
  */
 import type { Origin, Reading } from '../read/found.ts'
 import type { ServiceReader } from '../read/compose/services.ts'

@@ -17,8 +17,8 @@ const DEPLOYS: readonly RegExp[] = [
 const IN_CODE_FOLDER = /(?:^|\/)(?:dags|plugins|include)\//
 
 /**
- * Checks whether a file is a test. If a file is in a code folder and defines a DAG, it is not treated as a test,
- * because Airflow parses it regardless of its name.
+ * Checks whether a file is a test. A DAG file in a code folder never counts as a test, because Airflow parses that file
+ * regardless of its name.
  */
 export function isTest({ path, text }: CodeFile): boolean {
   return TEST.test(path) && !/\bDAG\(|@dag\b/.test(IN_CODE_FOLDER.test(path) ? text : '')

@@ -11,8 +11,8 @@ export interface LookupContext {
 }
 
 /**
- * Returns the spellings in which code may request each id. Uncertain spellings are included, because an unnecessary
- * spelling only creates an unused entry, whereas a missing spelling makes a task fail.
+ * Returns the spellings in which code may request each id. Uncertain spellings are included. An unnecessary spelling
+ * merely creates an unused entry, whereas a missing spelling makes a task fail.
  */
 export function requestedSpellings(defined: readonly Lookup[], { code, uses, processes }: LookupContext): DagSpellings {
   const ids = defined.map(({ id }) => id)
@@ -34,8 +34,8 @@ export function requestedSpellings(defined: readonly Lookup[], { code, uses, pro
     // Hooks request their default connection even if the code never mentions it.
     if (isSpelled && kind === 'connection' && /_default$/i.test(id)) add(id.toLowerCase(), 'Airflow')
     for (const use of patterns.filter((one) => one.kind === kind)) {
-      // If this use only passes on an id that it received, the id's exact spelling appears elsewhere in the code. That
-      // does not hold if the code changes the id's case.
+      // This use may simply pass on an id that it received. The id's exact spelling then appears elsewhere in the code,
+      // provided that the code does not change the id's case.
       const isPassedThrough = isSpelled && !/[a-z]/i.test(use.id)
       const text = texts.get(use.file) ?? ''
       if (matchesText(use.id, id.toLowerCase()) && (!isPassedThrough || /\.(?:lower|casefold)\b/.test(text)))

@@ -1,9 +1,10 @@
 /**
  * Undoes a clean-up in one file, or reapplies an interrupted clean-up. Pure.
  *
- * A file that has not changed since the clean-up is restored byte for byte. In a file that was edited since, each hunk
- * is restored separately, either in place of the lines that replaced it or between its original context lines. A hunk
- * is skipped if neither can be found, or if its variable has been set again.
+ * A file that has not changed since the clean-up is restored byte for byte. If the file was edited after the clean-up,
+ * each hunk is restored separately. The hunk goes either in place of its replacement lines or between its original
+ * context lines. A hunk is skipped if neither position can be found. It is also skipped if its variable has been set
+ * again.
  */
 import { statementsOf } from './dotenv-statements.ts'
 import { linesOf, onOneLine } from './text-edit.ts'
@@ -84,8 +85,8 @@ function restoreHunks(lines: readonly string[], hunks: readonly RecordedHunk[]):
 }
 
 /**
- * Returns the line at which to restore a hunk, `'restored'` if its lines are already back, or undefined if its position
- * cannot be found.
+ * Returns the line at which to restore a hunk. Returns `'restored'` if the hunk's lines are already back in the file,
+ * and undefined if the hunk's position cannot be found.
  */
 function placeOf(
   hunk: RecordedHunk,

@@ -2,8 +2,8 @@
  * Compares each planned change to Airflow's database with the current row, and decides whether the change can be
  * applied. An undo runs the same check on the reversed change. Pure, except for `readAllRows`.
  *
- * Values are recorded exactly as the database stores them, so encrypted values stay encrypted. If Airflow's Fernet key
- * is rotated and the old key is dropped, Airflow cannot read rows that are restored afterwards.
+ * Values are recorded exactly as the database stores them, so encrypted values stay encrypted. A restored row therefore
+ * needs the Fernet key that encrypted it. If that key was dropped after a key rotation, Airflow cannot read the row.
  */
 import type { AirflowDatabase, Columns, RawRow, RowChange } from '../../airflow/db/index.ts'
 import type { FoundEntry } from '../read/found.ts'
@@ -13,8 +13,8 @@ import { isSameJson, type Sensitive, sensitive } from '../../base/sensitive/inde
 export type RowStore = Pick<AirflowDatabase, 'identity' | 'readRows' | 'changeRows'>
 
 /**
- * The result of reading a row. `finding` means that the row is unreadable, and `blanked` that an earlier clean-up
- * emptied it.
+ * The result of reading a row. `finding` means that the row is unreadable. `blanked` means that an earlier clean-up
+ * emptied the row.
  */
 export type RowReading =
   | { readonly kind: 'found'; readonly found: FoundEntry }

@@ -93,8 +93,8 @@ function gather(bytes: string, pieces: readonly Piece[]) {
       continue
     }
     const text = after + bytes.slice(done, to)
-    // If a line break was removed but the start of its line remains (such as a byte order mark), extend the hunk to the
-    // next line.
+    // An edit may remove a line break but leave the start of that line, such as a byte order mark. In that case, extend
+    // the hunk to the next line.
     if (text === '' || text.endsWith('\n') || to >= bytes.length) {
       return { taken: pieces.slice(0, count), from, to, after: text }
     }

@@ -1,9 +1,10 @@
 /**
  * Plans which lines a clean-up removes from `.env` files, compose files and chart values. Pure.
  *
- * Compose files are edited first, then `.env` files, keeping any variables that the edited compose files still use. The
- * importers then read the result again. If an edit exposes a previously overridden value (in a base file or a merged
- * mapping), that value is removed too. If anything else changed, no file is edited.
+ * Compose files are edited first. The `.env` files are edited next, and they keep any variables that the edited compose
+ * files still use. The importers then read the result again. If an edit exposes a previously overridden value (in a
+ * base file or a merged mapping), that value is removed too. If the edits would change anything else, no file is
+ * edited.
  */
 import type { FoundEntry, Part, Reading } from '../read/found.ts'
 import { decodeText, type TextFile } from '../read/text-files.ts'
@@ -288,8 +289,8 @@ function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts):
 }
 
 /**
- * A removed value may have referred to another variable as `${NAME}`. Returns a note for each such variable if a `.env`
- * file still sets it, because the secret then remains in that file.
+ * A removed value may have referred to another variable as `${NAME}`. If a `.env` file still sets that variable, the
+ * secret remains in the file. Returns a note for each such variable.
  */
 function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: ReadonlyMap<string, TextFile>): string[] {
   return [...values].flatMap(([name, value]) => {

@@ -26,7 +26,9 @@ import type { FinishPlan } from './finish-plan.ts'
 import { type Hunk, linesOf } from './text-edit.ts'
 import { isJsonObject } from '../../airflow/index.ts'
 
-/** The number of lines above and below a hunk that must be unchanged for an undo to locate the hunk. */
+/**
+ * The number of context lines above and below a hunk. An undo can locate the hunk only if these lines are unchanged.
+ */
 const CONTEXT_LINES = 2
 
 export interface Context {

@@ -9,7 +9,7 @@
  * `undone`. Every update uses check-and-set, so if two runs work on the same record, the second one fails.
  *
  * A record contains secrets that were previously stored in plaintext. It stays in Vault until `forgetUndo` deletes all
- * of its versions. The parts are deleted first, so that the index still describes the record if the deletion is
+ * versions of the record. The parts are deleted first, so that the index still describes the record if the deletion is
  * interrupted.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -112,8 +112,8 @@ export async function writeUndo(
   const path = indexPath(store, record.id)
   const there = await readSecret(store.client, store.mount, path)
   if (there.kind !== 'found') await put(store, path, encodeIndex(index), 0)
-  // The stored parts match the parts of this record, or `put` would have thrown. The index may have been updated since
-  // it was first written, so compare only the record size.
+  // The stored parts must match the parts of this record, because otherwise `put` would have thrown. The index may have
+  // been updated since it was first written, so compare only the record size.
   else if (decodeIndex(there.data.reveal(), record.id).bytes !== bytes.length) throw taken(path)
 }
 

@@ -20,7 +20,8 @@ export interface ValuesTarget extends Target {
 }
 
 /**
- * Returns the edits for each file. `files` must include the targets' files and any others that may refer to their keys.
+ * Returns the edits for each file. `files` must include the targets' files and any other files that may refer to the
+ * targets' keys.
  */
 export function editValues(
   files: readonly TextFile[],

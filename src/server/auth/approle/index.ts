@@ -47,8 +47,8 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
     isUnauthenticated: (path) => path === 'login',
     needsSudo: () => false,
     exists: (path) => roleExists(roles, path),
-    // Only failed logins to existing roles count toward a lockout. An unknown role ID has no secret ID to guess, and
-    // there would be no limit to the number of unknown role IDs to track.
+    // A failed login counts toward a lockout only if its role exists. An unknown role ID has no secret ID to guess.
+    // Tracking unknown role IDs would also mean tracking an unlimited number of them.
     aliasOf: (path, data) => (path === 'login' ? roles.byRoleId(roleIdOf(data))?.roleId : undefined),
     handle: router([
       {

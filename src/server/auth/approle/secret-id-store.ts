@@ -114,7 +114,10 @@ export class SecretIdStore {
     return this.#removeFrom(folder, () => true)
   }
 
-  /** Deletes secret IDs that have expired or whose role or accessor is missing, then deletes dangling accessors. */
+  /**
+   * Deletes each secret ID that has expired, or that has lost its role or accessor. Then deletes the accessors that
+   * have no secret ID.
+   */
   async tidy(folders: ReadonlySet<string>): Promise<void> {
     const { storage, now } = this.#options
     for await (const name of namesInSlices(storage, 'secret-id/')) {
@@ -133,8 +136,8 @@ export class SecretIdStore {
   }
 
   /**
-   * Deletes the matching secret IDs in a folder. Each secret ID is locked while it is checked, so it is not deleted if
-   * a concurrent request has registered it again.
+   * Deletes the matching secret IDs in a folder. Each secret ID is locked while it is checked. This prevents the
+   * deletion of a secret ID that a concurrent request has registered again.
    */
   async #removeFrom(folder: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     for (const names of this.#options.storage.pieces(folderPrefix(folder), PARALLEL)) {

@@ -81,8 +81,9 @@ export function planSecretId(
 }
 
 /**
- * Checks a secret ID's CIDR blocks against the role's, which may have changed since the secret ID was created.
- * @throws {LogicalError} 400 if they are not a subset of the role's blocks
+ * Checks a secret ID's CIDR blocks against the role's blocks. The role's blocks may have changed since the secret ID
+ * was created.
+ * @throws {LogicalError} 400 if the secret ID's blocks are not a subset of the role's blocks
  */
 export function checkSubset(own: readonly string[], role: readonly string[]): void {
   if (own.length === 0 || role.length === 0 || cidrsWithin(own, role)) return
@@ -91,7 +92,7 @@ export function checkSubset(own: readonly string[], role: readonly string[]): vo
   )
 }
 
-/** Checks whether `wanted` exceeds `limit`. 0 means unlimited, so it exceeds any finite limit. */
+/** Checks whether `wanted` exceeds `limit`. 0 means unlimited, so a `wanted` of 0 exceeds any finite limit. */
 function exceedsLimit(wanted: number, limit: number): boolean {
   return limit > 0 && (wanted === 0 || wanted > limit)
 }

@@ -2,8 +2,8 @@
  * Validates token creation requests: `auth/token/create`, `create-orphan` and `create/:role`.
  *
  * Pure: takes the request and the caller's token, and returns the token to create. Checks run in Vault's order, and the
- * first failure is returned. A child token never has more privileges than its parent, unless the caller has sudo on the
- * path or uses a token role that allows it (S39).
+ * first failure is returned. A child token normally has no more privileges than its parent. It can have more only if
+ * the caller has sudo on the path, or uses a token role that allows the extra privileges (S39).
  */
 import { type Fields, invalidRequest, type JsonObject, type TokenEntry } from '../../logical/index.ts'
 import {
@@ -209,7 +209,7 @@ function policiesOfChild(
   if (!sudo && wanted.some((name) => !caller.policies.includes(name))) {
     throw invalidRequest('child policies must be subset of parent')
   }
-  // `default` is treated like any other policy: a caller without it cannot grant it to a child token.
+  // `default` is treated like any other policy: a caller that lacks `default` cannot grant it to a child token.
   const mayHaveDefault = sudo || caller.policies.includes(DEFAULT)
   const leavesOut = noDefaultPolicy || role?.noDefaultPolicy === true
   return leavesOut || !mayHaveDefault ? wanted : withDefault(wanted)

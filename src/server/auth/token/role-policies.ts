@@ -9,7 +9,9 @@ import { invalidRequest } from '../../logical/index.ts'
 import { DEFAULT, sanitizePolicies, withDefault } from '../../token/index.ts'
 import type { TokenRole } from './role.ts'
 
-/** Checks whether the role allows or disallows any policies. If not, the normal policy rules apply. */
+/**
+ * Checks whether the role lists any allowed or disallowed policies. If it lists none, the normal policy rules apply.
+ */
 export function restrictsPolicies(role: TokenRole): boolean {
   return [role.allowedPolicies, role.allowedPoliciesGlob, role.disallowedPolicies, role.disallowedPoliciesGlob].some(
     (list) => list.length > 0,

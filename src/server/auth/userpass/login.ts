@@ -1,8 +1,9 @@
 /**
  * Login with a username and a password.
  *
- * Invariant: an unknown username takes the same work and gets the same error as a wrong password (S1). The source
- * address is checked after the password, so the address check cannot reveal which users exist.
+ * Invariant: a login with an unknown username does the same work and gets the same error as a login with a wrong
+ * password (S1). The source address is checked after the password, so the address check cannot reveal which users
+ * exist.
  */
 import { cidrsAllow } from '../../logical/cidr.ts'
 import { stringField } from '../../logical/fields.ts'

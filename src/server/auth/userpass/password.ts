@@ -29,7 +29,7 @@ const HASH_BYTES = 32
 
 /**
  * Maximum number of concurrent hashes. Node's four worker threads also write the store and the audit log, so logins may
- * occupy only two of them. The limit is process-wide, like the thread pool.
+ * occupy only two of those threads. The limit is process-wide, like the thread pool.
  */
 const LANES = 2
 const turns = new KeyedMutex()

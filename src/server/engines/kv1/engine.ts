@@ -2,7 +2,7 @@
  * The KV version 1 engine: each secret is one JSON object, and every write replaces it completely.
  *
  * Invariant: a read returns exactly what was last written, including the exact form of numbers, and never a mix of two
- * writes. Individual secrets in storage (`secret-store.ts`) cannot be rolled back undetected.
+ * writes. If an individual secret is rolled back in storage, the rollback is detected (`secret-store.ts`).
  *
  * When a mount is upgraded to version 2, this engine is retired first, so that it cannot write while the new engine
  * runs.
@@ -136,7 +136,10 @@ async function remove(secrets: SecretStore, path: string): Promise<LogicalRespon
   return { kind: 'none' }
 }
 
-/** Returns the lease duration in seconds from the secret's `ttl` field, or from `lease` if it has no `ttl`. */
+/**
+ * Returns the lease duration in seconds from the secret's `ttl` field, or from its `lease` field if the secret has no
+ * `ttl`.
+ */
 function ownDuration(data: JsonObject): number | undefined {
   try {
     return signedDurationField(data, Object.hasOwn(data, 'ttl') ? 'ttl' : 'lease')

@@ -1,7 +1,7 @@
 /**
- * Gives the upgrade to version 2 access to a mount's version 1 secrets. The upgrade reads each secret, then removes it
- * in the same commit that stores its version 2 replacement. Use this module only after the mount has stopped serving
- * version 1.
+ * Provides access to a mount's version 1 secrets while the mount is upgraded to version 2. The upgrade reads each
+ * secret, then removes it in the same commit that stores its version 2 replacement. Use this module only after the
+ * mount has stopped serving version 1.
  */
 import {
   MarkedEntries,
@@ -66,8 +66,8 @@ export class UnversionedSecrets {
  *     v1/secret/<path>   the secret as UTF-8 JSON
  *     v1/mark/<path>
  *
- * The `v1/` prefix separates them from the version 2 data in the same view after an upgrade. Version 2 storage keys are
- * never longer than these, so every valid path can be upgraded.
+ * The `v1/` prefix separates these secrets from the version 2 data in the same view after an upgrade. Version 2 storage
+ * keys are never longer than the version 1 keys, so every valid path can be upgraded.
  */
 export function secretEntries(storage: Storage, now: () => number): MarkedEntries {
   return new MarkedEntries({ storage, values: 'v1/secret/', marks: 'v1/mark/', now })

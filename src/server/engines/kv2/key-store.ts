@@ -2,8 +2,8 @@
  * Stores keys and their documents, with a cache of recent reads and writes.
  *
  * Invariant: a `KeyState` is immutable, and everything that it refers to is in storage. Each change is one atomic
- * commit (value, metadata, mark and pruned values) that the next read sees. A failed commit changes nothing. A cached
- * document is always the same `RawJson` object, so the audit log hashes it only once.
+ * commit (value, metadata, mark and pruned values) that the next read sees. A failed commit changes nothing. Every read
+ * of a cached document returns the same `RawJson` object, so the audit log hashes the document only once.
  *
  * This class does not serialise writers: `engine.ts` runs one change per key at a time.
  */
@@ -71,7 +71,7 @@ export class KeyStore {
     if (known === undefined) return undefined
     const opened = this.#withDocument(path, known, pick)
     if (opened !== undefined) return opened
-    // The cached metadata may predate a commit that pruned this version, so reload it and retry.
+    // The cached metadata may predate a commit that pruned this version, so reload the metadata and retry.
     this.#states.delete(path)
     const fresh = this.find(path)
     if (fresh === undefined) return undefined
@@ -133,7 +133,7 @@ export class KeyStore {
   }
 
   #load(path: string): KeyState | undefined {
-    // A commit can land between reading the metadata and the mark, so retry once if they do not match.
+    // A commit can happen after the metadata is read and before the mark is read. If the two do not match, retry once.
     const found = this.#metadata(path) ?? this.#metadata(path)
     if (found === undefined) throw inconsistentKeyError(path)
     if (found === 'absent') {

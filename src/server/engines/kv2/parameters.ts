@@ -4,7 +4,10 @@ import { intField, objectField } from '../../logical/fields.ts'
 import { invalidRequest, type JsonObject } from '../../logical/index.ts'
 import type { Cas } from './versions.ts'
 
-/** Returns the version to read. Returns 0, meaning the latest, unless the request has a positive version. */
+/**
+ * Returns the version that the request asks for. If the request has no positive version number, returns 0, which means
+ * the latest version.
+ */
 export function versionParameter(data: JsonObject): number {
   const version = data['version']
   return version === undefined ? 0 : Math.max(0, intField(data, 'version') ?? 0)

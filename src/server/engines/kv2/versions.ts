@@ -38,7 +38,7 @@ export interface KeySettings {
 }
 
 export interface KeyMetadata extends KeySettings {
-  /** Increases with every change, even across deleting and recreating the key. */
+  /** Increases with every change. It keeps increasing even if the key is deleted and recreated. */
   readonly revision: number
   /** 0 if the key has metadata but no versions yet. */
   readonly currentVersion: number
@@ -162,7 +162,8 @@ function changeVersions(
 }
 
 /**
- * Returns the number of versions to keep. The larger limit wins, so a key cannot keep fewer versions than its mount.
+ * Returns the number of versions to keep. Both the key and the mount can set a limit, and the larger limit wins. A key
+ * therefore cannot keep fewer versions than the mount's limit.
  */
 function versionsKept(config: MountConfig, key: KeySettings): number {
   const kept = Math.max(config.maxVersions, key.maxVersions)
@@ -170,8 +171,8 @@ function versionsKept(config: MountConfig, key: KeySettings): number {
 }
 
 /**
- * Returns the number of the oldest version to keep. This number increases once the key has reached its version limit,
- * possibly by more than one if the limit was lowered. It never decreases.
+ * Returns the number of the oldest version to keep. This number increases once the key has reached its version limit.
+ * If the limit was lowered, the number may increase by more than one. The number never decreases.
  */
 function oldestKept(oldest: number, current: number, kept: number): number {
   return current - oldest >= kept ? current - kept + 1 : oldest
@@ -179,7 +180,7 @@ function oldestKept(oldest: number, current: number, kept: number): number {
 
 /**
  * Returns the automatic deletion time, using the shorter of the mount's and the key's durations. Returns `undefined` if
- * the mount or the key disables automatic deletion, or if neither sets a duration.
+ * the mount or the key disables automatic deletion. Also returns `undefined` if neither of them sets a duration.
  */
 function deletionTime(from: number, config: MountConfig, key: KeySettings): number | undefined {
   const mount = config.deleteVersionAfter

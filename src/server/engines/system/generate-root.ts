@@ -22,7 +22,8 @@ export function generateRootRoutes(generation: RootGenerationPort): Route[] {
         update: async ({ data }) => {
           const wanted = stringField(data, 'otp') ?? ''
           const pgpKey = stringField(data, 'pgp_key') ?? ''
-          // If both are given, the one-time password takes precedence, as in Vault.
+          // If the request has both a one-time password and a PGP key, the one-time password takes precedence, as in
+          // Vault.
           if (pgpKey !== '' && wanted === '') return answer(await generation.startFor(pgpKey))
           const { otp, ...view } = generation.start(wanted === '' ? undefined : wanted)
           return answer(view, { otp })

@@ -27,8 +27,8 @@ export interface MountConfig {
   /** Auth mounts only. Empty means `default-service`. */
   readonly tokenType: string
   /**
-   * The mount's lockout settings: `UNTUNED_USER_LOCKOUT` with the tuned values applied. Only auth mounts have this
-   * field, and only after their lockout has been tuned.
+   * The mount's lockout settings: `UNTUNED_USER_LOCKOUT` with the tuned values applied. This field is present only on
+   * an auth mount whose lockout has been tuned.
    */
   readonly userLockout?: UserLockoutConfig
 }
@@ -165,8 +165,8 @@ export interface SnapshotsPort {
   /** Streams a snapshot. No resources are held until the first chunk is read. */
   save(): AsyncIterable<Uint8Array>
   /**
-   * Replaces the store with a snapshot and leaves the server sealed. `force` allows a snapshot with different unseal
-   * keys.
+   * Replaces the store with a snapshot and leaves the server sealed. With `force`, the snapshot may use different
+   * unseal keys than this store.
    * @throws {LogicalError} 400 if the snapshot is rejected, in which case nothing has changed
    */
   restore(upload: AsyncIterable<Uint8Array>, force: boolean): Promise<void>
@@ -215,7 +215,8 @@ export interface SystemHost {
   /** Checks whether the token has any capability at or under a mount path (including the `auth/` prefix). */
   sees(token: TokenEntry, mountPath: string): boolean
   /**
-   * Returns the OpenAPI document for the mounts that the token can see. Without a token, it includes no mounts (S50).
+   * Returns the OpenAPI document for the mounts that the token can see. Without a token, the document includes no
+   * mounts (S50).
    */
   openApi(token: TokenEntry | undefined): JsonObject
   /** Returns the secrets or auth mount that contains `path`, with the mount's full path. */

@@ -32,7 +32,7 @@ import { uiRoutes } from './ui.ts'
 import { lockedUserRoutes } from './user-lockout.ts'
 import { wrappingRoutes } from './wrapping.ts'
 
-/** Paths that require sudo. Reading `auth` itself does not, but every path under it does. */
+/** Paths that require sudo. Every path under `auth` requires sudo, but reading `auth` itself does not. */
 const SUDO =
   /^(?:auth\/.+|audit(?:\/.*)?|seal|step-down|remount|config\/(?:cors|auditing\/.*|ui\/headers(?:\/.*)?|state\/sanitized)|in-flight-req|loggers(?:\/.*)?|plugins\/catalog\/.+|rotate(?:\/.*)?|raw(?:\/.*)?|rekey(?:-recovery-key)?\/.*|generate-root\/.*|storage\/raft\/snapshot(?:-.*)?)$/
 /** Paths that skip the pipeline's authentication. Their handlers check the token themselves where needed. */

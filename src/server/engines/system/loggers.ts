@@ -1,6 +1,6 @@
 /**
- * `sys/loggers`: changes the log level of each server component until the server stops or reloads its configuration.
- * Requires sudo. Available only if the host program has a log.
+ * `sys/loggers`: changes the log level of each server component. A change lasts until the server stops or reloads its
+ * configuration. Requires sudo. Available only if the host program has a log.
  */
 import { invalidRequest, type Field, type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
@@ -60,7 +60,7 @@ export function loggerRoutes(loggers: LoggersPort): Route[] {
       operations: {
         read: (_, { name = '' }) => {
           const level = levelOf(name)
-          // An unknown logger returns an empty object, as in Vault.
+          // A request for an unknown logger returns an empty object, as in Vault.
           return { kind: 'data', data: level === undefined ? {} : { [name]: level } }
         },
         update: ({ data }, { name = '' }) => change(wantedLevel(data), name),

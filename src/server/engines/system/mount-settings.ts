@@ -2,7 +2,7 @@
  * Parses mount settings from requests and formats them for responses. Pure.
  *
  * Enabling and tuning accept the same fields, and omitted fields keep their values. As in Vault, the mount object shows
- * TTLs as stored (0 inherits), while the tune response shows the effective TTLs.
+ * TTLs as stored (0 means that the system value applies), while the tune response shows the effective TTLs.
  */
 import { type Field, type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { boolField, durationField, objectField, stringField, stringListField } from '../../logical/fields.ts'

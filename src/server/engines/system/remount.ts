@@ -1,7 +1,7 @@
 /**
  * `sys/remount`: moves a mount to a new path. Vault does this in the background and returns an ID to poll. This server
- * finishes the move before it responds, because clients read the mounts right afterwards, so the status is always
- * `success`.
+ * finishes the move before it responds, because clients read the mounts right afterwards. The status of a move is
+ * therefore always `success`.
  *
  * As in Vault, migration statuses are kept only in memory, so they are lost when the server is sealed.
  */

@@ -3,17 +3,20 @@ import type { CodeFile, Use } from '../facts.ts'
 
 export interface EditOptions {
   /**
-   * Airflow's major version. Determines which import is added to a file that has no suitable one. Airflow 2 imports
-   * also work on Airflow 3.
+   * Airflow's major version. If a file has no suitable import, this version determines which import is added. Airflow 2
+   * imports also work on Airflow 3.
    */
   readonly airflow: 2 | 3
   /**
-   * The non-empty variables in Airflow's environment that the caller can store in Vault. Reads of other environment
-   * variables are not edited. If both this option and `variables` are omitted, the edits are limited to those that need
-   * no new entries in Vault.
+   * The environment variables that the caller can store in Vault. Each has a non-empty value in Airflow's environment.
+   * Reads of other environment variables are not edited. If both this option and `variables` are omitted, the edits are
+   * limited to those that need no new entries in Vault.
    */
   readonly environment?: ReadonlySet<string>
-  /** The Airflow variables that the caller can store in Vault. Only these can become fields of a connection. */
+  /**
+   * The Airflow variables that the caller can store in Vault. An Airflow variable can become a field of a connection
+   * only if it is listed here.
+   */
   readonly variables?: ReadonlySet<string>
   /**
    * The variables, connections and environment variables whose value contains Jinja. That Jinja would not be rendered
@@ -60,7 +63,7 @@ export interface ReadLocation {
 export interface CodeEdits {
   /** Only the files that changed, with their new text. */
   readonly files: readonly CodeFile[]
-  /** The reads that were edited. The `what` field, like the `why` field in `left`, is a complete sentence. */
+  /** The reads that were edited. Each `what` field is a complete sentence, and so is each `why` field in `left`. */
   readonly made: readonly (ReadLocation & { readonly what: string })[]
   readonly left: readonly (ReadLocation & { readonly why: string })[]
   readonly needs: readonly NeededEntry[]

@@ -27,8 +27,8 @@ export type Value = readonly [Candidate, ...Candidate[]]
 const PART =
   /^([a-z]\w*?)_(host|hostname|port|user|username|login|password|passwd|pass|pwd|db|db_name|dbname|database|schema|account|api_key|api_secret|api_passphrase|secret_key|key|secret|passphrase)$/
 /**
- * Maps each connection field to name suffixes, in order of preference. Within a group of values, the field gets the
- * value whose name has the most preferred suffix. Values that fill no field go into `extra`.
+ * Maps each connection field to name suffixes, in order of preference. If several values in a group match a field, the
+ * value whose suffix is listed first fills the field. Values that fill no field go into `extra`.
  */
 const FIELDS = {
   host: ['host', 'hostname'],

@@ -21,8 +21,8 @@ export const READ_BY_OTHERS: RegExp =
   /^(?:_?AIRFLOW_(?!VAR_[A-Z])|(?:AWS|AZURE|ARM|VAULT|BAO|DBT|MLFLOW|DATABRICKS|KAGGLE|WANDB|HF|GH|OPENAI|ANTHROPIC)_|PG[A-Z]|MYSQL_PWD$|GITHUB_TOKEN$|SENTRY_DSN$)/
 
 /**
- * Returns the edits for a project. `files` must be the whole project: only Python files are edited, but tests, shell
- * scripts and dbt files determine which reads must stay.
+ * Returns the edits for a project. `files` must be the whole project. Only Python files are edited, but tests, shell
+ * scripts and dbt files determine which reads must stay unchanged.
  */
 export async function editDagCode(files: readonly CodeFile[], options: EditOptions): Promise<CodeEdits> {
   const parse = await pythonParser()

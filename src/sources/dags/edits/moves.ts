@@ -143,8 +143,8 @@ function isInOwnProcess(project: Project, module: Module, use: Node): boolean {
 }
 
 /**
- * Checks whether the statement runs unconditionally when its file or DAG loads, and can be removed without leaving its
- * block empty.
+ * Checks two things about a statement. It must run unconditionally when its file or DAG loads, and removing it must not
+ * leave its block empty.
  */
 function standsAlone(module: Module, statement: Node): boolean {
   const opensDag = (node: Node): boolean =>
@@ -165,7 +165,7 @@ function standsAlone(module: Module, statement: Node): boolean {
 const isExported = (project: Project, module: Module, name: string): boolean =>
   module.spelled('__all__').length > 0 || !everyUseElsewhere(project, module, name, () => false)
 
-/** Checks whether this use may mutate a dict or connection, or pass it to code that does. */
+/** Checks whether this use may mutate a dict or connection, or may pass it to code that mutates it. */
 function mayMutate(read: Read, use: Node): boolean {
   if (read.kind !== 'connection') return read.isJson || /[[{]/.test(read.fallback ?? '')
   const attribute = parentAs(use, 'attribute', 'object')

@@ -65,7 +65,8 @@ export function everyUseElsewhere(
         module.imports.every(({ local, dotted, statement }) => {
           if (isOurs(dotted, '.*')) return follows(name)
           if (isOurs(dotted, `.${name}`)) return accepts(module, statement) && follows(local)
-          // If the module object itself is passed around, for example to getattr, any of its names may be accessed.
+          // If the module object itself is passed around, for example to getattr, the code that receives it may access
+          // any name in the module.
           return !isOurs(dotted, '') || mentionsOf(module, local).every((use) => parentAs(use, 'attribute', 'object'))
         })
       )
