@@ -1,7 +1,7 @@
 /** Extracts only the certificates from a CA file, for distribution to Airflow's pods and to services. Pure. */
 
 /**
- * Matches one PEM certificate. Everything else in a CA file is dropped. The rest could be the CA's private key, or a
+ * Matches one PEM certificate. Everything else in a CA file is dropped, because it could be the CA's private key, or a
  * comment that Helm would treat as a template.
  */
 export const CERTIFICATE: RegExp = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g

@@ -49,8 +49,8 @@ export function parseConnectionJson(connId: string, json: Sensitive<string>): Co
 const KEYS: readonly string[] = [...CONNECTION_FIELDS, 'uri']
 
 /**
- * Describes unknown keys without showing them, because such a key may be part of a secret. For example, YAML parses `{
- * password: first,rest }` as two keys, so the end of the password becomes the key `rest`.
+ * Describes unknown keys without showing their names, because an unknown key may be part of a secret. For example, YAML
+ * parses `{ password: first,rest }` as two keys, so the end of the password becomes the key `rest`.
  */
 function describeUnknown(unknown: readonly string[]): string {
   const bare = (key: string): string => key.toLowerCase().replaceAll(/[\s_-]/g, '')

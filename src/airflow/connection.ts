@@ -26,8 +26,8 @@ export interface Connection {
 }
 
 /**
- * The only keys that a stored connection may have. Any other key makes Airflow report that the connection isn't
- * defined.
+ * The only keys that a stored connection may have. If a stored connection has any other key, Airflow reports that the
+ * connection isn't defined.
  */
 export const CONNECTION_FIELDS = [
   'conn_type',
@@ -43,8 +43,8 @@ export const CONNECTION_FIELDS = [
 export type ConnectionField = (typeof CONNECTION_FIELDS)[number]
 
 /**
- * Normalises a connection type as Airflow does when it parses a URI or JSON. Provider versions up to 4.7.1 do not
- * normalise the type of a connection that they read from Vault, so Airflow would find no hook for a type such as
+ * Normalises a connection type as Airflow does when it parses a URI or JSON. Provider versions up to 4.7.1 skip this
+ * step when they read a connection from Vault. With those versions, Airflow would find no hook for a type such as
  * `postgresql`. `storedConnection` therefore writes the normalised type.
  */
 export function normalizeConnType(type: string): string {

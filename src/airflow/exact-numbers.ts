@@ -14,7 +14,10 @@
  */
 const TOKENS = /\\.|"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/gs
 
-/** Checks whether Python would read the same values from valid JSON after a round trip through JavaScript. */
+/**
+ * Checks whether the numbers in `json` survive being parsed and serialized by JavaScript. They survive if Python would
+ * read the same values afterwards. `json` must be valid JSON.
+ */
 export function numbersSurvive(json: string): boolean {
   let isText = false
   for (const [token] of json.matchAll(TOKENS)) {
@@ -26,7 +29,7 @@ export function numbersSurvive(json: string): boolean {
 
 function survives(literal: string): boolean {
   const written = JSON.stringify(Number(literal))
-  // Python reads this as an integer, and -0 as 0.
+  // Python reads this literal as an integer. It reads -0 as 0.
   if (/^-?\d+$/.test(literal)) return written === literal || literal === '-0'
   // Python reads this literal as a float, with the same value as JavaScript does. The number survives if JavaScript
   // also writes it in a form that Python reads as a float.

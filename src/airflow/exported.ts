@@ -50,8 +50,8 @@ export function exportedConnection(
 }
 
 /**
- * Returns the exact JSON text of `extra`. `record` must be a secret that Airflow can read. Returns undefined if the
- * exact text is not needed, because parsing `extra` loses nothing.
+ * Returns the exact JSON text of `extra`. `record` must be a secret that Airflow can read. Returns undefined if `extra`
+ * can be parsed without losing anything, because the exact text is then not needed.
  */
 function exactExtra(record: JsonObject): string | undefined {
   const uri = [record['conn_uri'], record['uri']].find((one): one is string => typeof one === 'string' && one !== '')

@@ -23,8 +23,8 @@ export function suggestConnectionField(key: string): string | undefined {
 /**
  * Returns the key path of the field that has this label in the form for `connType`. For example, `Database` is
  * `['schema']` for Postgres and `['extra', 'database']` for Snowflake. Case, spaces and punctuation are ignored. Common
- * synonyms of a field are also accepted, with two exceptions: the connection type uses the field for something else, or
- * the type is unknown (`''`).
+ * synonyms of a field are accepted too. A synonym is not accepted if the connection type uses the field for something
+ * else, or if the type is unknown (`''`).
  */
 export function fieldLabelled(connType: string, label: string): readonly string[] | undefined {
   const { fields, hidden, extra, extraLabel, keyPair } = formOf(connType)

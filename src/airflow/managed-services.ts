@@ -38,7 +38,7 @@ const CA_FOLDERS: Readonly<Record<ManagedService, string>> = {
 
 /**
  * Options that a managed service sets itself, because the service runs the database and the broker and generates the
- * keys. Its values also override the `_cmd` and `_secret` variants of these options.
+ * keys. The service's values override even the `_cmd` and `_secret` variants of these options.
  */
 export const SERVICE_OPTIONS: ReadonlySet<string> = new Set([
   'api.secret_key',
@@ -86,8 +86,8 @@ export function managedSettingsText(
     providerVersion: service === 'mwaa' ? mwaaProvider(given.airflowVersion) : given.providerVersion,
     caCert: given.caCert && `${CA_FOLDERS[service]}/${MANAGED_CA}`,
     options: given.options?.filter(({ option }) => !SERVICE_OPTIONS.has(option)),
-    // Also set the `[workers]` backend, because MWAA has its own default for it. Composer is the exception: it
-    // documents only `[secrets]`, and tasks fall back to that section.
+    // Set the `[workers]` backend as well as `[secrets]`, because MWAA has its own default for `[workers]`. Composer is
+    // the exception: it documents only `[secrets]`, and tasks fall back to that section.
     isWorkerLocal: service !== 'composer',
   }
   return backendKwargs(options).map((text) => {

@@ -1,7 +1,7 @@
 /**
- * The configuration options that Airflow marks as sensitive. To keep them out of plaintext files, Airflow can read
- * these options from a command (`_CMD`) or from its secrets backend (`_SECRET`). It silently ignores both suffixes on
- * all other options.
+ * The configuration options that Airflow marks as sensitive. Airflow can read these options from a command (`_CMD`) or
+ * from its secrets backend (`_SECRET`), which keeps their values out of plaintext files. On all other options, Airflow
+ * silently ignores both suffixes.
  */
 
 /** Options that are sensitive in Airflow 2.11 or 3.3, or in the Celery provider. */

@@ -43,8 +43,8 @@ export function pemDamage(text: string): PemDamage | undefined {
 
 function isWholeSequence(base64: string): boolean {
   if (!/^[A-Za-z\d+/]+={0,2}$/.test(base64)) return false
-  // Use `atob` because this code also runs in the browser. It throws on incorrect padding and on a leftover final
-  // character, so remove both first.
+  // Use `atob` because this code also runs in the browser. `atob` throws on incorrect padding and on a leftover final
+  // character, so remove the padding and any such character first.
   const digitsOnly = base64.replaceAll('=', '')
   const whole = digitsOnly.length % 4 === 1 ? digitsOnly.slice(0, -1) : digitsOnly
   const bytes = Uint8Array.from(atob(whole), (byte) => byte.charCodeAt(0))

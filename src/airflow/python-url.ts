@@ -113,7 +113,8 @@ function checkNetloc(netloc: string): void {
   const open = netloc.includes('[')
   if (open !== netloc.includes(']')) throw new UrlSyntaxError('the host contains an unmatched square bracket')
   if (open) checkBrackets(netloc.slice(netloc.lastIndexOf('@') + 1))
-  // Characters such as U+2100 turn into `a/c` when a resolver normalises the name.
+  // When a resolver normalises the host name, some characters turn into URL delimiters. For example, U+2100 becomes
+  // `a/c`.
   const plain = netloc.replaceAll(/[@:#?]/g, '')
   const normal = plain.normalize('NFKC')
   if (plain !== normal && /[/?#@:]/.test(normal)) {

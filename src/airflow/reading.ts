@@ -117,9 +117,9 @@ function readRecord(connId: string, record: JsonObject, generation: ProviderGene
 }
 
 /**
- * Checks whether `uri` is combined with other fields, which Airflow rejects. Airflow's `Connection` constructor counts
- * another field only if its value is not empty. The Task SDK counts every key that is still present after `from_json`
- * has removed some empty fields.
+ * Checks whether `uri` is combined with other fields, which Airflow rejects. Airflow's `Connection` constructor rejects
+ * the combination only if another field has a non-empty value. The Task SDK rejects it if any other key is still
+ * present after `from_json` has removed some of the empty fields.
  */
 function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration): boolean {
   if (generation === 'constructor') {

@@ -46,7 +46,7 @@ export interface ComposeService {
   readonly user: number | 'unknown' | undefined
   /** Absolute paths of the files and folders to mount. Each is mounted at the same path in the container. */
   readonly mounts: readonly string[]
-  /** The name that the container uses to reach the host machine, if it needs to. */
+  /** The host name that the container uses to reach the host machine. Undefined if the container does not need one. */
   readonly host: string | undefined
   /** Whether the container uses the host network, which is required when Vault listens only on loopback. */
   readonly sharesNetwork: boolean

@@ -73,8 +73,8 @@ export interface SettingsOptions extends BackendOptions {
   /** The absolute path of the JSON kwargs file, as seen by Airflow's processes. */
   readonly kwargsFile: string
   /**
-   * On Airflow 3, also sets the `[workers]` backend, which overrides any value from a shared airflow.cfg. Default
-   * false.
+   * If true, the `[workers]` backend is set in addition to `[secrets]` on Airflow 3. This overrides any `[workers]`
+   * backend in a shared airflow.cfg. Default false.
    */
   readonly isWorkerLocal?: boolean | undefined
   /**
@@ -164,9 +164,10 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
 }
 
 /**
- * Returns the plugin's settings. The plugin normally takes Vault's address and certificates from the backend kwargs. If
- * those kwargs may point to an agent, the plugin gets its own kwargs, because an agent always reads with Airflow's
- * role. This also applies to pods with a platform login, because they may run an agent as a sidecar.
+ * Returns the plugin's settings. The plugin normally takes Vault's address and certificates from the backend kwargs. It
+ * must not connect through an agent, because an agent always reads with Airflow's role. The plugin therefore gets its
+ * own kwargs whenever the backend kwargs may point to an agent. This includes pods with a platform login, because they
+ * may run an agent as a sidecar.
  */
 function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
   const { platform, agentPort, kwargsFile } = options
@@ -360,7 +361,9 @@ function parseAddress(address: string): URL {
   return url
 }
 
-/** Airflow silently ignores `backend_kwargs_cmd` before 2.6.2. */
+/**
+ * Checks whether this Airflow version reads `backend_kwargs_cmd`. Versions before 2.6.2 silently ignore that setting.
+ */
 export function readsKwargsCommand(airflowVersion: string): boolean {
   return isAtLeast(parseVersion(airflowVersion, 'airflow'), [2, 6, 2])
 }

@@ -12,7 +12,7 @@ export interface TeamProcess {
   readonly needs: string
 }
 
-/** @throws {AirflowSettingsError} if this Airflow version cannot run a separate process of this kind for each team. */
+/** @throws {AirflowSettingsError} if this Airflow version cannot run one process of the given `kind` per team. */
 export function teamProcess(kind: ProcessKind, team: string, airflowVersion: string): TeamProcess {
   const version = parseVersion(airflowVersion, 'airflow')
   if (kind === 'worker')

@@ -90,8 +90,8 @@ function urlInQuery(connId: string, text: string): AirflowFormatError | undefine
   const parameter = query.split('&').find((one) => one.includes('://'))
   if (parameter === undefined) return undefined
   const name = /^([\w.-]{1,64})=/.exec(parameter)?.[1]
-  // If the query contains an `@`, the `?` and the parameter name may be part of a password. The name may then be unsafe
-  // to show.
+  // If the query contains an `@`, the `?` and the parameter name after it may really be part of a password. It may then
+  // be unsafe to show the parameter name.
   const isSafe = name !== undefined && (!query.includes('@') || /url|uri|endpoint|proxy|__extra__/i.test(name))
   const what = isSafe ? `the query parameter ${name}` : 'the part after "?"'
   return new AirflowFormatError(
@@ -166,8 +166,9 @@ function keepCase(quoted: string): string {
 }
 
 /**
- * Formats `extra` as plain query parameters if all of its values are strings and no Airflow version would parse any of
- * them as another type. Otherwise formats `extra` as JSON in a single parameter.
+ * Formats `extra` for the URI's query. Plain query parameters are used if every Airflow version would read them back
+ * unchanged. For that, each value must be a string that no version parses as another type. Otherwise `extra` is
+ * formatted as JSON in a single parameter.
  */
 function formatExtra(extra: JsonObject): string {
   const entries = Object.entries(extra)

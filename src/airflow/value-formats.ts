@@ -31,7 +31,10 @@ const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
   content: 'contains incomplete or corrupted PEM data',
 }
 
-/** How a field's parsing library handles each kind of PEM damage, where this is known. */
+/**
+ * How the library that parses a field handles each kind of PEM damage. A kind is omitted if the library's behaviour is
+ * unknown.
+ */
 type PemReader = Partial<Record<PemDamage, Problem['severity'] | 'accepted'>>
 /** How paramiko and OpenSSH handle damaged PEM. */
 const SSH: PemReader = { escaped: 'error', joined: 'error' }
@@ -106,7 +109,7 @@ function typeProblem(type: string): Problem | undefined {
 
 function extraProblems(type: string, key: string, value: Json): FormatProblem[] {
   const keys = ['extra', key]
-  // Before Airflow 2.3, connection forms added this prefix to their keys, and many hooks still read it.
+  // Before Airflow 2.3, connection forms added this prefix to their keys. Many hooks still read the prefixed keys.
   const name = key.replace(/^extra__.+?__/, '')
   if (isFalsy(value)) return []
   if (name === 'keyfile_dict' || name === 'service_account_json') return keyFileProblems(keys, value)

@@ -52,8 +52,9 @@ export function logsInWithJwt(provider: string): boolean {
 }
 
 /**
- * Checks whether the provider accepts a list of folders for `connections_path` and `variables_path`. Returns false for
- * an unparsable version, because passing a list to an older provider breaks every Airflow command.
+ * Checks whether the provider accepts a list of folders for `connections_path` and `variables_path`. Returns false if
+ * the version cannot be parsed. That is the safe choice, because passing a list to an older provider breaks every
+ * Airflow command.
  */
 export function supportsPathLists(provider: string): boolean {
   try {

@@ -6,7 +6,8 @@ export function optionsOf(table: ParameterTable = {}): Option[] {
   return entriesOf(table).flatMap(([flags, parameter]) => {
     const option = optionOf(flags, parameter)
     if (parameter.formerly === undefined) return [option]
-    // Commander has no option aliases, so the previous name is a separate option that sets the same value.
+    // Commander has no option aliases, so an option's former name is added as a separate option that sets the same
+    // value.
     const alias = optionOf(parameter.formerly, { ...parameter, hidden: true })
     return [option, Object.assign(alias, { attributeName: () => option.attributeName() })]
   })
@@ -43,8 +44,8 @@ export function unusedOptions(command: Command): string[] {
 }
 
 /**
- * Some options require another option. Returns an error message for the first one that was passed without its required
- * option.
+ * Some options can be used only together with another option. Returns an error message for the first such option that
+ * was passed without the option it requires.
  */
 export function missingRequiredOption(
   table: ParameterTable = {},

@@ -127,8 +127,8 @@ function globalOptions(): Option[] {
 }
 
 /**
- * Adds the global options to a command. They are filtered out of its help instead of being marked hidden, because shell
- * completion skips hidden options.
+ * Adds the global options to a command. They are filtered out of the command's help text. They are not marked as
+ * hidden, because shell completion skips hidden options.
  */
 function addGlobalOptions(command: Command): void {
   const options = globalOptions()

@@ -7,9 +7,9 @@ import { createScreen } from '../terminal/screen.ts'
 import { withDoubleDashes } from './single-dash.ts'
 
 /**
- * Runs one command line and returns the exit status. `argv` contains the arguments after `plenum`. If several command
- * lines run in one process, they share its working directory, its signals, and the file descriptors that an editor or
- * `plenum exec` inherits.
+ * Runs one command line and returns the exit status. `argv` contains the arguments after `plenum`. Command lines that
+ * run in the same process share its working directory and its signals. They also share the file descriptors that an
+ * editor or `plenum exec` inherits.
  */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
   try {

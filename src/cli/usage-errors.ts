@@ -38,8 +38,8 @@ export function throwUsageError(error: CommanderError, command: Command, excessH
 }
 
 /**
- * Returns suggestions for a commander error. Commander itself only suggests similar spellings of an option, and nothing
- * for an invalid choice.
+ * Returns suggestions for a commander error. Commander's own suggestions are limited to similarly spelled options, and
+ * it suggests nothing for an invalid choice.
  */
 function suggestionsFor(message: string, { options }: Command): string[] {
   const [, flag] = /^unknown option '([^=']*)/.exec(message) ?? []

@@ -43,7 +43,10 @@ interface CfgOption {
   /** The raw value, in which `%%` is not yet expanded. */
   value: string
   readonly line: number
-  /** Whether the line after this option is neither indented nor another option. ConfigParser rejects such a file. */
+  /**
+   * True if this option is followed by a line that is not indented and is not another option. ConfigParser rejects such
+   * a file.
+   */
   isCutOff: boolean
 }
 

@@ -1,8 +1,8 @@
 /**
  * Changes rows in Airflow's tables, inside a transaction that the caller manages.
  *
- * Invariant: each row is locked, read and compared with what the caller saw before it is changed. The comparison is
- * done here rather than in SQL, because MySQL's collations ignore case and trailing spaces.
+ * Invariant: before a row is changed, it is locked, read again and compared with the values that the caller saw. The
+ * comparison is done here rather than in SQL, because MySQL's collations ignore case and trailing spaces.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rawRow } from './cells.ts'

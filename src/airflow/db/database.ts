@@ -21,7 +21,7 @@ export interface RawRow {
   readonly key: string
   /** The values of the columns that Plenum supports and this database has, except `id`. */
   readonly columns: Columns
-  /** The name of the row's team in Airflow 3.1, where the row itself has only a team id. */
+  /** The name of the row's team. Used for Airflow 3.1, where the row itself has only a team id. */
   readonly team?: string | undefined
   /**
    * The columns whose bytes are not valid text. For each of these, `columns` contains a digest instead of the value.
@@ -76,7 +76,8 @@ export interface AirflowDatabase {
   readRows(onRows: (rows: readonly RawRow[]) => void, signal?: AbortSignal): Promise<void>
   /**
    * Calls `onNotify` when the tables change. Only PostgreSQL supports this (see `NOTIFY_SQL`). `onNotify` is also
-   * called when the channel is lost, because a change may have been missed. The next `readRows` reconnects the channel.
+   * called when the notification channel disconnects, because a change may have been missed. The next call to
+   * `readRows` reconnects the channel.
    */
   listen?(onNotify: () => void): Promise<void>
   /**

@@ -77,8 +77,8 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
 ])
 
 /**
- * The correct names of two MariaDB errors. The driver gives them the wrong names, because MySQL uses the same error
- * numbers for bulk load errors.
+ * Maps two MariaDB error numbers to their correct names. The driver names these errors incorrectly, because MySQL uses
+ * the same numbers for bulk load errors.
  */
 const MARIADB_CODES: ReadonlyMap<unknown, string> = new Map([
   [4150, 'ER_USER_IS_BLOCKED'],

@@ -83,7 +83,7 @@ export class MysqlEngine implements ServerEngine {
   #session(connection: Connection): Session {
     return {
       query: async (sql: string, values: readonly SqlValue[] = []): Promise<readonly SqlRow[]> => {
-        // Do not prepare statements without values, because older servers cannot prepare transaction control
+        // Run a statement directly if it has no values, because older servers cannot prepare transaction control
         // statements.
         const work =
           values.length === 0
@@ -153,8 +153,8 @@ function isAddress(host: string): boolean {
 }
 
 /**
- * Creates the error for `verify-full` with an IP address as the host. In that case the driver would check the
- * certificate against "localhost" instead of the address.
+ * Creates the error for a URL that uses `verify-full` and has an IP address as its host. In that case the driver would
+ * check the certificate against "localhost" instead of the IP address.
  */
 function needsName({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(
@@ -185,8 +185,8 @@ WHERE table_schema = ? AND table_name IN ('connection', 'variable', 'team', 'ale
 ORDER BY table_name, ordinal_position`
 
 /**
- * Reads the columns of Airflow's tables. `information_schema` lists only the tables that this user can access. If a
- * table is not listed, it is queried directly to find out whether the table or only the permission is missing.
+ * Reads the columns of Airflow's tables. `information_schema` lists only the tables that this user can access. A table
+ * that is not listed is therefore queried directly, to distinguish a missing table from a missing permission.
  */
 async function mysqlCatalogue(session: Session, attempt: Attempt): Promise<Catalogue> {
   const schema = attempt.schema ?? ''

@@ -9,8 +9,8 @@
 export const NOTIFY_CHANNEL = 'plenum_sync'
 
 /**
- * The SQL that installs the trigger. The owner of the tables runs it once, after `SET search_path` if the tables are
- * not in the default schema.
+ * The SQL that installs the trigger. The owner of the tables runs it once. If the tables are not in the default schema,
+ * the owner must run `SET search_path` first.
  */
 export const NOTIFY_SQL: string = `-- notifies plenum sync when connections or variables change; safe to run again
 BEGIN;

@@ -2,8 +2,8 @@
  * Opens Airflow's database with the engine that its URL specifies. This file contains the logic that all three engines
  * share, and `engine.ts` defines the engine-specific interface.
  *
- * The table columns are detected once, and again after any failure, because Airflow may be migrated between two passes
- * of a long-running sync.
+ * The table columns are detected once and then reused. They are detected again after any failure, because Airflow's
+ * database may be migrated between two passes of a long-running sync.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rawRow } from './cells.ts'

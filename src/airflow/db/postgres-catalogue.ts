@@ -41,8 +41,8 @@ export async function postgresCatalogue(session: Session, attempt: Attempt): Pro
 }
 
 /**
- * Identifies the database by its cluster's system identifier and its OID, which do not depend on the name, host or
- * port. Some hosted servers hide the system identifier, in which case `label` is used instead.
+ * Identifies the database by its OID and its cluster's system identifier. Neither value depends on the database's name,
+ * host or port. Some hosted servers hide the system identifier, in which case `label` is used instead.
  */
 export async function postgresIdentity(session: Session, label: string): Promise<string> {
   const [may] = await session.query(`SELECT has_function_privilege('pg_control_system()', 'execute')::text AS may`)
@@ -72,8 +72,8 @@ function found(row: SqlRow): FoundColumn {
 }
 
 /**
- * Returns the schema on the search path that contains Airflow's tables. Falls back to `public`, because a schema is
- * left out of the search path if this user has no permission to use it.
+ * Returns the schema on the search path that contains Airflow's tables. If there is none, falls back to `public`. The
+ * fallback is needed because PostgreSQL leaves a schema out of the search path if this user may not use it.
  */
 function defaultSchema(all: readonly FoundColumn[], attempt: Attempt): string {
   const places = all.filter(({ table }) => table === 'connection')

@@ -100,7 +100,8 @@ export class SqliteEngine implements Engine {
 
 /**
  * Creates an unlinked file, which disappears when its last descriptor is closed. On Linux, `path` becomes a symlink to
- * it. On other systems nothing is left at `path`, so the copy is later created there as an ordinary file.
+ * that file. On other systems nothing is left at `path`, so the database copy is later created there as an ordinary
+ * file.
  */
 function openUnlinkedFile(path: string): number {
   const handle = openSync(path, 'wx', 0o600)

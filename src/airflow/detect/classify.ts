@@ -18,7 +18,7 @@ import { certainSetting, likelySetting } from './setting-shapes.ts'
 export interface Classification {
   readonly kind: 'secret' | 'configuration' | 'unknown'
   readonly because: string
-  /** The kind of secret. Set only for kinds that can be recognised from the value alone and need their own fix. */
+  /** The kind of secret. Set only if the kind can be recognised from the value alone and needs its own fix. */
   readonly holds?: SecretContent | undefined
 }
 
@@ -35,8 +35,9 @@ export function classifyName(name: string, value: Sensitive<string>): Classifica
 }
 
 /**
- * Finds the secrets in any JSON value. Everything nested under a secret-like name is classified by that name, just as
- * Airflow masks it. If a key's own name is not recognised, its value is classified by the name of the parent key.
+ * Finds the secrets in any JSON value. If a name looks like a secret, every value nested under it is classified by that
+ * name. Airflow masks nested values in the same way. If a key's own name is not recognised, its value is classified by
+ * the name of the parent key.
  */
 export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   if (typeof value !== 'object' || value === null) {

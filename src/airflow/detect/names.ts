@@ -54,8 +54,8 @@ const DESCRIPTIVE_WORDS = words(
   'username id ids prefix suffix field arn role format encoding mode cmd command',
 )
 /**
- * Words that make Airflow mask a value because the value may contain credentials. They are ignored in names here,
- * because the value itself is checked for credentials.
+ * Airflow masks a value if its name has one of these words, because the value may contain credentials. This module
+ * ignores these words in names, because the value itself is checked for credentials.
  */
 const MAY_CONTAIN_CREDENTIALS = /prox(?:y|ies)|service_account|dsn/g
 

@@ -6,8 +6,8 @@
  */
 
 /**
- * The maximum number of items to process concurrently (at least 1). If it is passed as an object, its `limit` is read
- * again after each item and may therefore change during the run.
+ * The maximum number of items to process concurrently (at least 1). Pass an object to let the limit change during the
+ * run: its `limit` property is read again after each item.
  */
 export type ConcurrencyLimit = number | { readonly limit: number }
 

@@ -48,9 +48,7 @@ export interface Explanation {
   readonly hint?: string
 }
 
-/**
- * An explanation as written in the files of this folder. `fix` can be omitted, in which case it defaults to `hint`.
- */
+/** An explanation in the form used by the files in this folder. If `fix` is omitted, it defaults to `hint`. */
 type Entry = Omit<Explanation, 'fix'> & ({ readonly fix: string } | { readonly hint: string })
 
 interface Group {

@@ -84,7 +84,10 @@ class JsonParser {
     }
   }
 
-  /** Reads and returns a scalar or an empty container. For a non-empty container, opens it and returns `undefined`. */
+  /**
+   * Starts reading a value. A scalar or an empty container is read completely and returned. A non-empty container is
+   * only opened, and the result is `undefined`.
+   */
   #start(): JsonValue | undefined {
     this.#values += 1
     if (this.#values > this.#limits.values) throw this.#limitError('values', 'number of values')

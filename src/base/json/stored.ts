@@ -9,7 +9,7 @@ import { z } from 'zod'
  * 20 times its size in memory.
  */
 const MIN_CHARACTERS_PER_VALUE = 8
-/** An extra allowance of values, so that small files can be denser. */
+/** The number of values allowed on top of the size-based limit, so that small files can be denser. */
 const SPARE_VALUES = 100_000
 
 /**

@@ -10,15 +10,15 @@ const MASK = '[sensitive]'
 const MIN_REDACTED_LENGTH = 4
 
 /**
- * If a text shares this many consecutive characters with a secret, it is assumed to contain a truncated or differently
- * encoded part of the secret.
+ * A text is assumed to contain part of a secret if the two share this many consecutive characters. This catches secrets
+ * that were truncated or encoded differently.
  */
 const FRAGMENT_LENGTH = 12
 
 /**
- * Returns a function that replaces every occurrence of the given values, including their percent-encoded and
- * JSON-escaped forms, with `[sensitive]`. It then truncates the text to `longest` characters. If the result still
- * contains part of a value, the whole text is replaced.
+ * Returns a function that redacts a text. The function replaces every occurrence of `values` with `[sensitive]`,
+ * including their percent-encoded and JSON-escaped forms. It then truncates the text to `longest` characters. If the
+ * result still contains part of a value, the whole text is replaced.
  */
 export function redactor(values: Iterable<Sensitive<string>>): (text: string, longest?: number) => string {
   const plaintexts: string[] = []

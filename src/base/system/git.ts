@@ -44,8 +44,9 @@ export interface GitResult {
 const SAFE_SETTINGS = ['core.fsmonitor=false', 'core.hooksPath=/dev/null', 'log.showSignature=false']
 
 /**
- * Runs a git subcommand safely. `status` is the only allowed subcommand that runs filters implicitly, so the
- * repository's filters are disabled for it. `cat-file --filters` still runs them.
+ * Runs a git subcommand safely. The repository's filters are disabled for `status`, which is the only allowed
+ * subcommand that runs filters implicitly. They are not disabled for `cat-file --filters`, which requests them
+ * explicitly.
  */
 export function git(command: GitCommand, args: readonly string[], options: GitOptions): GitResult {
   if (command !== 'status') return runGit([command, ...args], options)
@@ -59,7 +60,8 @@ export function git(command: GitCommand, args: readonly string[], options: GitOp
 
 /**
  * Returns the config keys of the filters and Git LFS extensions that the repository itself defines. The user's global
- * settings are not included. Returns undefined if these keys cannot be overridden to disable the filters.
+ * settings are not included. The caller disables the filters by overriding these keys. Returns undefined if the keys
+ * cannot be overridden.
  */
 function ownFilterSettings(options: GitOptions): string[] | undefined {
   const { stdout } = runGit(['config', '--list', '--name-only', '--show-scope', '-z'], options)

@@ -35,7 +35,8 @@ export function hasVariable(pid: number, assignment: string): boolean {
 }
 
 /**
- * Checks whether the process is in the middle of execve, when /proc shows neither its arguments nor its environment.
+ * Checks whether the process is in the middle of execve. During execve, /proc shows neither the process's arguments nor
+ * its environment.
  */
 export function isChangingProgram(pid: number): boolean {
   return readProcFile(pid, 'cmdline') === '' && existsSync(`/proc/${pid}`)

@@ -14,7 +14,7 @@ import { hasVariable, isChangingProgram, listProcesses, type RunningProcess } fr
 export const RUN_VARIABLE = 'PLENUM_EXEC_ID'
 
 const INTERVAL_MS = 50
-/** How long a scan waits for a process to finish execve, during which its environment cannot be read. */
+/** How long a scan waits for a process to finish execve. The process's environment cannot be read until then. */
 const EXEC_MS = 1000
 /** How long to wait for the kernel to remove a killed process. */
 const AFTER_KILL_MS = 10_000
@@ -28,8 +28,8 @@ export class ProcessTree {
   #stopping: Promise<void> | undefined
 
   /**
-   * `root` returns the program's PID while it is running. `session` is the program's session ID, which defaults to the
-   * current process's session.
+   * `root` returns the program's PID while the program is running. `session` is the program's session ID, which
+   * defaults to the current process's session.
    */
   constructor(runId: string, root: () => number | undefined, session?: number) {
     this.#session = session

@@ -84,8 +84,8 @@ function start(command: readonly string[], env: NodeJS.ProcessEnv, options: Prog
   const stdio = Array.from({ length: Math.max(2, ...descriptors) + 1 }, (_, fd) =>
     fd <= 2 || descriptors.includes(fd) ? fd : 'ignore',
   )
-  // A program uses systemd's sockets only if LISTEN_PID is its own PID. That PID is not known in advance, so a shell
-  // sets the variable and then execs the program.
+  // A program uses systemd's sockets only if LISTEN_PID equals the program's PID. That PID is not known in advance, so
+  // a shell sets the variable to its own PID and then execs the program.
   const isActivated = env['LISTEN_PID'] === String(process.pid)
   const [program = '', ...args] = isActivated
     ? ['/bin/sh', '-c', 'LISTEN_PID=$$; exec "$@"', 'sh', ...command]

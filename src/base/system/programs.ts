@@ -16,8 +16,8 @@ export function findProgram(name: string, env: NodeJS.ProcessEnv): string | unde
 }
 
 /**
- * Finds a program on PATH, skipping any inside `project`. `project` is the real path of an untrusted folder, whose
- * programs must not be run.
+ * Finds a program on PATH, but skips programs inside `project`. `project` is the real path of an untrusted folder,
+ * whose programs must not be run.
  */
 export function findProgramOutside(name: string, project: string, env: NodeJS.ProcessEnv): string | undefined {
   return onPath(name, env).find((path) => !isInside(project, path) && !isInside(project, realpathSync(path)))

@@ -54,7 +54,10 @@ function readAll(file: number, path: string, maxBytes: number): Buffer {
   throw new FileLimitError('file-too-large', `${path} is larger than ${sizeText(maxBytes)}`)
 }
 
-/** Reads up to `limit` bytes. If `guess` matches the file size, they are read into one buffer and never copied. */
+/**
+ * Reads up to `limit` bytes. If `guess` matches the file size, the bytes are read into a single buffer and never
+ * copied.
+ */
 function readUpTo(file: number, limit: number, guess = 0): Buffer {
   let bytes = Buffer.allocUnsafe(Math.min(limit, Math.max(guess, CHUNK)))
   let size = 0

@@ -6,7 +6,7 @@ export function withoutNewline(text: string): string {
   return text.replace(/\r?\n$/, '')
 }
 
-/** Strips the trailing newline except from PEM data, because OpenSSH rejects a private key without it. */
+/** Strips the trailing newline. PEM data keeps its newline, because OpenSSH rejects a private key without one. */
 export function withoutFinalNewline(text: string): string {
   return PEM_END.test(text) ? text : withoutNewline(text)
 }

@@ -1,6 +1,6 @@
 /**
- * Adds `-e` and `--hub` to the commands that messages suggest, such as `plenum apply`, if the user selected a
- * non-default hub or environment. Otherwise a copied command would change the wrong Vault. Pure.
+ * Adds `-e` and `--hub` to suggested commands in messages, such as `plenum apply`. The flags are added if the user
+ * selected a non-default hub or environment. Without them, a copied command would change the wrong Vault. Pure.
  */
 import { shellQuote } from './shell-quote.ts'
 

@@ -7,7 +7,7 @@
  */
 import { visible } from '../sensitive/visible.ts'
 
-/** Escapes control characters other than tabs and line feeds, and the first character of a CI command. */
+/** Escapes all control characters except tabs and line feeds. Also escapes the first character of each CI command. */
 export function printable(text: string): string {
   return text
     .replaceAll(/[^\t\n]+/g, visible)

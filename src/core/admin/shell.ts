@@ -62,9 +62,9 @@ export function writeJson(path: string, settings: Json): string {
 }
 
 /**
- * Returns shell code that stops the script if a stored policy's first line or revocations differ from the expected
- * text. The script may run days after it was generated, and policies have no check-and-set. Without this check, the
- * script could undo a revocation or replace someone else's policy.
+ * Returns shell code that checks that the stored policies are unchanged. The code stops the script if a policy's first
+ * line or its revocations differ from the expected text. The script may run days after it was generated, and policies
+ * have no check-and-set. Without this check, the script could undo a revocation or replace someone else's policy.
  */
 export function requireUnchanged(policies: readonly (readonly [name: string, text: string])[]): string {
   const stamp = (text: string): string =>

@@ -88,9 +88,9 @@ export interface ConfinedOptions extends OperationOptions {
 }
 
 /**
- * If the token may not read a declared policy or role, treats it as missing so that the plan creates it. In a confined
- * hub, the token's policy covers a new project's policies and roles only after Vault's administrator has created them.
- * Pure.
+ * Treats a declared policy or role as missing if the token may not read it, so that the plan creates it. This case
+ * occurs when a project is added to a confined hub. The token may read the new project's policies and roles only after
+ * Vault's administrator has created them. Pure.
  */
 export function hiddenAsMissing(actual: readonly Actual[], declared: ReadonlySet<string>): Actual[] {
   return actual.filter(({ kind, address }) => kind !== 'hidden' || !declared.has(address) || !isPolicyOrRole(address))
@@ -102,8 +102,8 @@ function isPolicyOrRole(address: string): address is Address {
 
 /**
  * Marks every change to a mount, auth method, policy or role as blocked, regardless of the token's permissions. Objects
- * that the token cannot read are blocked too. If a change is needed only by the `read` role or the index, it produces a
- * warning instead, so that upgrading Plenum does not break pipelines.
+ * that the token cannot read are blocked too. A change is not blocked if only the `read` role or the index needs it.
+ * Such a change produces a warning, so that upgrading Plenum does not break pipelines.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -122,7 +122,7 @@ export async function leaveToAdministrator(
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
   /**
    * Checks whether the stored policy equals the desired policy. Before the comparison, leftover rules are removed from
-   * the stored policy, `edit` is applied to the desired policy, and `both` is applied to each of them.
+   * the stored policy. `edit` is applied only to the desired policy, and `both` is applied to both policies.
    */
   const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
     const [one, there] = [wanted, stored].map(
@@ -187,8 +187,8 @@ export function needsAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
 }
 
 /**
- * Reads the desired and actual state of an optional part. Both states are empty if the part's first policy does not
- * exist in Vault and the part is not being added.
+ * Reads the desired and actual state of an optional part. Both states are empty for a part that is not in use. A part
+ * is in use if its first policy exists in Vault, or if the part is being added.
  */
 async function readPart(
   open: Declaring,

@@ -34,7 +34,7 @@ const PART = z.object({
 
 /**
  * Returns a project's entries as of the last apply of the whole hub. `team` is the project's name in Vault. Returns
- * undefined if no such apply has stored them, or the token may not read them.
+ * undefined if the project has no applied catalog yet, or if the token may not read that catalog.
  * @throws {VaultError}
  */
 export function readAppliedCatalog(
@@ -71,8 +71,8 @@ export interface DeclaredPaths {
 }
 
 /**
- * Returns every path at which a project has declared an entry. Older catalog versions are included, because an apply
- * publishes an entry's new path even if it fails to move the entry from the old one.
+ * Returns every path at which a project has declared an entry. Paths from older catalog versions are included, because
+ * an entry may still be at its old path. An apply publishes the entry's new path even if it fails to move the entry.
  * @throws {VaultError}
  */
 export async function readDeclaredPaths(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<DeclaredPaths> {

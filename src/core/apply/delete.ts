@@ -53,13 +53,13 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
 
 async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
   const path = place?.path ?? `${entryFoldersOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
-  // Remove all versions of a copy that is no longer needed. Anyone who can read the folder can request older versions,
-  // and these often contain the current password.
+  // Remove all versions of a copy that is no longer needed. Older versions often contain the current password, and
+  // anyone who can read the folder can request them.
   await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')
   return { status: 'applied', version: cas }
 }
 
-/** Skips the deletion, because others may use the mount. Plans never request this. */
+/** Skips the deletion of a mount, because other applications may use it. A plan never asks to delete a mount. */
 async function keepMount(): Promise<Outcome> {
   return { status: 'skipped', reason: 'mounts and auth methods are never deleted' }
 }

@@ -81,7 +81,7 @@ export class EntryOwners {
     const isForCopy = entry.copies?.includes(found.path) === true
     const isOpen = isForCopy && this.#mayWrite(owner, found.path)
     // The marks of a copy stay on the path after the entry is no longer shared. The team may since have written its own
-    // entry there, so the marks alone do not prove that this is a copy.
+    // entry at that path. The marks alone therefore do not prove that the stored entry is a copy.
     if (isCopy(metadata) && (!isForCopy || isOpen || isUnchangedCopy(metadata, version))) return undefined
     const kept = { team, mayBeCopy: isOpen && !isMarked(metadata), mayBeGivenUp: false }
     if (typeof this.#options.undeclared === 'object') return kept
@@ -99,16 +99,16 @@ export class EntryOwners {
     const hasCommon = this.#policies.has(layoutPolicies(hub)[0])
     this.#declaredPaths ??= readDeclaredPaths(this.#client, hub, signal)
     const { paths, hasAppliedCatalog } = await this.#declaredPaths
-    // Until `teams: apart` is applied, no team has a role with which it could forge its catalog, so the catalogs can be
-    // trusted.
+    // The catalogs can be trusted until `teams: apart` is applied, because until then no team has a role that could
+    // forge its catalog.
     if (paths.has(path) && (hasCommon || !hasAppliedCatalog || (await this.#runsAsOperator()))) return undefined
     return { team: '', mayBeCopy: false, mayBeGivenUp: true, isOutsider: true }
   }
 
   /**
-   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, entries in the common folder
-   * belong to no team, with two exceptions: entries that are marked for a project, and entries in the subfolder of a
-   * removed team. A removed team's variables appear to have keys of the form `team/key`.
+   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, an entry in the common
+   * folder normally belongs to no team. It does belong to a team if it is marked for a project, or if it is in the
+   * subfolder of a removed team. A removed team's variables appear to have keys of the form `team/key`.
    */
   #teamInCommonFolder({ address, metadata }: ActualEntry): string | undefined {
     const { hub } = this.#options
@@ -121,8 +121,8 @@ export class EntryOwners {
   }
 
   /**
-   * Checks whether a team's pipeline may already write this path. Before `teams: apart`, the pipeline has no role of
-   * its own.
+   * Checks whether a team's pipeline may already write this path. Until `teams: apart` is applied, the pipeline has no
+   * role of its own.
    */
   #mayWrite(team: string, path: string): boolean {
     const { hub } = this.#options

@@ -91,7 +91,8 @@ export class EntryReader {
     if (read.kind === 'found' && !isCopy(metadata)) sources.note(keptBy === undefined ? entry.path : path, read.data)
     const isElsewhere = path !== entry.path && entry.copies?.includes(path) !== true
     if (keptBy === undefined) return { ...found, isHandedOver: isElsewhere && this.#options.handOver?.has(address) }
-    // Another team no longer declares this entry. Only a plan of the whole hub may delete such an entry.
+    // The entry belongs to another team, which no longer declares it. Only a plan of the whole hub may delete such an
+    // entry.
     return { ...found, keptBy, managed: found.managed && undeclared === 'read' }
   }
 
@@ -110,8 +111,9 @@ export class EntryReader {
   }
 
   /**
-   * Reads an entry that the hub does not declare. The entry's metadata identifies its owner. If Plenum manages the
-   * entry and may need to delete it, the newest version is also read, to check whether it is already deleted.
+   * Reads an entry that the hub does not declare. The entry's metadata identifies its owner. Plenum may need to delete
+   * an undeclared entry that it manages. In that case the newest version is read too, to check whether it is already
+   * deleted.
    */
   async #stranger(path: string): Promise<ActualEntry | undefined> {
     const { hub, signal } = this.#options
@@ -169,8 +171,8 @@ function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined
 }
 
 /**
- * Checks whether an entry belongs to the project. For an entry in one of the project's own folders, the path decides.
- * For any other entry, the marks decide. A copy belongs to the owner of the original.
+ * Checks whether an entry belongs to the project. If the entry is in one of the project's own folders, its path
+ * determines the owner. Otherwise its marks determine the owner. A copy belongs to the owner of the original.
  */
 function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
   const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]

@@ -1,6 +1,7 @@
 /**
- * Decides whether a change may start: its dependencies must be in place, the user must not have interrupted, and Vault
- * must still be responding. An outage therefore produces a few errors instead of thousands.
+ * Decides whether a change may start. A change may start if its dependencies are in place, the user has not interrupted
+ * the apply, and Vault is still responding. Because of the last condition, an outage produces a few errors instead of
+ * thousands.
  */
 import { folderOfPolicy, type Hub, type HubAccess, layoutPolicies, parseRoleLocation } from '../../hub/index.ts'
 import { type Address, addressOf, type Change, idOf, type Plan } from '../plan/index.ts'
@@ -52,7 +53,7 @@ export class Gate {
     // permissions. A drifted entry blocks nothing, because entries that refer to it use its current value in Vault.
     const { drifted, blocked, administrator } = options.plan
     this.#undone = new Set(drifted.flatMap(({ kind, address }) => (kind === 'policy' ? address : [])))
-    // Pending deletions must not block moves, because the administrator deletes a client's role only after its entries
+    // Pending deletions must not block moves. The administrator deletes a client's role only after the client's entries
     // have moved.
     const leaving = new Set(
       administrator?.changes.flatMap(({ action, address }) => (action === 'delete' ? address : [])),
@@ -83,8 +84,8 @@ export class Gate {
   }
 
   /**
-   * A change must not remove the old access to a secret before the new access is in place. If this change would,
-   * returns the object that it has to wait for.
+   * A change must not remove the old access to a secret before the new access is in place. Returns the object that this
+   * change must wait for, or undefined if the change does not have to wait.
    */
   #holdingBack({ action, kind, address, place }: Change): Address | undefined {
     if (place?.kind === 'move' || place?.kind === 'surplus') return this.#lackingAccess

@@ -18,8 +18,8 @@ import { stateOf } from '../../vault/kv2-history.ts'
 import { unlessDenied } from './unreadable.ts'
 
 /**
- * Returns the occupied paths. A path is checked only if the pipeline of the original's owner cannot access it yet.
- * Unreadable paths count as occupied.
+ * Returns the occupied paths. A copy's path is skipped if the pipeline of the team that owns the original can already
+ * access that path. Unreadable paths count as occupied.
  * @throws {VaultError}
  */
 export async function readOccupied(
@@ -49,8 +49,8 @@ export async function readOccupied(
 }
 
 /**
- * Returns, for each project, the paths of the copies that the project's pipeline may currently access according to its
- * policy.
+ * Returns, for each project, the paths of the copies that the project's pipeline may access. The paths are taken from
+ * the pipeline's current policy.
  * @throws {VaultError}
  */
 export async function readGrantedCopies(

@@ -1,6 +1,7 @@
 /**
- * Publishes each project's catalog and the policies for users. Users who have no plenum.yaml need both. They are
- * derived from plenum.yaml alone and grant no access by themselves, so they are not part of a plan.
+ * Publishes each project's catalog and the policies for users. A user who has no plenum.yaml needs both the catalog and
+ * the policies. Neither is part of a plan, because both are derived from plenum.yaml alone and grant no access by
+ * themselves.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {

@@ -26,7 +26,7 @@ export interface ReadActualOptions {
   readonly exactNumbers?: boolean | undefined
   /**
    * The declared entries that the operator has ordered to be handed over. Each is taken from the team that currently
-   * has an entry with its ID. Default: none.
+   * stores an entry with the same ID. Default: none.
    */
   readonly handOver?: ReadonlySet<Address> | undefined
   /** Called with the number of entries read so far. */

@@ -1,6 +1,6 @@
 /**
- * Lets a team's own token follow a `vault` reference to a shared entry. The token may read the team's copy but not the
- * original, because the original contains versions from before it was shared.
+ * Lets a team's own token follow a `vault` reference to a shared entry. The token may read the team's copy of the
+ * entry. It may not read the original, because the original includes versions from before the entry was shared.
  */
 import { type Hub, type ResolvedEntry, type ResolvedField, sharedSources } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'

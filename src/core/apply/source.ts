@@ -13,9 +13,9 @@ import type { SecretData } from '../../vault/index.ts'
 import { locate, type EntryFolder } from './locate.ts'
 
 /**
- * Finds a field by its plenum.yaml name (`password`, `extra.api_key`), or else a top-level key with that name. Returns
- * undefined if the field is missing. An empty string counts as missing, because empty fields are omitted when an entry
- * is stored.
+ * Finds a field by its name in plenum.yaml (`password`, `extra.api_key`). If there is no such field, looks for a
+ * top-level key with that name. Returns undefined if neither exists. An empty string counts as missing, because empty
+ * fields are omitted when an entry is stored.
  */
 export function sourceField(
   places: readonly EntryFolder[],
@@ -29,8 +29,8 @@ export function sourceField(
 }
 
 /**
- * Returns the value that `flattenData` would produce after `value` is stored in the field, or undefined if it would be
- * omitted.
+ * Returns the value that `flattenData` would produce for the field after `value` is stored in it. Returns undefined if
+ * the field would be omitted.
  */
 export function storedField(kind: EntryKind, name: string, value: Sensitive<Json>): Sensitive<Json> | undefined {
   return foldFields(flattenData(kind, assembleData(kind, new Map([[name, value]]))), [name]).get(name)

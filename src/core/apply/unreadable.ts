@@ -52,7 +52,7 @@ export async function unreadablePaths(
 
 /**
  * Queries the token's capabilities on these API paths. The returned function checks whether the token has any of the
- * `wanted` capabilities on a path, and returns undefined if the token may not query its capabilities.
+ * `wanted` capabilities on a path. That function returns undefined if the token may not query its capabilities.
  * @throws {VaultError}
  */
 export async function capabilitiesOn(

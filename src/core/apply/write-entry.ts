@@ -93,8 +93,8 @@ interface Before {
 }
 
 /**
- * Reads the data and metadata to keep from the version that the plan saw. If the plan saw no version, nothing is read.
- * If a version has been created since then, the write's check-and-set fails.
+ * Reads the version that the plan saw, to get the data and metadata that the write must keep. If the plan saw no
+ * version, nothing is read. If a version has been created since the plan was made, the write's check-and-set fails.
  */
 async function readBefore(
   { cas, action }: Change,

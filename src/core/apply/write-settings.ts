@@ -80,8 +80,9 @@ async function write(target: Target): Promise<Outcome> {
 }
 
 /**
- * Writes the object, and also succeeds if another hub has just created an identical one. When several hubs are applied
- * to an empty Vault at once, all of them try to create the mount and the auth method, and only one wins.
+ * Writes the object. If another hub has just created an identical object, the write still counts as a success. This can
+ * happen when several hubs are applied to an empty Vault at once. All of them try to create the mount and the auth
+ * method, and only one succeeds.
  */
 async function writeOrFind(target: Target): Promise<Outcome> {
   try {

@@ -15,8 +15,9 @@ export interface AuditLog {
 const ROTATED = /(?:\.(\d{1,4})|[-.]\d{4}[-\d_T]{4,})?(?:\.(?:gz|bz2|xz|zst))?$/
 
 /**
- * Finds the logs at a path. A file selects its whole log, including rotated files. A folder selects every log with
- * "audit" in its name, except hidden files such as the embedded server's reserve file and rsync's partial copies.
+ * Finds the logs at a path. If the path is a file, returns the log that the file belongs to, including its rotated
+ * files. If the path is a folder, returns every log with "audit" in its name. Hidden files in the folder are skipped,
+ * such as the embedded server's reserve file and rsync's partial copies.
  */
 export function findLogs(given: string): AuditLog[] {
   const path = resolve(given)

@@ -1,6 +1,6 @@
 /**
- * Finds a hub's audit logs: the logs that the user specifies, or else the embedded server's log, or else the logs in
- * the cluster's folder.
+ * Finds a hub's audit logs. Logs that the user specifies take precedence. The embedded server's log comes next, and the
+ * logs in the cluster's folder come last.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -93,9 +93,9 @@ interface LogsRead {
 
 /**
  * Reads the hub's audit logs for commands that also have other results to report. An unreadable file is therefore
- * reported as a gap instead of causing an error. The cluster may also have failed over to a node that has no log. If
- * `options.since` is not set, this is not reported as a gap, and the covered period starts after the possible failover
- * instead.
+ * reported as a gap instead of causing an error. The cluster may have failed over to a node that has no log. If
+ * `options.since` is set, such a possible failover is reported as a gap too. Otherwise the covered period starts after
+ * the possible failover.
  * @throws {CommandError} in the same cases as `findAuditLogs`
  */
 export async function readHubLogs(

@@ -36,8 +36,8 @@ export interface AuditRecord {
   /** The client's port. Together with the caller's address, it identifies the network connection. */
   readonly clientPort?: number
   /**
-   * Set for a failed login that may just have been forwarded: an OpenBao standby logs the same error when it forwards a
-   * login.
+   * Set for a failed login that may really have been forwarded to the active node. An OpenBao standby logs the same
+   * error when it forwards a login.
    */
   readonly mayBeForwarded?: true
   /**

@@ -13,15 +13,15 @@ import type { AuditRecord } from './record.ts'
 /** Describes which nodes of a server write audit logs. */
 export interface LogWriters {
   /**
-   * True if only the active node writes a log. False if standbys serve and log reads, or if the server did not report
-   * this.
+   * True if only the active node writes a log. False if standbys also serve and log reads. Also false if the server did
+   * not report which nodes write logs.
    */
   readonly isActiveOnly: boolean
   /** When the current active node took over, in Unix ms, if the server reported it. */
   readonly activeSince?: number | undefined
   /** The number of nodes that the server is known to have. */
   readonly nodes: number
-  /** The number of nodes whose log was not found, excluding nodes that are known not to have written one. */
+  /** The number of nodes whose log was not found. A node is not counted if it is known to have written no log. */
   readonly missing: number
 }
 
@@ -61,7 +61,8 @@ export class Timeline {
   }
 
   /**
-   * Returns the periods after `since` during which a node with a missing or stale log may have been the active node.
+   * Returns the gaps after `since`. A gap is a period in which the active node may have been a node whose log is
+   * missing or stale.
    */
   gaps({ activeSince, nodes, missing }: LogWriters, since: number): TimelineGap[] {
     const slots = [...this.#slots.values()].sort((a, b) => a.first - b.first)

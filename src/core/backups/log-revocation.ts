@@ -26,14 +26,14 @@ type Attempt<T> = { readonly value: T; readonly why?: undefined } | { readonly v
 
 const DESTINATION_TIMEOUT_MS = 5000
 /**
- * Longer than the timeout for backup destinations, because Vault has just responded and the next backup depends on
- * Vault's copy of the log.
+ * This timeout is longer than the one for backup destinations, for two reasons. Vault has just responded, and the next
+ * backup depends on Vault's copy of the log.
  */
 const TIMEOUT_MS = 15_000
 
 /**
- * Records the revocations in the log. Does nothing if there are no backups yet, because no restore could then undo
- * them.
+ * Records the revocations in the log. Does nothing if there are no backups yet, because without a backup no restore can
+ * undo the revocations.
  */
 export async function logRevocation(
   open: OpenHub,

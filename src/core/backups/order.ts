@@ -32,9 +32,9 @@ export function nextSequence(known: readonly (Dated | undefined)[]): number {
 }
 
 /**
- * Returns the backups whose timestamp is in the future or contradicts the order of the sequence numbers. When two
- * backups contradict each other, the one that contradicts more backups is considered wrong. In a tie, both are.
- * `backups` must be sorted newest first.
+ * Returns the backups with a wrong timestamp. A timestamp is wrong if it is in the future or contradicts the order of
+ * the sequence numbers. When two backups contradict each other, the one that contradicts more backups is considered
+ * wrong. In a tie, both are considered wrong. `backups` must be sorted newest first.
  */
 export function misdated<One extends Dated>(backups: readonly One[], now: number): Set<One> {
   const past = backups.filter((one) => !isInFuture(one, now))

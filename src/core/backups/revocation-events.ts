@@ -78,7 +78,7 @@ export function mergeEvents(...lists: readonly (readonly RevocationEvent[])[]): 
   return [...new Map(lists.flat().map((event) => [event.id, event])).values()]
 }
 
-/** Returns the events that are missing from a store's own log, and so have not been applied to that store. */
+/** Returns the events that are missing from a store's own log. These events have not been applied to that store. */
 export function eventsAfter(all: readonly RevocationEvent[], inStore: readonly RevocationEvent[]): RevocationEvent[] {
   const known = new Set(inStore.map(({ id }) => id))
   return all.filter(({ id }) => !known.has(id))
@@ -86,8 +86,7 @@ export function eventsAfter(all: readonly RevocationEvent[], inStore: readonly R
 
 /**
  * Returns the distinct revocations and removals to reapply for these events. A renamed entry is also included under its
- * earlier names. Revocations come first, because a user or entry can no longer be revoked once a removal has deleted
- * it.
+ * earlier names. Revocations come before removals, because a user or entry cannot be revoked after it has been removed.
  */
 export function targetsOf(events: readonly Revocation[]): Revocation[] {
   const renames = events.filter((one) => one.kind === 'renamed-entry')

@@ -60,8 +60,8 @@ export async function readStoredLog(place: Destination, owner: Owner): Promise<S
 }
 
 /**
- * Reads the log file. An oversized file causes an error instead of being treated as damaged. A damaged file is saved
- * under another name before it is replaced, and that is not possible for an oversized file.
+ * Reads the log file. An oversized file causes an error. It cannot be treated as damaged, because a damaged file is
+ * saved under another name before it is replaced, and an oversized file cannot be saved that way.
  */
 async function readLogFile(place: Destination, file: string): Promise<Buffer | undefined> {
   const bytes = await place.read(file, MAX_FILE_SIZE)

@@ -23,8 +23,8 @@ export interface BackupState {
   /** A backup newer than `proven` whose restore test failed, with the error code. */
   readonly failed?: (Recorded & { readonly code: string }) | undefined
   /**
-   * Set while a restore is unfinished, which means that it has not yet blocked everything revoked, removed or retired
-   * since the backup was taken.
+   * Set while a restore is unfinished. A restore is unfinished until it has blocked everything that was revoked,
+   * removed or retired after the backup was taken.
    */
   readonly restoreUnfinished?: true | undefined
 }

@@ -32,8 +32,8 @@ export async function readBackupStatus(client: VaultClient, hub: OpenHub): Promi
 }
 
 /**
- * Returns the problem with a backup's files, if any. Only their presence and size are checked. A folder is checked only
- * if this machine has written backups to it, because any other path may refer to a different machine.
+ * Returns the problem with a backup's files, if any. The check covers only the presence and size of the files. A folder
+ * is skipped unless this machine has written backups to it, because the folder may be on a different machine.
  */
 async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<string | undefined> {
   if (recorded === undefined || recorded.place.startsWith('s3://')) return undefined

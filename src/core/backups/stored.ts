@@ -29,8 +29,8 @@ export interface Backup {
    */
   readonly markedAt?: number | undefined
   /**
-   * Set if a restore took this backup to save the data that it was about to replace. Such a backup can only be selected
-   * by name, so that running the restore a second time does not undo the first.
+   * Set if a restore took this backup to save the data that the restore was about to replace. Such a backup must be
+   * selected by name. Otherwise, running the restore a second time would undo the first restore.
    */
   readonly replaced?: true | undefined
   readonly server: 'plenum' | 'raft'
@@ -109,8 +109,8 @@ export function backupName(owner: Owner, takenAt: number): string {
 }
 
 /**
- * Lists an environment's backups, newest first. If a backup's description is damaged ('backup-format') or cannot be
- * fetched ('backup-place'), the backup is reported to `skipped` and left out of the list. As a result, such a backup is
+ * Lists an environment's backups, newest first. A backup is left out if its description is damaged ('backup-format') or
+ * cannot be fetched ('backup-place'). Such a backup is reported to `skipped`. Because it is not in the list, it is
  * never removed.
  */
 export async function listStored(

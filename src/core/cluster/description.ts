@@ -11,7 +11,7 @@ export const OPENBAO_VERSION = '2.7.2'
 
 export interface ClusterNode {
   readonly name: string
-  /** The address for clients. Nodes talk to each other on this port plus one. */
+  /** The address for clients. Nodes talk to each other on the port of this address plus one. */
   readonly address: string
 }
 

@@ -29,8 +29,8 @@ export function servedCertificate(
 }
 
 /**
- * Returns the certificate served at `address` if a client with these connection settings accepts it, and undefined
- * otherwise.
+ * Returns the certificate served at `address`. Returns undefined unless a client with these connection settings accepts
+ * the certificate.
  */
 export async function acceptedCertificate(
   connection: Endpoint['connection'],

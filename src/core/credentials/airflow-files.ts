@@ -87,8 +87,8 @@ export function caPathOnAirflow(hub: OpenHub, role: HubRole, endpoint: AirflowEn
 }
 
 /**
- * Returns the path of a role's settings file. The role that reads for all teams also has a copy of this file outside
- * its credential folder, and for that role the path of the copy is returned.
+ * Returns the path of a role's settings file. The role that reads for all teams has a second copy of its settings file,
+ * outside its credential folder. For that role, this function returns the path of the second copy.
  */
 export function settingsFile(hub: OpenHub, role: HubRole): string {
   return role.purpose.kind === 'airflow'
@@ -344,9 +344,9 @@ function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile,
 
 /**
  * Checks whether the settings should point to the original `ca_cert` file instead of the copy in the role's folder.
- * There are two cases in which Airflow's machines may have the original but not the copy: the original is outside the
- * hub's folder, or an older release wrote its path into the settings. Always false if plenum.yaml sets the location of
- * the credential folders.
+ * They should if Airflow's machines may have the original but not the copy. That is possible if the original is outside
+ * the hub's folder, or if an older release wrote the original's path into the settings. Always false if plenum.yaml
+ * sets the location of the credential folders.
  */
 function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
   const { kwargs } = airflowCredentialFiles(hub, role)

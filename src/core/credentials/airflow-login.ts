@@ -119,9 +119,9 @@ export async function withAirflowSettings<T>(
 }
 
 /**
- * Providers before 4.8 can read only one folder, so for them this limits the paths to the team's own folder. Throws if
- * some entries are shared with all teams, because a hub that is set up for provider 4.8 stores those entries outside
- * the team's folder.
+ * Providers before 4.8 can read only one folder. For those providers, this function limits the paths to the team's own
+ * folder. It throws if some entries are shared with all teams, because such a provider could not find them. A hub that
+ * is set up for provider 4.8 stores those entries outside the team's folder.
  */
 function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
   const { connectionsPath, variablesPath, providerVersion } = options

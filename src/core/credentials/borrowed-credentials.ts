@@ -18,8 +18,9 @@ interface Borrowing {
 }
 
 /**
- * Requests short-lived credentials for each of the project's roles that has no credentials on this machine. Returns an
- * empty map unless the hub has `teams: apart` and a single project is being verified.
+ * Requests short-lived credentials for each of the project's roles that has no credentials on this machine. This
+ * applies only when a single project of a hub with `teams: apart` is being verified. In all other cases, returns an
+ * empty map.
  * @throws {CommandError | VaultError}
  */
 export async function borrowCredentials(

@@ -27,9 +27,9 @@ export function writeCaCopy({ folder, caFile }: CredentialFiles, pem: string | u
 }
 
 /**
- * Adds the CA `next` to each role's CA file that contains the CA `previous`, so that clients keep working while the
- * nodes switch CAs. A later call to `writeCaCopy` removes the old CA. Returns the roles whose folders changed, or would
- * change in a dry run.
+ * Adds the CA `next` to every role's CA file in which the CA `previous` appears. Clients then keep working while the
+ * nodes switch CAs. A later call to `writeCaCopy` removes `previous`. Returns the roles whose folders changed. In a dry
+ * run, returns the roles whose folders would change.
  */
 export function addCaToCopies(
   hubFolder: string,
@@ -50,7 +50,7 @@ export function addCaToCopies(
     for (const { file, text } of outdated) {
       const { mode, uid, gid } = statSync(file)
       writePrivateFile(file, `${next.trimEnd()}\n${text}`, mode & 0o777)
-      // Preserve the file's owner, because root may have set the owner to a container's user.
+      // Preserve the file's owner, because root may have made a container's user the owner.
       if (process.getuid?.() === 0) lchownSync(file, uid, gid)
     }
     return outdated.length > 0

@@ -149,8 +149,8 @@ export async function issueOne(
   if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
   if (preview === undefined) writeCaCopy(files, endpoint.connection.caCert)
   const stored = readCredentials(files)
-  // The lookup sends the secret ID to the server, so the server must be the right one. Either its address must be in
-  // plenum.yaml, or it must have returned the same role ID as the stored one.
+  // The lookup sends the secret ID to the server, so first make sure that it is the right server. The server is trusted
+  // if its address is in plenum.yaml, or if it returned the role ID that is stored on this machine.
   const held = stored?.roleId === roleId || isDeclared(hub, endpoint) ? stored : undefined
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
   if (held !== undefined && canKeepSecretId(info, now) && info?.accessor !== unwanted) {

@@ -1,7 +1,7 @@
 /**
- * Records who issued a secret ID, and on which machine. Both are stored in the secret ID's metadata, which Vault copies
- * into every token and writes to the audit log in plaintext. The issuer supplies these values, so they are
- * informational and could be forged.
+ * Records who issued a secret ID, and on which machine. Both values are stored in the secret ID's metadata. Vault
+ * copies that metadata into every token and writes it to the audit log in plaintext. The issuer supplies the values, so
+ * they are informational and could be forged.
  */
 import { hostname } from 'node:os'
 import { visible } from '../../base/sensitive/index.ts'

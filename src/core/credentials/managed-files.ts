@@ -25,7 +25,7 @@ export interface ManagedFiles {
   /** The path of the settings file, which contains the secret ID. */
   readonly settings: string
   readonly ca: string
-  /** The path of a marker file that exists while the service probably has outdated settings. */
+  /** The path of a marker file. While the marker exists, the service's settings are probably outdated. */
   readonly mark: string
 }
 

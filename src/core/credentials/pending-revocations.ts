@@ -1,7 +1,7 @@
 /**
  * Tracks the unfinished revocations of a confined hub. A revocation does not appear in any policy until Vault's
- * administrator has run the revocation script, so until then it is kept in a separate record. Of the hub's roles, only
- * `operator` may write that record.
+ * administrator has run the revocation script. Until then, the revocation is kept in a separate record. `operator` is
+ * the only one of the hub's roles that may write that record.
  */
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
@@ -42,8 +42,8 @@ export async function readPending(at: PendingTarget): Promise<readonly PendingRe
 }
 
 /**
- * Records a pending revocation and returns its ID. If it is already pending, the ID is reused, so that a script already
- * sent to the administrator stays valid.
+ * Records a pending revocation and returns its ID. If the same revocation is already pending, its ID is reused. A
+ * script that was already sent to the administrator therefore stays valid.
  */
 export async function addPending(
   at: PendingTarget,

@@ -11,7 +11,7 @@ export function liftHint(of: string): string {
 }
 
 /**
- * Removes from the plan all changes to policies that contain a revocation's deny rules, and warns about each
+ * Removes a change from the plan if it affects a policy that contains a revocation's deny rules. Warns about each
  * revocation.
  */
 export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: Observer): Plan {

@@ -71,8 +71,8 @@ export async function listHubSecretIds(
 
 /**
  * Revokes the service tokens created with these secret IDs, except the caller's own token. Tokens are matched by the
- * serial number of their secret ID. If a secret ID has no serial number, every token of the role that has no serial
- * number is revoked.
+ * serial number of their secret ID. If a secret ID has no serial number, all of the role's tokens without a serial
+ * number are revoked.
  */
 export async function revokeTokensOf(
   { client, signal }: Connected,

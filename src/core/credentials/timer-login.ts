@@ -43,16 +43,16 @@ export async function setUpTimerLogin(
 
 export interface AccountOptions {
   /**
-   * Allows an existing role to be bound to a different service account. This locks out the job that is currently
-   * installed. By default, such a change is an error.
+   * Allows an existing role to be bound to a different service account. Doing so locks out the job that is currently
+   * installed. By default, changing the service account is an error.
    */
   readonly replaceRole?: boolean | undefined
 }
 
 /**
  * Lets a CronJob's service account log in with the timer's policy, without issuing credentials. The timer's AppRole
- * role is written too, for two reasons. Backups derive the restore test's login from that role, and the plan of a
- * confined hub expects the role to exist whenever the policy does.
+ * role is written too, for two reasons. First, backups derive the restore test's login from that role. Second, the plan
+ * of a confined hub expects the role to exist whenever the policy exists.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerAccount(
@@ -142,8 +142,8 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): P
 }
 
 /**
- * Updates the timer's policy if it exists and contains no revocation. Returns false if an update is needed but this
- * token may not write it.
+ * Updates the timer's policy. Does nothing if the policy does not exist or contains a revocation. Returns false if an
+ * update is needed but this token may not write the policy.
  */
 export async function refreshTimerPolicy(role: TimerRole, access: Access): Promise<boolean> {
   const present = await unlessDenied(() => readPolicy(access.client, role.name, access.signal))

@@ -179,8 +179,9 @@ export function rotateRole(hub: Hub): TimerRole {
 }
 
 /**
- * Returns the `renew` timer's policy rules for one role. Anyone who can issue credentials for a role effectively has
- * that role's permissions, so the timer may issue credentials only for roles whose secret IDs expire.
+ * Returns the `renew` timer's policy rules for one role. The timer may issue credentials only for roles whose secret
+ * IDs expire. This limit matters because anyone who can issue credentials for a role effectively has that role's
+ * permissions.
  */
 function renewalRules({ name, settings }: Pick<HubRole, 'name' | 'settings'>): PolicyRule[] {
   const at = (below: string) => ({ exact: `auth/${AUTH_MOUNT}/role/${name}/${below}` })

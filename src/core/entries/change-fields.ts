@@ -289,8 +289,8 @@ async function revokedValueNotes(
 }
 
 /**
- * Returns notes that list where else the changed environment variables must be updated. If an apply still reads a
- * variable's old value, it skips the entry and fails.
+ * Returns notes that list the other places where the changed environment variables must be updated. If an apply still
+ * reads a variable's old value, the apply skips the entry and fails.
  */
 function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
   const { declared } = entry
@@ -302,8 +302,8 @@ function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fi
 }
 
 /**
- * Returns notes about values that exist in a file but were never stored in Vault. Once the change overwrites them,
- * `plenum restore` cannot recover them.
+ * Returns notes about values that exist in a file but were never stored in Vault. Once the change overwrites those
+ * values, `plenum restore` cannot recover them.
  */
 function overwrittenValueNotes(
   session: Session,

@@ -46,7 +46,10 @@ export function declareExternal(open: OpenHub, edits: FileEdits, entry: Named): 
   edits.edit(file, (text) => setValue(text, keys, { external: true }))
 }
 
-/** Returns the fields that copy their value from the entry, in every environment that shares its declaration. */
+/**
+ * Returns the fields that copy their value from the entry. Searches every environment that shares the entry's
+ * declaration.
+ */
 export function allCopiers(open: OpenHub, entry: Entry): { hub: Hub; entry: DeclaredEntry; field: string }[] {
   const isShared = entry.declared !== undefined && entry.declared.override?.isOnlyHere !== true
   const hubs = [open.hub, ...(isShared ? new FileEdits(open).elsewhere().values() : [])]

@@ -1,9 +1,9 @@
 /**
- * Sets the variable of an `env` reference. Of the files in `env_files`, the one with the highest precedence for that
- * variable is edited.
+ * Sets the variable of an `env` reference by editing a file in `env_files`. The edited file is the one with the highest
+ * precedence for that variable.
  *
  * Invariant: sample files are never modified, and secrets are never written to files that git tracks. In those cases
- * the value goes into a file with higher precedence, or the change fails.
+ * the value goes into another file with higher precedence, or the change fails.
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'

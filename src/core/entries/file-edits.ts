@@ -87,7 +87,7 @@ export class FileEdits {
     }
   }
 
-  /** Undoes `write`, skipping files that have changed on disk since then. */
+  /** Undoes `write`. Skips files that have changed on disk since `write` ran. */
   revert(): void {
     for (const path of this.#written.splice(0).filter((one) => isEqual(onDisk(one), this.#after.get(one)))) {
       const before = this.#before.get(path)
@@ -135,7 +135,8 @@ export function notEditable(path: string, why: string): CommandError {
 }
 
 /**
- * Throws if the file is read-only. Files are replaced by a rename, which would otherwise ignore the old file's mode.
+ * Throws if the file is read-only. The check is needed because files are replaced by a rename, and a rename ignores the
+ * old file's mode.
  */
 function requireWritable(path: string): void {
   const refusal = (cause?: unknown) =>

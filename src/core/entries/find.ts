@@ -29,7 +29,7 @@ export interface Session extends OpenHub, EntryOptions {
   readonly mount: string
 }
 
-/** The `needsStore` option for each purpose of a session. */
+/** Maps each session purpose to its value for the `needsStore` option. */
 const NEEDS_STORE = { look: 'unless-new', change: 'always', add: undefined } as const
 
 export function inSession<T>(
@@ -180,7 +180,7 @@ export function entryMissingError(session: Session, entry: Entry): CommandError 
 /**
  * Checks that the ID is available for a new entry. If a deleted or declared entry already has the ID, returns that
  * entry.
- * @throws {CommandError} if the ID is invalid or already has a value.
+ * @throws {CommandError} if the ID is invalid, or if an entry with this ID already has a value.
  */
 export async function requireFree(session: Session, kind: Kind, id: string): Promise<Entry | undefined> {
   const finding = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)

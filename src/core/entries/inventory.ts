@@ -111,8 +111,8 @@ export async function surveyEntries(given: Reading, { project, known }: SurveyOp
 }
 
 /**
- * Like `surveyEntries`, but substitutes the team's copy for each shared entry that the token may not see. Only for
- * read-only commands.
+ * Like `surveyEntries`, but if the token may not see a shared entry, the team's copy is returned in its place. Use this
+ * only in read-only commands.
  * @throws {CommandError | VaultError}
  */
 export async function surveyWithCopies(reading: Reading): Promise<Survey> {

@@ -9,9 +9,9 @@ import { type Entry, isLive, titleOf } from './entry.ts'
 import type { Session } from './find.ts'
 
 /**
- * Throws if several teams have an entry with this ID and the token may write more than one of them. Without this check,
- * a team could declare the ID of another team's undeclared entry, and would then receive the next value that someone
- * enters for that ID. There is no ambiguity if the token may write only one of the entries.
+ * Throws if several teams have an entry with this ID and the token may write more than one of those entries. Without
+ * this check, a team could declare the ID of another team's undeclared entry. The declaring team would then receive the
+ * next value that someone enters for that ID. There is no ambiguity if the token may write only one of the entries.
  * @throws {CommandError | VaultError}
  */
 export async function requireOneOwner({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {

@@ -55,8 +55,8 @@ export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
 }
 
 /**
- * Throws if `teams` in the user's plenum.yaml differs from the value that was last applied, because the entries are
- * then stored at other paths than plenum.yaml implies. A role limited to one project may not read the policies that
+ * Throws if `teams` in the user's plenum.yaml differs from the value that was last applied. In that case, the entries
+ * are not stored at the paths that plenum.yaml implies. A role limited to one project may not read the policies that
  * `readLayout` compares. For such a role, the applied value is read from the project's catalog.
  * @throws {CommandError | VaultError}
  */

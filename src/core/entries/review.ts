@@ -55,7 +55,7 @@ export interface EntryChanged extends EntryReview {
   readonly status: 'saved' | 'unchanged' | 'declined'
   /** The entry's newest version after the change. */
   readonly version: number
-  /** Errors from steps that ran after the change was saved. The next apply completes those steps. */
+  /** Errors from steps that ran after the change was saved. The next apply completes the failed steps. */
   readonly unfinished: readonly string[]
 }
 

@@ -168,7 +168,7 @@ function changeSource(
 
 /**
  * Returns the value to write to YAML. If a variable's old value was written as a number or a mapping, the new value is
- * written the same way, provided that it still serializes to the string that the user entered.
+ * written in the same form. That form is used only if it serializes back to the exact string that the user entered.
  */
 function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined): Json {
   const clear = JSON.parse(exactJsonText(value.reveal())) as Json
@@ -179,7 +179,8 @@ function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined)
 
 /** Removes the key, and any mappings inside the entry that become empty as a result. */
 function without(text: string, keys: readonly string[], entryDepth: number, declared: DeclaredEntry): string {
-  // Set the override to null, because deleting it would restore the value that the project declares.
+  // Set the override to null. If the override were deleted, the field would get the value that the project declares
+  // again.
   if (declared.override?.parts?.get(joinFieldPath(keys.slice(entryDepth))) === true) return setValue(text, keys, null)
   const above = keys.slice(0, -1)
   const around = writtenAt(text, above)

@@ -70,7 +70,7 @@ export function sourceOf(hub: Hub, { declared, stored }: Entry, field: string): 
   return declared.at.file === hub.file ? 'plenum.yaml' : relative(hub.folder, declared.at.file)
 }
 
-/** Checks whether an apply would delete the entry if it is not declared. */
+/** Checks whether the entry must be declared to keep an apply from deleting it. */
 export function needsDeclaration(hub: Hub, { stored }: Entry): boolean {
   return (
     stored !== undefined && isMarkedFor(stored.customMetadata, hub.name) && !isImportedOrSynced(stored.customMetadata)

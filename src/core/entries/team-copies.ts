@@ -34,8 +34,8 @@ export async function visibleCopy(
 }
 
 /**
- * Returns the project whose tasks read the entry at this path, or undefined if the path is in the folder that all teams
- * read.
+ * Returns the project whose tasks read the entry at its `path`. Returns undefined if the path is in the folder that all
+ * teams read.
  */
 export function projectReading(hub: Hub, { project, path, declared }: Entry): string | undefined {
   if (declared === undefined || declared.path === path) return project
@@ -47,8 +47,8 @@ export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry,
 }
 
 /**
- * Returns the entries that other projects share with `project`. Each has the path from which the tasks of `project`
- * read it. The entries' versions are not loaded.
+ * Returns the entries that other projects share with `project`. Each entry's path is the one that the tasks of
+ * `project` read. The entries' versions are not loaded.
  */
 export function entriesSharedWith(hub: Hub, project: string): Entry[] {
   return hub.entries.flatMap((declared) => {

@@ -42,8 +42,9 @@ export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
 
 /**
  * Returns the paths in the index and change list of the user's projects. With `teams: together`, a user with a role in
- * one project may add entries to the common folders but may not list those folders, so the user's entries can be found
- * only this way. Other users can write the index and change list, so only paths with the project's prefix are accepted.
+ * one project may add entries to the common folders but may not list those folders. The index and change list are then
+ * the only way to find the user's entries. Other users can write to both, so a path is accepted only if it has the
+ * project's prefix.
  * @throws {VaultError}
  */
 export async function unlistedPaths(reading: Reading): Promise<string[]> {

@@ -1,6 +1,6 @@
 /**
- * Writes to the store on behalf of the single-entry commands. These may run with a user's token, and on a conflict they
- * report who made the other change.
+ * Writes to the store on behalf of the single-entry commands. These commands may run with a user's token. On a
+ * conflict, they report who made the conflicting change.
  *
  * Invariant: every write uses check-and-set with the version that was reviewed.
  */
@@ -95,8 +95,8 @@ export function raceLost(session: Session, now: Entry): CommandError {
 }
 
 /**
- * Returns the marks for an entry's first version. An entry whose values exist only in Vault is marked so that an apply
- * never deletes it for being undeclared.
+ * Returns the marks for an entry's first version. If the entry's values exist only in Vault, the marks prevent an apply
+ * from ever deleting it as an undeclared entry.
  */
 export function firstMarks({ hub }: Session, { project = '', declared }: Entry): CustomMetadata {
   const marks = marksOf({ hub: hub.name, project, owner: hub.projects.find(({ name }) => name === project)?.owner })

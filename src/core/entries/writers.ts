@@ -46,8 +46,8 @@ export function traceOfWrite({ customMetadata }: SecretVersions, one: SecretVers
 }
 
 /**
- * Returns the write that first stored a version's value: the version's own write, or the original write if the version
- * was copied.
+ * Returns the write that first stored a version's value. For a copied version, this is the original write. For any
+ * other version, it is the version's own write.
  */
 export function firstWrite(stored: SecretVersions, one: SecretVersion): { readonly at: number; readonly trace: Trace } {
   const trace = traceOfWrite(stored, one)

@@ -13,8 +13,8 @@ import type { Session } from '../entries/find.ts'
 import { traceOfNewest } from '../entries/writers.ts'
 
 /**
- * Returns the index data for an entry's newest version. The value is read from Vault only if no summary of it is
- * available, either from its writer or from an earlier index. Each version is therefore read at most once. Values of
+ * Returns the index data for an entry's newest version. A summary of the value is reused if the writer or an earlier
+ * index provides one. Otherwise the value is read from Vault. Each version is therefore read at most once. Values of
  * other hubs are never read.
  * @throws {VaultError}
  */
@@ -55,8 +55,9 @@ export async function newestOf(
 }
 
 /**
- * Shrinks a change record by dropping field names that entry lists never show. They are dropped from the record's
- * `origin`, and from the record of a first version, because a first version sets every field.
+ * Shrinks a change record by dropping field names that entry lists never show. The names are always dropped from the
+ * record's `origin`. For a first version they are also dropped from the record itself, because a first version sets
+ * every field.
  */
 function shortRecord({ origin, ...record }: ChangeRecord, version: number): ChangeRecord {
   return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }

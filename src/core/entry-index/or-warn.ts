@@ -7,7 +7,10 @@ import { type OperationOptions, warn } from '../runtime/observer.ts'
 
 const HINT = 'the web UI will show outdated data until you run `plenum apply`'
 
-/** Runs `work`. If it fails, returns undefined and warns, unless the command was interrupted. */
+/**
+ * Runs `work`. If `work` fails, returns undefined and shows a warning. There is no warning if the command was
+ * interrupted.
+ */
 export async function orWarn<T>(
   { observer, signal }: OperationOptions,
   what: string,

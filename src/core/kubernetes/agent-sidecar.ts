@@ -132,7 +132,8 @@ export function withSidecars(
     if (value !== undefined) all.set(keys.join('.'), { keys, value })
   }
   const isOld = airflowVersion.startsWith('2')
-  // Only Celery workers get a sidecar. A pod that runs a single task would start with an empty cache and gain nothing.
+  // Among the workers, only Celery workers get a sidecar. A pod that runs a single task would start with an empty cache
+  // and gain nothing from an agent.
   const ofWorkers = executorOf(values).includes('Celery') ? central : undefined
   const components = {
     scheduler: central,
@@ -170,8 +171,8 @@ function ownListsOf(layer: Json | undefined, sidecar: Sidecar | undefined): Mapp
 }
 
 /**
- * Returns the component's updated init container and `env` lists. A list is omitted if it has no item for the agent and
- * does not need one.
+ * Returns the component's updated list of init containers and its updated `env` list. A list is omitted if it has no
+ * item for the agent and does not need one.
  */
 function listsOf(component: Json | undefined, sidecar: Sidecar | undefined): Mapping {
   const variables = envItems(sidecar?.settings ?? [])

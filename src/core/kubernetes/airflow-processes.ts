@@ -82,7 +82,7 @@ export async function airflowWorkloads(
     const mains = isLabelled && own.length === 0 ? containers.slice(0, 1) : own
     const inits = mains.length === 0 ? [] : await initsOf(pod, read, readData)
     for (const [index, main] of mains.entries()) {
-      // Report findings about the whole pod only for its first Airflow container.
+      // If a finding is about the whole pod, report it once, on the pod's first Airflow container.
       const isFirst = index === 0
       found.push({
         name: mains.length === 1 ? metadata.name : `${metadata.name}/${main.name}`,

@@ -53,7 +53,7 @@ export interface AuthReadiness {
   readonly methods: readonly MethodState[]
   /** Whether all methods are ready. Also true if no role logs in with a service account. */
   readonly isReady: boolean
-  /** The setup script for Vault's administrator. Undefined if there is no method that it could set up. */
+  /** The setup script for Vault's administrator. Undefined if there is no auth method for the script to set up. */
   readonly script: string | undefined
 }
 
@@ -208,7 +208,7 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
       'pass an API address that Vault can reach with --kubernetes-host',
     )
   // The dry run covers only cluster-scoped objects, because the namespace may not exist yet. A user who may bind a
-  // cluster role can usually create the rest.
+  // cluster role can usually create the namespaced objects too.
   await kubectl.run(['apply', '--filename=-', '--dry-run=server'], { public: manifestOf(REVIEWER_CLUSTER_OBJECTS) })
   const about = `${host}, with the account ${REVIEWER.namespace}/${REVIEWER.name} of context ${kubectl.context}`
   if (options.preview !== undefined) {

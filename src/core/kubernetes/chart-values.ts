@@ -73,7 +73,7 @@ export function routed(team: TeamPods, release: Pick<Release, 'name' | 'values'>
 }
 
 /**
- * Returns the worker sets, except those of teams that no longer have workers. The settings in such a set refer to a
+ * Returns the worker sets to keep. The set of a team that no longer has workers is dropped. Its settings refer to a
  * role that was removed or has nothing left to read.
  */
 export function currentSets(values: Json, queues: readonly string[]): Json[] {

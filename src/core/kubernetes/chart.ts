@@ -40,7 +40,7 @@ export function variableOfOption(option: string): string {
   return `AIRFLOW__${option.replace('.', '__').toUpperCase()}`
 }
 
-/** Filters `options` to those that one of the chart's built-in variables overrides. */
+/** Returns the items of `options` that are overridden by one of the chart's built-in variables. */
 export function hiddenOptions(options: Iterable<string>, values: Json): string[] {
   return [...options].filter(
     (option) =>

@@ -1,7 +1,7 @@
 /**
  * Runs the user's `kubectl` with the user's kubeconfig. Callers must get the user's consent first.
  *
- * Its output may contain tokens and Secrets, so only its error line is ever shown.
+ * The output of kubectl may contain tokens and Secrets, so the error line is the only part of it that is ever shown.
  */
 import { realpathSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -70,7 +70,8 @@ export async function openKubectl({ folder, env, context, signal }: KubectlOptio
 }
 
 /**
- * Opens kubectl if `--kubectl` or `--kube-context` was passed and there is a hub. Otherwise returns undefined.
+ * Opens kubectl if the user passed `--kubectl` or `--kube-context`. Returns undefined if neither flag was passed, or if
+ * there is no hub.
  * @throws {CommandError}
  */
 export async function requestedKubectl(

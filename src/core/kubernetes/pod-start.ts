@@ -60,8 +60,8 @@ export async function missingObjects({ spec }: Pod, readData: ReadData): Promise
 }
 
 /**
- * Returns a problem if the workload has no ready pods, unless it is scaled to zero or its controller has not processed
- * it yet.
+ * Returns a problem if the workload has no ready pods. A workload is not reported if it is scaled to zero, or if its
+ * controller has not processed it yet.
  */
 export function readinessProblems({ spec, status = {} }: Workload): ReleaseProblem[] {
   const { observedGeneration, replicas = 0, readyReplicas = 0, conditions = [] } = status

@@ -163,8 +163,8 @@ async function checkInit(
 }
 
 /**
- * Returns the role that a workload should use. Its team is identified by its queue, then by its settings, then by its
- * service account.
+ * Returns the role that a workload should use. To identify the workload's team, tries its queue first, then its
+ * settings, then its service account.
  */
 function wantedRole(
   hub: OpenHub,
@@ -188,7 +188,8 @@ function wantedRole(
 
 /**
  * Returns the team role that accepts the workload's service account. In the release's namespace (`home`), the role must
- * list the account by its exact name, because a pattern could match central workloads by mistake.
+ * list the account by its exact name. A pattern is not enough there, because it could match central workloads by
+ * mistake.
  */
 function teamOfAccount({ account }: AirflowWorkload, { all, home }: Roles): RoleSettings | undefined {
   return all.find(

@@ -37,8 +37,8 @@ export function resolveReleaseName(
 }
 
 /**
- * Returns the service accounts of the central pods. The accounts of team workers are excluded, both for the teams with
- * these `queues` and for former teams.
+ * Returns the service accounts of the central pods. The result excludes the worker accounts of the teams that use these
+ * `queues`. It also excludes the worker accounts of former teams.
  */
 export function nonTeamAccounts(release: Release, queues: readonly string[]): string[] {
   const central = currentSets(release.values, []).filter((set) => !queues.includes(textAt(set, ['queue']) ?? ''))
@@ -60,8 +60,8 @@ export function accountsOfRoles({ teams }: Pick<HubPods, 'teams'>, release: Rele
 }
 
 /**
- * Returns the service accounts that are not accepted by the role they are meant to use. Pods with these accounts cannot
- * log in.
+ * Returns each service account that is meant to use a role but is not accepted by that role. Pods with these accounts
+ * cannot log in.
  */
 export function unadmittedAccounts(
   pods: HubPods,

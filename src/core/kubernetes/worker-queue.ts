@@ -1,6 +1,7 @@
 /**
- * Ensures that a worker set listens to its queue. The chart's default `args` include the queue, but values files often
- * contain a copy of older `args` without it. With those `args`, a team's tasks would stay queued forever. Pure.
+ * Ensures that a worker set listens to its queue. The chart's default `args` include the queue. However, values files
+ * often contain a copy of older `args` that omit the queue. With those `args`, a team's tasks would stay queued
+ * forever. Pure.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { type Mapping, valueAt } from '../../hub/value.ts'

@@ -10,8 +10,8 @@ import type { ContainerView, GivenOption } from './container-view.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 
 /**
- * Reads an option's value from Vault. Resolves to a plain `undefined` if Vault could not be queried, and to a
- * `Sensitive` that wraps `undefined` if Vault has no value for the option.
+ * Reads an option's value from Vault. Resolves to a plain `undefined` if Vault could not be queried. If Vault has no
+ * value for the option, resolves to a `Sensitive` that wraps `undefined`.
  */
 export type StoredOption = (option: string) => Promise<Sensitive<Json | undefined> | undefined>
 

@@ -162,8 +162,8 @@ function differingKeys(wanted: Kwargs, kwargs: Kwargs, isAddress: (url: Json | u
 }
 
 /**
- * The keyword arguments that select what to read. With an agent only these matter, because the agent handles the
- * connection and the login.
+ * The keyword arguments that select what to read. If a container uses an agent, the other arguments do not matter,
+ * because the agent handles the connection and the login.
  */
 const WHAT_TO_READ = /^(?:mount_point|kv_engine_version|(?:connections|variables|config|use_team_secrets)_path)$/
 
@@ -284,8 +284,8 @@ function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
 }
 
 /**
- * Compares the pod's AppRole credentials with those on this machine. No login is attempted with the pod's secret ID,
- * because a secret ID may have a limited number of uses, and failed logins can lock the role.
+ * Compares the pod's AppRole credentials with those on this machine. Plenum does not try to log in with the pod's
+ * secret ID. A secret ID may have a limited number of uses, and failed logins can lock the role.
  */
 function credentialProblems(kwargs: Kwargs, { role, credentials }: RoleSettings): ReleaseProblem[] {
   if (kwargs['auth_type'] !== 'approle') return []

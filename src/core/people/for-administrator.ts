@@ -10,8 +10,8 @@ import type { PeopleVault } from './context.ts'
 import { type AccessChange, requestedGrants } from './grants.ts'
 
 /**
- * In a confined hub, throws an error with instructions unless the token has an administrator's permissions. `name` is
- * the person's user name in Vault, or undefined for a group.
+ * In a confined hub, requires the token to have an administrator's permissions. If the token lacks them, throws an
+ * error with instructions. `name` is the person's user name in Vault, or undefined for a group.
  * @throws {CommandError | VaultError}
  */
 export async function requireAdministrator(

@@ -21,7 +21,8 @@ import { warn } from '../runtime/observer.ts'
 import type { PeopleVault } from './context.ts'
 
 /**
- * `add` sets the role in the listed projects and keeps roles in other projects. `change` also revokes all other roles.
+ * `add` sets the role in the listed projects and keeps the roles in other projects. `change` sets the role in the
+ * listed projects and revokes every other role.
  */
 export type AccessChange =
   | { readonly kind: 'add' | 'change'; readonly right: PersonRole; readonly projects: readonly string[] | 'all' }

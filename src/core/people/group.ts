@@ -119,8 +119,8 @@ async function find(at: PeopleVault, mount: string, alias: GroupAlias): Promise<
 }
 
 /**
- * Returns the steps in order. A group is added to the OIDC role first and removed from it last, so that the role always
- * lists every group that has access.
+ * Returns the steps in order. Adding a group to the OIDC role is always the first step, and removing it from the role
+ * is always the last. As a result, the role always lists every group that has access.
  */
 async function decide(found: GroupState, change: AccessChange, callback: string): Promise<AccessStep[]> {
   const { role = {}, group, alias, who } = found
@@ -133,8 +133,8 @@ async function decide(found: GroupState, change: AccessChange, callback: string)
 }
 
 /**
- * Returns the step that adds the group to the OIDC role. Vault has no check-and-set for roles, so like the other steps,
- * this step reads the current state again right before writing.
+ * Returns the step that adds the group to the OIDC role. Like the other steps, this step reads the current state again
+ * right before writing, because Vault has no check-and-set for roles.
  */
 async function admissionStep(
   { hub, client, signal, mount, alias, who, role }: GroupState,
@@ -193,8 +193,8 @@ async function creationStep({ hub, client, signal, mount, alias }: GroupState): 
 }
 
 /**
- * Returns the step that updates the group's policies. A group that Plenum created is deleted when its last policy is
- * removed, unless it is a member of another group.
+ * Returns the step that updates the group's policies. If Plenum created the group, removing its last policy also
+ * deletes the group. The group is kept, however, if it is a member of another group.
  */
 function policyStep({ hub, client, signal, alias, who, group }: GroupState, change: PolicyChange): AccessStep {
   const isSpent = ({ policies, hasParents, metadata }: IdentityGroup): boolean =>

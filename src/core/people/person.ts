@@ -94,8 +94,8 @@ export async function planPerson(
   const person = new PersonSteps(at, name, Math.ceil(validMs / 1000))
   const logRemoval = () => log({ kind: 'removed-person', name })
   const steps = await person.decide(change, administratorSteps).catch(async (error: unknown) => {
-    // Log the removal even if Vault does not know the person. Vault may have been restored from an old backup, while a
-    // newer backup still contains the person.
+    // Log the removal even if Vault does not know the person. Vault may have been restored from an old backup, and a
+    // more recent backup may still contain the person.
     const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
     if (isUnknown && change.kind === 'remove') await logRemoval()
     throw error
@@ -123,7 +123,7 @@ export function planLoggedRemoval(
 
 /**
  * Returns a function that checks whether the current token belongs to a given person. The token may be the person's
- * session, or a child token that `plenum ui` created from that session.
+ * session token, or a child token that `plenum ui` created from the session token.
  */
 export async function readOwnName({ hub, client, signal }: PeopleVault): Promise<(name: string) => boolean> {
   const own = await unlessDenied(() => lookupSelf(client, signal))

@@ -74,8 +74,8 @@ function desiredEntry(hub: Hub, one: ResolvedEntry, key: FingerprintKey): Desire
 }
 
 /**
- * Returns the declared fields. Known values are converted to the stored format and back, so that anything the format
- * omits or normalizes does not show up as a difference.
+ * Returns the declared fields. Known values are converted to the stored format and back. The stored format omits or
+ * normalizes some values, and without this round trip those values would show up as differences.
  */
 function desiredFields(
   kind: DesiredEntry['kind'],

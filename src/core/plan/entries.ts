@@ -26,7 +26,7 @@ export interface EntryChanges {
 
 /**
  * A field's expected value, or the reason why it cannot be determined. `circle`: the references form a cycle.
- * `nothing`: the field that it copies does not exist and will not be created.
+ * `nothing`: the source field of the reference does not exist and will not be created.
  */
 type Resolved = Expected | { readonly kind: 'lost'; readonly because: 'circle' | 'nothing' }
 

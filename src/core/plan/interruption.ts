@@ -77,8 +77,9 @@ function listNeeded(
   gone: readonly string[],
   updatedPolicies: readonly string[],
 ): Interruption | undefined {
-  // The owning team's policy lists the copies of its entries. If the plan does not change that policy, the owner had no
-  // copies, and some other team has only marked its own entry as a copy.
+  // The owning team's policy lists the copies of the team's entries. If the plan does not change that policy, the
+  // owning team had no copies. In that case, the apparent copy is another team's own entry, which that team has marked
+  // as a copy.
   const hadCopies = (project: string): boolean =>
     hub.teams !== 'apart' || updatedPolicies.includes(teamCiName(hub, vaultNameOf(hub, project)))
   const forAll = new Set(

@@ -173,8 +173,9 @@ function isRemovable(one: ActualEntry | ActualSettings): boolean {
 }
 
 /**
- * Returns the roles that are moving to another auth method but do not exist there yet. The old roles are kept, so that
- * running clients retain access until they get the new settings. The next plan deletes the old roles.
+ * Returns the roles that are moving to another auth method but do not exist there yet. These roles are kept in their
+ * old auth method, so that running clients retain access until they get the new settings. The next plan deletes them
+ * from the old auth method.
  */
 function rolesInUse(
   desired: readonly Desired[],

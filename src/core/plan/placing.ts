@@ -2,8 +2,9 @@
  * Plans the moves, copies and deletions that put an entry's original at one path and identical copies at its other
  * paths. Pure. The rest of the plan sees only the original, and treats it as if it had already been moved. A generated
  * password is therefore preserved when its entry moves.
- * Invariant: this module overwrites or deletes data in only two cases: the data equals the original, or it is a copy
- * that has not changed since Plenum wrote it.
+ *
+ * Invariant: this module overwrites or deletes data in only two cases. Either the data equals the original, or the data
+ * is a copy that has not changed since Plenum wrote it.
  */
 import { type EntryPaths, isCopy, isMarked, MOVED, writtenVersion, isUnchangedCopy } from '../../hub/index.ts'
 import type { ActualEntry, Change, ChangePlace, Drift } from './plan.ts'
@@ -68,7 +69,7 @@ export function placeEntry({ kind, address, found, wanted, action, overwrite }: 
     !isRewritten &&
     there !== undefined &&
     !there.deleted &&
-    // After a move, every copy is rewritten, because its marks must point to the original's new path.
+    // After a move, every copy is rewritten, because a copy's marks must point to the original's new path.
     (there === original || (moves.length === 0 && isEqual(there) && isFinished(there)))
   const kept = new Set(remains ? [wanted.path, ...copies] : [])
   const changes = [

@@ -20,7 +20,8 @@ export type Address = `${ResourceKind}:${string}`
 
 /**
  * One field of a desired entry. `keep`: any existing value is accepted, and a value is created if there is none.
- * `same`: the value that a field of another entry has after this plan is applied.
+ * `same`: the field copies a field of another entry, using the value that the source field has after this plan is
+ * applied.
  */
 export type DesiredField =
   | { readonly kind: 'exact'; readonly fingerprint: Fingerprint }
@@ -99,8 +100,8 @@ export interface ActualEntry {
    */
   readonly digest?: Fingerprint | undefined
   /**
-   * The correct paths of an undeclared entry, based on the project that an import or sync assigned to it. `nowhere`:
-   * Airflow currently reads the entry, but it will not be moved to any team's folder.
+   * The correct paths of an undeclared entry, based on the project that an import or sync assigned to the entry.
+   * `nowhere`: Airflow currently reads the entry, but the entry will not be moved to any team's folder.
    */
   readonly belongs?: EntryPaths | 'nowhere' | undefined
   /** With `teams: apart`, the Vault name of the team that owns the entry, based on its path. */
@@ -188,7 +189,7 @@ export type RevertedField = {
   readonly reason: 'replaced' | 'revoked' | 'set'
   /** The newest version that had the value. Null if no readable version has it. */
   readonly version: number | null
-  /** The entry that `version` belongs to, if it is a different entry that the same plan would delete. */
+  /** The entry that `version` belongs to. Set only if that is a different entry, which the same plan would delete. */
   readonly of?: Address
   /** Set if the newest version is deleted and could therefore not be compared. */
   readonly isAfterDeletion?: true
@@ -196,7 +197,7 @@ export type RevertedField = {
   readonly source?: string
 }
 
-/** The reasons for not writing an entry as declared. */
+/** The reasons why an entry must not be written with its declared values. */
 export interface Hold {
   readonly returns: readonly RevertedField[]
   /** The secrets that a sample file would replace. */
@@ -217,8 +218,8 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   /** The path that the change applies to. Default: the original, at the path derived from its address. */
   readonly place?: ChangePlace
   /**
-   * Where the changed values are declared. Set for updates, and for new entries if the environment has overrides or a
-   * project's own file declares references.
+   * Where the changed values are declared. Always set for updates. For a new entry, set only if the environment has
+   * overrides or a project's own file declares references.
    */
   readonly origins?: readonly Origin[]
   /** The fields that the change reverts. Set only if the caller asked to overwrite. */
@@ -291,8 +292,8 @@ export interface Plan {
   readonly drifted: readonly Drift[]
   readonly blocked: readonly Blocked[]
   /**
-   * Undeclared resources that the plan keeps. A resource is kept if Plenum did not create it for this hub, if an import
-   * or sync created it, or if a client still logs in with it.
+   * Undeclared resources that the plan keeps. A resource is kept if Plenum did not create it for this hub, or if an
+   * import or sync created it. It is also kept if a client still logs in with it.
    */
   readonly unmanaged: readonly Address[]
   /** The entries in `unmanaged` that were created in the web UI. Default: none. */
@@ -307,18 +308,18 @@ export interface Plan {
   /** The projects that were skipped because of a broken reference, which is reported in `blocked`. Default: none. */
   readonly leftOut?: readonly string[]
   /**
-   * The teams that no longer declare an entry, while that entry cannot be moved to its new owner yet. The applied
-   * catalogs of these teams are not updated. Not displayed.
+   * The teams that have stopped declaring an entry that cannot be moved to its new owner yet. The applied catalogs of
+   * these teams are not updated. Not displayed.
    */
   readonly handingOver?: readonly string[]
   /**
-   * The entries whose pending `plenum set` change is now present in the files being applied. Not displayed, because
-   * only a mark changes.
+   * The entries with a pending `plenum set` change that the files being applied now contain. Not displayed, because the
+   * apply changes only a mark on these entries.
    */
   readonly arrivals?: readonly Pick<ActualEntry, 'address' | 'path' | 'version'>[]
   /**
-   * The paths where a declared copy belongs, but where another team already has its own entry. Policies must not treat
-   * these paths as copies and grant access to them. Not displayed.
+   * The paths where a declared copy should be stored, but where another team already has its own entry. Policies must
+   * not grant access to these paths as if they contained copies. Not displayed.
    */
   readonly occupied?: readonly string[]
   /**
@@ -337,8 +338,8 @@ export interface PlanOptions {
   readonly overwrite: boolean
   readonly shadowing: readonly Shadow[]
   /**
-   * For a single-project plan: the paths that other projects copy values from, each mapped to one of the entries that
-   * copy from it. The entries at these paths are not deleted. Default: none.
+   * For a single-project plan: the paths that other projects copy values from. Each path maps to one of the entries
+   * that copy from it. The plan does not delete the entries stored at these paths. Default: none.
    */
   readonly usedByOthers?: ReadonlyMap<string, Address> | undefined
   /** The reasons for not writing an entry, by address. Default: none. */

@@ -28,8 +28,8 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
     const address = addressOf(kind, oldId)
     if (!declared.has(address)) {
       if (!declared.has(renamed) || interruptedHistory(metadata, version) === undefined) continue
-      // Require the same team: teams write their own marks, which must not prevent the deletion of another team's
-      // entry.
+      // Both entries must belong to the same team. Each team writes its own marks, so one team's marks must not prevent
+      // the deletion of another team's entry.
       if (live.some((one) => one.address === address && one.team === team && !isCopy(one.metadata)))
         leftAlone.add(address)
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {

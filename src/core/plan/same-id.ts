@@ -19,7 +19,7 @@ export interface Separation {
   readonly blocked: readonly Blocked[]
   /** The paths where a declared copy cannot be created, because a team has its own entry there. */
   readonly occupied: readonly string[]
-  /** The teams that no longer declare an entry, while that entry cannot be moved to its new owner yet. */
+  /** The teams that have stopped declaring an entry that cannot be moved to its new owner yet. */
   readonly handingOver: readonly string[]
 }
 
@@ -78,8 +78,9 @@ function isOutsider({ keptBy }: ActualEntry): boolean {
 }
 
 /**
- * Checks whether an entry belongs to another team. An unmarked entry with the same value as the original counts as a
- * copy, because a write with a user's token stores the data first and adds the marks afterwards.
+ * Checks whether an entry belongs to another team. An unmarked entry counts as a copy if it has the same value as the
+ * original. A copy can be unmarked because a write with a user's token stores the data first and adds the marks
+ * afterwards.
  */
 function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly ActualEntry[]): boolean {
   if (one.keptBy === undefined) return false
@@ -88,8 +89,8 @@ function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly 
 }
 
 /**
- * Returns the former team's entry if a move came too late: the new owner's pipeline ran first and created its own entry
- * with a different value.
+ * Returns the previous owner's entry if it was not moved in time. That happens when the new owner's pipeline runs
+ * before the move and creates its own entry with a different value.
  */
 function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly ActualEntry[]): ActualEntry | undefined {
   const originals = all.filter(({ deleted, metadata, keptBy }) => !deleted && !isCopy(metadata) && keptBy === undefined)
@@ -119,8 +120,9 @@ function wantsValueOf({ external, fields }: DesiredEntry, { keptBy }: ActualEntr
 }
 
 /**
- * Blocks a team's entries that copy from a shared entry, if the team also has its own entry with that ID. Such a
- * `vault` reference resolves to the shared original, but the team may have meant its own entry.
+ * Handles a team that has its own entry with the same ID as a shared entry. Blocks each of the team's entries that
+ * copies a value from the shared entry. Such a `vault` reference resolves to the shared original, but the team may have
+ * meant its own entry.
  */
 function borrowersOf(declared: ReadonlyMap<Address, DesiredEntry>, shared: DesiredEntry, own: ActualEntry): Blocked[] {
   return [...declared.values()]

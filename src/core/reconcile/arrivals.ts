@@ -12,8 +12,8 @@ import { checkoutId, PENDING_SET, settledSet } from '../replaced/index.ts'
 import { writeMarks } from '../store/index.ts'
 
 /**
- * Adds `arrivals` to the plan: the entries with a pending `plenum set` whose value in Vault will match the local files
- * once the plan is applied. Pure.
+ * Adds `arrivals` to the plan. An arrival is an entry that has a pending `plenum set`, and whose value in Vault will
+ * match the local files once the plan is applied. Pure.
  */
 export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: readonly ResolvedEntry[]): Plan {
   const left = new Set([...plan.drifted, ...plan.blocked].map(({ address }) => address))

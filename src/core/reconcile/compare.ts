@@ -61,8 +61,8 @@ export async function compareWithVault(hub: OpenHub, options: ComparisonOptions)
 }
 
 /**
- * Builds the plan. If only one project's file was loaded and the plan has deletions, loads the other files and compares
- * again, so that no entry is deleted by mistake.
+ * Builds the plan. If only one project's file was loaded, the plan could delete an entry by mistake. When such a plan
+ * has deletions, this function therefore loads the other files and compares again.
  */
 async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const { onlyFor } = hub.hub
@@ -72,7 +72,8 @@ async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<
     )
   const plan = await compare(hub, options)
   if (onlyFor === undefined || plan.changes.every(({ action }) => action !== 'delete')) return plan
-  // Another team may have taken over the entry or may copy a value from it, and only that team's file shows this.
+  // Another team may have taken over the entry, or may copy a value from it. Either fact is visible only in that team's
+  // file.
   return compare(reopenHub(hub, { project: onlyFor }), options)
 }
 
@@ -163,7 +164,7 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
 
 /**
  * Returns the occupied copy paths (see `Plan.occupied`) of the entries that are not part of an import. The import needs
- * them because it also writes the team policies, which cover the copies of all entries.
+ * these paths because it writes the team policies, and those policies cover the copies of all entries.
  */
 async function occupiedPathsOfOtherEntries(
   { hub }: OpenHub,

@@ -50,8 +50,8 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
 }
 
 /**
- * Records the secrets from the older versions of each entry that is about to move. A move leaves those versions behind,
- * so without this record Plenum would forget that their secrets had been replaced. If the token cannot write the
+ * Records the secrets from the older versions of each entry that is about to move. A move leaves those versions behind.
+ * Without this record, Plenum would forget that the secrets in them had been replaced. If the token cannot write the
  * record, the user still gets the warning about the lost history.
  */
 async function recordHistoryOfMovedEntries(

@@ -66,8 +66,9 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
 
 /**
  * Warns if entries that were just written will expire. Every command that writes entries calls this function. The hub's
- * roles cannot read the mount's settings, so the function reads the first entry back to see whether it expires. It
- * reads the other entries only if the first one does. A failed read only causes a warning, because the write succeeded.
+ * roles cannot read the mount's settings, so the function reads back the first entry to see whether it expires. If the
+ * first entry expires, the other entries are read too. A failed read causes a warning rather than an error, because the
+ * write succeeded.
  */
 export async function warnOfWrittenExpiry(
   hub: Hub,

@@ -1,7 +1,7 @@
 /**
  * Finds the entries that a plan must not write. A write is held back if it would revert to an old value, replace an
  * expired value, exceed the size limit, or take a secret from a sample file. The plan is then rebuilt with these holds,
- * so that an entry also stays unchanged if it copies from a held entry.
+ * so that entries that copy from a held entry stay unchanged too.
  */
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -95,8 +95,8 @@ export async function readHolds(
 }
 
 /**
- * Returns why the entry must not be written, if the write would replace an expired value that exists only in Vault or
- * exceed the server's size limit.
+ * Returns the reason to block a write, if any. A write is blocked if it would replace an expired value that exists only
+ * in Vault. It is also blocked if it would exceed the server's size limit.
  */
 async function refusalOf(
   hub: Hub,

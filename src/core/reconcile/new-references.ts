@@ -1,6 +1,7 @@
 /**
- * Rejects a project's new reference to a source that another project uses. A reference is not new if it was part of an
- * earlier apply of the whole hub, or if the project already has the value.
+ * Rejects a project's new reference if another project already uses the same source. A reference is not new if it was
+ * part of an earlier apply of the whole hub, or if the project already has the referenced value.
+ *
  * Invariant: a team's marks and catalog are never enough to show that a reference is old, because the team's own role
  * can write them.
  */
@@ -52,7 +53,7 @@ export async function refuseNewReferences(
   const { hub } = open
   const uses = unlistedUses(hub).filter(isChecked)
   if (uses.length === 0 || (hub.onlyFor === undefined && contestsOf(open, uses).length === 0)) return
-  // A team's login cannot read the record of applied references. The check can safely be skipped for such a login,
+  // A team's login cannot read the record of applied references, so the check is skipped for such a login. That is safe
   // because the command then runs in the team's own environment, where the team supplies the values itself.
   const record = catalogPath(hub.name, appliedCatalogName(vaultNameOf(hub, uses[0]?.entry.project ?? '')))
   if ((await unreadablePaths(reading.client, hub, [record], reading.signal)).size > 0) return

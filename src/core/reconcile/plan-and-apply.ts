@@ -30,12 +30,14 @@ export interface PlanHubOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
   /** Allows a change of team isolation even if running tasks would lose access to their secrets. Default false. */
   readonly atOnce?: boolean | undefined
-  /** The IDs of declared entries to transfer from another team that has not released them. Default: none. */
+  /**
+   * The IDs of declared entries to take from another team, even though that team has not released them. Default: none.
+   */
   readonly handOver?: readonly string[] | undefined
   /**
-   * Limits the run to one project: only its references are resolved, only its entries, policy and role are compared,
-   * and other projects are not changed. Open the hub with `{ project }` so that missing values in other projects are
-   * not errors. Default: the whole hub.
+   * Limits the run to one project. The run then resolves only that project's references, and compares only that
+   * project's entries, policy and role. Other projects are not changed. Open the hub with `{ project }` so that missing
+   * values in other projects are not errors. Default: the whole hub.
    */
   readonly project?: string | undefined
   /**

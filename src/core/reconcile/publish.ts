@@ -82,10 +82,10 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
 }
 
 /**
- * Removes policy changes that must be left to the operator. A change is removed if this token cannot write the policy,
- * and the change only adds rules that a newer Plenum release introduced. Those are the additional rules for the CI and
- * operator roles, and the rules for revoked values, the index, the `read` role, and shared entries that a team copies
- * from.
+ * Removes policy changes that must be left to the operator. A change is removed if two conditions hold. First, this
+ * token cannot write the policy. Second, the change does nothing but add rules that a newer Plenum release introduced.
+ * These include the additional rules for the CI and operator roles. They also include the rules for revoked values, the
+ * index, the `read` role, and shared entries that a team copies from.
  */
 export async function withoutOperatorsPart(
   hub: Hub,

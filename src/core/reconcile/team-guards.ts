@@ -1,4 +1,7 @@
-/** Rejects operations that would damage a hub that uses team isolation or is migrating to or from it. */
+/**
+ * Protects team isolation. Rejects operations that would damage a hub whose teams are isolated, or a hub that is
+ * migrating to or from team isolation.
+ */
 import { readLayout, unlessDenied } from '../apply/index.ts'
 import {
   excludedCopies,

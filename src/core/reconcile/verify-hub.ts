@@ -115,8 +115,9 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
 }
 
 /**
- * Adds a failed check for each role whose Airflow settings file is outdated. With an external Vault this is only a
- * warning, because the local folder may be a copy and the settings on Airflow's machines may be correct.
+ * Adds a failed check for each role whose Airflow settings file is outdated. With an external Vault, an outdated file
+ * causes a warning instead. In that setup the local folder may be just a copy, and the settings on Airflow's machines
+ * may be correct.
  */
 function withSettings(
   report: VerifyReport,

@@ -168,8 +168,9 @@ async function logIn(
 }
 
 /**
- * Reports Kubernetes permissions that let DAG code bypass team isolation. These are only warnings, because a DAG author
- * can bypass isolation anyway by choosing another team's queue, unless a cluster policy forbids that.
+ * Reports Kubernetes permissions that let DAG code bypass team isolation. The findings are warnings rather than errors,
+ * because a DAG author can already bypass isolation by choosing another team's queue. Only a cluster policy can forbid
+ * that choice.
  */
 async function permissionFindings(facts: ReleaseFacts, kubectl: Kubectl): Promise<ReleaseFinding[]> {
   const accounts = accountsOfDagCode(facts)

@@ -32,8 +32,8 @@ export interface VerificationOptions extends OperationOptions {
 const NO_RESPONSE_CODES: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeout', 'vault-tls'])
 
 /**
- * Throws if the server does not respond, so that the user gets one error instead of one per role. If the server
- * responds with an error, this function does not throw, and leaves the error to the checks of each role.
+ * Throws if the server does not respond, so that the user gets one error instead of one per role. An error response
+ * does not make this function throw. The checks of each role report such errors.
  */
 export async function requireVaultReachable(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
   try {

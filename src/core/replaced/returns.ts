@@ -66,10 +66,10 @@ export function findReturns(
 }
 
 /**
- * Decides whether recreating a deleted entry would revert a secret. Declaring the entry again with its last values is
- * allowed, but the deleted version cannot be read to confirm them. The write therefore counts as a revert in only two
- * cases: the last readable version has a different secret, or all of the new values match one version before the
- * deleted one.
+ * Decides whether recreating a deleted entry would revert a secret. A user may declare the entry again with the values
+ * that it had when it was deleted. However, Plenum cannot read the deleted version to confirm those values. The write
+ * therefore counts as a revert in only two cases. Either the last readable version has a different secret, or all of
+ * the new values match a single version that precedes the deleted version.
  */
 function wasReplacedBeforeDeletion(
   after: Fields,

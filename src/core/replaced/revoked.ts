@@ -102,8 +102,8 @@ export class RevokedValues {
 
   /**
    * Returns whether the entry had this secret in a version that was lost when the entry moved. `formerId` comes from a
-   * mark that the entry's team can write. With `teams: apart`, it is therefore looked up only in that team's own
-   * record.
+   * mark that the entry's team can write. With `teams: apart`, `formerId` is therefore looked up only in that team's
+   * own record.
    * @throws {CommandError | VaultError}
    */
   async wasLeftBehind(entry: EntryName, formerId: string | undefined, value: Sensitive<Json>): Promise<boolean> {
@@ -222,8 +222,8 @@ function leftBehindIn(record: RevokedRecord | undefined): { replaced?: RevokedRe
 }
 
 /**
- * Returns a digest truncated to 128 bits. At this length, one record stays within Vault's limits with about 15,000
- * values from up to 10,000 entries.
+ * Returns a digest truncated to 128 bits. At this length, one record can hold about 15,000 values from up to 10,000
+ * entries without exceeding Vault's limits.
  */
 function digestOf(value: Sensitive<Json>, key: string): string {
   return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)

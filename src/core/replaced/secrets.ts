@@ -33,8 +33,8 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
 }
 
 /**
- * Returns the fields to revoke when this entry is revoked individually. Falls back to `value` or `host`, because the
- * entry may contain a secret that Plenum does not recognise.
+ * Returns the fields to revoke when this entry is revoked individually. If no field is recognised as a secret, returns
+ * `value` or `host`, because the entry may contain a secret that Plenum does not recognise.
  */
 export function revocableFields(entry: EntryName, fields: Fields): string[] {
   const secrets = [...fields.keys()].filter((field) => isSecretValue(entry, fields, field))
@@ -42,8 +42,8 @@ export function revocableFields(entry: EntryName, fields: Fields): string[] {
 }
 
 /**
- * Returns whether the field's value identifies a secret, so that an equal value in another entry must be the same
- * secret. This is false for fields such as the `user` or `region` of a service secret.
+ * Returns whether the field's value identifies a secret. If it does, an equal value in another entry must be the same
+ * secret. The result is false for fields such as the `user` or `region` of a service secret.
  */
 export function isDistinctive(entry: EntryName, fields: Fields, field: string): boolean {
   const value = fields.get(field)

@@ -18,7 +18,7 @@ import { inTurn, isTurnWanted } from './turn.ts'
 /** How long an idle server keeps running. Long enough for all requests of one screen to share one server start. */
 const IDLE_MS = 3000
 const POLL_MS = 25
-/** How often to check, while waiting for the store, whether the other command has started a server. */
+/** While waiting for the store, how often to check whether the command that holds it has started a server. */
 const RECHECK_MS = 250
 /** How long to wait for a server that is shutting down to release the store. */
 const STORE_RELEASE_TIMEOUT_MS = 15_000
@@ -44,7 +44,7 @@ export class BorrowedStore {
   }
 
   /**
-   * Runs `work` with the borrowed server, or with undefined if another process has started the server.
+   * Runs `work` with the borrowed server. If another process has started the server, `work` receives undefined instead.
    * @throws {CommandError | StoreError | KeyFileError}
    */
   async use<T>(work: (server: Unlisted | undefined) => Promise<T>): Promise<T> {
