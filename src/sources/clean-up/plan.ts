@@ -11,8 +11,7 @@
  * - Edits to text files must not change the meaning of the remaining content. The importers read the edited files
  *   again, and an edit that changes anything else is dropped.
  * - Fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains a secret is
- *   wrapped
- *   in `Sensitive`.
+ *   wrapped in `Sensitive`.
  */
 import type { ImportedEntry } from '../read/selection.ts'
 import {
