@@ -186,8 +186,8 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
 
 /**
  * Returns the folder in which to record a rejected login. Only `sync` and `monitor` need such a folder, because they
- * run again within minutes and their failed logins would add up. Timers run at most hourly, and Vault resets its count
- * of failed logins in less than an hour.
+ * run again within minutes and their failed logins would add up. The other jobs run at most once an hour, and Vault
+ * resets its count of failed logins in less than an hour.
  */
 function refusalFolderFor({ env }: OpenHub, as: 'operator' | Job): string | undefined {
   return as === 'sync' || as === 'monitor' ? refusalFolderOf(env.all()) : undefined
@@ -278,8 +278,8 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
 }
 
 /**
- * Resolves a single reference in this environment's `auth`. Other references are not resolved, because those of other
- * environments may be unavailable on this machine.
+ * Resolves a single reference in this environment's `auth`. No other reference is resolved, because the values that
+ * other environments refer to may be unavailable on this machine.
  */
 function credential(hub: OpenHub, field: string, reference: Reference): Sensitive<string> {
   try {

@@ -23,7 +23,10 @@ export interface ConsentRequest {
 export interface Consent {
   /** Returns whether the request is accepted. May prompt the user and record the answer. */
   obtain(request: ConsentRequest): Promise<boolean>
-  /** Returns true if a read-only command lacks consent. Never prompts, so use it for work that can be skipped. */
+  /**
+   * Returns true if the command is read-only and the user has not accepted the request. This method never prompts, so
+   * use it for work that can be skipped.
+   */
   isWithheld(request: ConsentRequest): boolean
 }
 

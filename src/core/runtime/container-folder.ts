@@ -1,8 +1,8 @@
 /**
  * Writes the folder that Airflow's containers mount. The mount path is the same in every container and on every
- * machine.
- * Invariant: the folder is world-readable but is inside a private parent folder. Other users of this machine cannot get
- * past the parent, while a container mounts the folder directly and can read it as any user.
+ * machine. Invariant: the folder is world-readable but is inside a private parent folder. The private parent keeps out
+ * the other users of this machine. A container mounts the inner folder directly, so any user in the container can read
+ * it.
  */
 import { chmodSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,9 +1,8 @@
 /**
  * Makes an environment's embedded server reachable from containers through a second listener, in addition to the one on
  * loopback. The second listener uses TLS, because other users of the container network could otherwise read the
- * traffic.
- * Invariant: the private keys of the listener and of its CA are never written to disk. Both are generated at each
- * start, and the CA certificate is written next to the clients' credentials.
+ * traffic. Invariant: the private keys of the listener and of its CA are never written to disk. Both keys are generated
+ * at each start. The CA certificate is written next to the clients' credentials.
  */
 import { randomBytes } from 'node:crypto'
 import type { VaultTarget } from '../../hub/index.ts'
@@ -28,14 +27,17 @@ export interface ContainerListener {
   readonly listener: NonNullable<ServerOptions['listeners']>[number]
 }
 
-/** The address of this machine on Docker's default bridge, on Linux. Docker Desktop forwards to loopback instead. */
+/**
+ * The address of this machine on Docker's default bridge, on Linux. Docker Desktop does not use this address: it
+ * forwards connections from containers to this machine's loopback address.
+ */
 const BRIDGE = '172.17.0.1'
 /** The port for containers is the server's own port plus this offset. */
 const PORT_OFFSET = 10
 
 /**
- * Returns the address on which the server at `port` listens for containers. If `listen` is not set, the address is
- * chosen per machine, so that one plenum.yaml works on Linux, macOS and CI.
+ * Returns the address on which the embedded server listens for containers. `port` is the server's own port. If `listen`
+ * is not set, the address is chosen per machine, so that one plenum.yaml works on Linux, macOS and CI.
  */
 export async function containerAddress(target: VaultTarget, port: number): Promise<string | undefined> {
   if (target.kind !== 'embedded') return undefined

@@ -70,7 +70,7 @@ export async function startEmbedded(
     storage: { kind: 'lmdb', folder: run.vault },
     port,
     listeners: containers === undefined ? [] : [containers.listener],
-    // Runs before the server listens, so that no one else can initialise a new store first.
+    // This runs before the server listens, so that no other client can initialise a new store before Plenum does.
     beforeListen: async (core) => {
       if (!core.initialized) firstToken = await initialize(hub, core, observer)
       endSharing(run.data, environment)
@@ -109,8 +109,8 @@ export async function startEmbedded(
 }
 
 /**
- * Serves an existing store on a free port without writing `server.json`, so other commands still see a stopped server.
- * The caller must hold the store's lock (`inTurn`).
+ * Serves an existing store on a free port. It does not write `server.json`, so other commands still treat the server as
+ * stopped. The caller must hold the store's lock (`inTurn`).
  * @throws {StoreError | KeyFileError}
  */
 export async function startUnlisted(hub: OpenHub, observer: Observer): Promise<Unlisted> {
@@ -148,8 +148,9 @@ export interface Unlisted extends Pick<Embedded, 'asRoot' | 'close'> {
 }
 
 /**
- * Serves an in-memory copy of the environment's store to this process only. All changes are discarded on close. Nothing
- * is written to disk except audit log entries, if the store exists on disk.
+ * Serves an in-memory copy of the environment's store. Only this process can reach the copy, and all changes are
+ * discarded on close. If the store exists on disk, requests are recorded in its audit log. Nothing else is written to
+ * disk.
  * @throws {StoreError | KeyFileError}
  */
 export async function serveInMemoryCopy(
@@ -233,8 +234,8 @@ async function settingsOf(
   { home }: RunFolder,
   { report }: ServerErrors,
 ): Promise<Pick<ServerOptions, 'auditFolders' | 'userLockout' | 'userLockoutSettings' | 'report' | 'version'>> {
-  // Disable lockout for AppRole. A secret ID cannot be guessed, so lockout adds no protection, and failed logins with a
-  // retired secret ID would also lock out clients that use the new one.
+  // Disable lockout for AppRole. A secret ID cannot be guessed, so lockout adds no protection. It would also do harm:
+  // failed logins with a retired secret ID would lock out the clients that use the new one.
   const approle = { disabled: true, threshold: undefined, duration: undefined, counterReset: undefined }
   return {
     auditFolders: [home],
@@ -348,8 +349,8 @@ async function enableAudit(client: VaultClient, file: string): Promise<void> {
   const { body } = await client.request('GET', 'sys/audit')
   const devices = typeof body === 'object' && body !== null && 'data' in body ? body['data'] : null
   if (typeof devices === 'object' && devices !== null && AUDIT_DEVICE in devices) return
-  // Omit list responses, because `plenum list` would add more than 1 KB per entry. The log still shows who listed which
-  // folder.
+  // Do not log the responses to list requests, because `plenum list` would grow the audit log by more than 1 KB per
+  // entry. The log still shows who listed which folder.
   await client.request('POST', 'sys/audit/file', {
     body: { type: 'file', options: { file_path: file, elide_list_responses: 'true' } },
   })

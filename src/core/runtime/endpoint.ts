@@ -44,8 +44,8 @@ export interface Endpoint {
   readonly kind: 'embedded' | 'remote'
   readonly address: string
   /**
-   * The address for Airflow, if it differs from `address`: either `airflow_address`, or the regular address of an
-   * embedded server that is running only for this command.
+   * The address for Airflow, if it differs from `address`. It comes from `airflow_address`. If an embedded server is
+   * running only for this command, it is the address at which that server normally runs.
    */
   readonly airflowAddress?: string | undefined
   /** The source of the address: `plenum.yaml`, `VAULT_ADDR` or `plenum up`. */
@@ -74,7 +74,7 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.
   const request = vaultRequest(hub, [address, ...otherAddresses])
   if (source === 'VAULT_ADDR') {
     // The user chose this address, but did not choose the other nodes in plenum.yaml. Those nodes would receive the
-    // token on failover, so they still need consent.
+    // token on failover, so the user must still consent to them.
     if (otherAddresses.length === 0 || readSession(hub, endpoint) !== undefined) return endpoint
     if (hub.consent?.isWithheld(request) === true)
       return { ...endpoint, connection: { ...connection, otherAddresses: [] } }

@@ -12,8 +12,8 @@ export interface FoundHub {
 }
 
 /**
- * Finds the hub. `given` is the value of `--hub`: a folder or the file itself. Without it, uses the nearest plenum.yaml
- * in `from` or a parent folder.
+ * Finds the hub. `given` is the value of `--hub`: the path of plenum.yaml or of its folder. If `given` is undefined,
+ * uses the nearest plenum.yaml in `from` or a parent folder.
  * @throws {CommandError} if no plenum.yaml is found.
  */
 export function findHub(given: string | undefined, from: string = process.cwd()): FoundHub {

@@ -43,8 +43,8 @@ export function pythonOf(program: string, env: NodeJS.ProcessEnv): string | unde
   if (interpreter === undefined) return undefined
   const named = basename(interpreter) === 'env' ? argument : interpreter
   if (PYTHON.test(basename(named))) return findProgram(named, env)
-  // `airflow` can be a shell script in the same folder as its interpreter. pyenv's shims are such scripts, and pip
-  // writes one if the interpreter's path is long or contains a space.
+  // `airflow` can be a shell script in the same folder as the Python interpreter. pyenv's shims are such scripts. pip
+  // also writes such a script if the interpreter's path is long or contains a space.
   return basename(path) === 'airflow' ? [join(dirname(realpathSync(path)), 'python')].find(isExecutable) : undefined
 }
 

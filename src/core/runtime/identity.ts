@@ -1,6 +1,6 @@
 /**
- * Identifies who is logged in. All details except the login source come from Vault, so an expired or revoked login is
- * an error.
+ * Identifies who is logged in. Plenum knows where the login came from, but must request every other detail from Vault.
+ * An expired or revoked login therefore causes an error.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS, type Grant, grantPolicy, grantsOf, type Hub, namePrefix } from '../../hub/index.ts'

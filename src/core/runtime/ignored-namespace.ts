@@ -69,8 +69,8 @@ function twinOf({ hub, target }: OpenHub): string | undefined {
 }
 
 /**
- * Returns whether the hub already exists in Vault. Also returns true if the token can read neither the hub's catalogs
- * nor its policies, because such a token cannot set up a hub anyway.
+ * Returns whether the hub already exists in Vault. If the token can read neither the hub's catalogs nor its policies,
+ * the hub is assumed to exist. That is safe, because such a token cannot set up a hub.
  */
 async function isSetUp({ hub, target }: OpenHub, client: VaultClient): Promise<boolean> {
   const hasCatalog = await exists(async () => (await listSecrets(client, hub.vault.mount, catalogFolder(hub.name)))[0])

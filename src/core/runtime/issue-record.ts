@@ -1,8 +1,8 @@
 /**
  * Reads and writes `issued.json` in a role's folder. The file records which Vault issued the role's secret ID, when the
  * secret ID expires, and which secret IDs it replaced. Plenum tracks the replaced secret IDs because Vault cannot
- * distinguish them from those of another machine. The stored expiry lets a command warn without needing a token. The
- * file contains no secrets.
+ * distinguish them from those of another machine. Because the expiry is stored, a command can warn about it without
+ * logging in to Vault. The file contains no secrets.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

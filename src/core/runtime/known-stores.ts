@@ -14,7 +14,10 @@ import type { ConfigFolder } from './config-folder.ts'
 import { realPath } from './consent-records.ts'
 
 export interface KnownStores {
-  /** The name of the hub, so that a different hub in the same folder is not reported as having lost its store. */
+  /**
+   * The name of the hub. If a different hub later uses the same folder, the name prevents Plenum from reporting that
+   * this new hub has lost its store.
+   */
   readonly hub: string
   /** The folder that contains the hub's stores. */
   readonly folder: string

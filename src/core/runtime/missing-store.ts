@@ -1,7 +1,7 @@
 /**
  * Reports an embedded store that used to exist on this machine and is now missing, before an empty store replaces it.
- * A missing store is an error if it still exists elsewhere, or if it was a named store with values that are not in any
- * file. Otherwise it only causes a warning, because scripts delete `.plenum` to start over.
+ * This is an error in two cases: the store still exists elsewhere, or it was a named store and some of its values are
+ * not in any file. In all other cases Plenum only warns, because scripts delete `.plenum` to start over.
  */
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'

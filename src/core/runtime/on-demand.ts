@@ -34,7 +34,7 @@ export function recordStarter(open: OpenHub, starter: Starter): void {
   writePrivateFile(fileOf(open), `${starter}\n`)
 }
 
-/** Deletes the `started-by` file, but only if it records the given starter. */
+/** Deletes the `started-by` file if the command that it records is `starter`. */
 export function forgetStarter(open: OpenHub, starter: Starter): void {
   if (starterOf(open) === starter) rmSync(fileOf(open), { force: true })
 }

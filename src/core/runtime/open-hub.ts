@@ -62,7 +62,10 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'>
    * started.
    */
   readonly onlyToken?: Sensitive<string> | undefined
-  /** The unlisted server through which this process uses a stopped store. See borrowed-store.ts. */
+  /**
+   * Set if this process uses the store of a stopped server through a server of its own, which is not recorded in
+   * `server.json`. See borrowed-store.ts.
+   */
   readonly borrowed?: { readonly address: string; readonly storeId: string } | undefined
 }
 
@@ -137,8 +140,8 @@ export function openHubText(
 
 /**
  * Adds the `dev` environment to a hub that has a `dev` store but does not declare that environment. `dev` is implicit
- * only while plenum.yaml has no `environments` key. A hub that has already used `dev` must not lose it when the key is
- * added.
+ * only while plenum.yaml has no `environments` key. Without this function, adding that key would remove `dev` from a
+ * hub that already uses it.
  */
 function withDev(hub: Hub, observer: Observer): Hub {
   if (hub.environments.has('dev')) return hub
@@ -201,7 +204,8 @@ export function findRun(options: HubOptions): RunFolder {
   const isStranded = last !== undefined && (hub === undefined || !homesIn(declared).some(hasStore))
   const store = last?.startsWith(config.namedStores) === true ? basename(last) : undefined
   const owner = { hub: isStranded ? { folder, store } : (hub ?? found), config }
-  // Without consent, the lookup would fall back to an empty `.plenum` and miss a running server.
+  // Require consent for the store. Otherwise this function would fall back to an empty `.plenum` folder and miss a
+  // running server.
   if (hub?.environments.get(environment)?.kind !== 'remote') requireStoreConsent(owner)
   const data = locateStores(owner).folder
   const { first } = findStores(data, hub === undefined ? [] : embeddedOf(hub))

@@ -1,7 +1,7 @@
 /**
- * When an environment gets its own copy of a shared store, this module destroys the secret IDs in that copy that Plenum
- * issued for other environments. Otherwise a secret ID for `dev` could read the secrets of `staging`. Manually issued
- * secret IDs are kept, because they do not record which environment they belong to.
+ * Cleans up after an environment gets its own copy of a shared store. The copy contains the secret IDs that Plenum
+ * issued for other environments, and this module destroys them. Otherwise a secret ID for `dev` could read the secrets
+ * of `staging`. Manually issued secret IDs are kept, because they do not record which environment they belong to.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, namePrefix } from '../../hub/index.ts'

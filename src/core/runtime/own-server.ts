@@ -1,12 +1,14 @@
 /**
  * Checks that a server is the environment's own Vault before a stored credential is sent to it. Addresses listed in
- * plenum.yaml need no check. Any other address comes from VAULT_ADDR, and the server must report a cluster ID that is
+ * plenum.yaml need no check. Any other address comes from VAULT_ADDR. The server at such an address must report one of
+ * these cluster IDs:
+ * - The ID in PLENUM_VAULT_CLUSTER_ID.
+ * - The ID recorded with the credentials that are about to be sent.
+ * - The ID reported by a declared address or by the running embedded server.
+ * - If neither of those responds, an ID recorded for any role.
  *
- * 1. set in PLENUM_VAULT_CLUSTER_ID, or recorded with the credentials that are about to be sent; or
- * 2. reported by a declared address or the running embedded server (or, if neither responds, recorded for any role).
- *
- * If the cluster IDs cannot be compared, Plenum reads a role ID from the server with VAULT_TOKEN and compares it with
- * the one on this machine. If that is not possible either, `acceptUnknown` decides.
+ * If the cluster IDs cannot be compared, Plenum uses VAULT_TOKEN to read a role ID from the server. It compares that
+ * role ID with the one on this machine. If that is not possible either, `acceptUnknown` decides.
  */
 import { existsSync } from 'node:fs'
 import { usageError } from '../../base/findings/failure.ts'
@@ -34,8 +36,8 @@ export interface ServerCheck {
    */
   readonly role?: RoleFolder | undefined
   /**
-   * Accepts the server if there is nothing to check it against. This is for pipelines and containers that cannot reach
-   * the declared address and know the server only through VAULT_ADDR.
+   * Accepts the server if Plenum has no way to confirm its identity. This is for pipelines and containers that cannot
+   * reach the declared address and know the server only through VAULT_ADDR.
    */
   readonly acceptUnknown?: boolean
 }
@@ -63,7 +65,8 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
       `VAULT_ADDR points to a Vault that does not belong to environment ${environment}`,
       'unset VAULT_ADDR',
     )
-  // A stopped embedded server reports no ID, but its store on disk shows that the environment's Vault is local.
+  // A stopped embedded server reports no cluster ID. If its store exists on disk, Plenum still knows that the
+  // environment's Vault is on this machine.
   const isUnknown = known.length === 0 && !(target.kind === 'embedded' && existsSync(hub.run.vault))
   if ((await showsRoleId(hub, endpoint, roles)) ?? (isUnknown && check.acceptUnknown === true)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
@@ -129,8 +132,8 @@ function roleFolders({ hub, target, run, environment }: OpenHub): RoleFolder[] {
 
 /**
  * Returns whether the server reports the role ID that is stored on this machine. Role IDs are random, so only the
- * server that issued a role ID can know it. Returns undefined if there is no token for the request or no local role ID
- * to compare.
+ * server that issued a role ID can know it. Returns undefined if the check is impossible, because either a token or a
+ * local role ID is missing.
  */
 async function showsRoleId(
   { env }: OpenHub,

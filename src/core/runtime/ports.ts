@@ -1,10 +1,10 @@
 /**
- * Chooses the port of an environment's embedded server. In order of precedence: the port specified by the caller, the
- * port in Airflow's settings, or the default (8200 for the hub's first environment, and a free port above it for the
- * others).
+ * Chooses the port of an environment's embedded server. The port specified by the caller takes precedence, followed by
+ * the port in Airflow's settings. The default is 8200 for the hub's first environment, and a free port above 8200 for
+ * the others.
  *
- * Invariant: the address in Airflow's settings changes only on request. If another program is using that port, the
- * server does not start.
+ * Invariant: the address in Airflow's settings changes only on request. If another program is using the port of that
+ * address, the server does not start.
  */
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -30,7 +30,7 @@ let offset = isMainThread ? process.pid % STABLE_PORT_RANGE.count : randomInt(ST
 
 /**
  * Returns the port for a server that is about to start. Warns if the environment used to share another environment's
- * server, because its address will change.
+ * server, because its own server will have a different address.
  */
 export async function settlePort(hub: OpenHub, named: number | undefined, observer: Observer): Promise<number> {
   const port = await portFor(hub, named)

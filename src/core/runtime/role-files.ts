@@ -1,6 +1,7 @@
 /**
- * Finds a role's credential files. The operator's are in the user's configuration folder, and all others are in
- * `.plenum`. A role that logs in with a platform identity has a token file instead.
+ * Finds a role's credential files. The files of the `operator` role are in the user's configuration folder, and those
+ * of all other roles are in `.plenum`. A role that logs in with a platform identity has a token file instead of
+ * credential files.
  */
 import { accessSync, constants } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'

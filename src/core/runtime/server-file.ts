@@ -47,8 +47,8 @@ export function readServerFile(folder: RunFolder): RunningServer | undefined {
 }
 
 /**
- * Returns a server that was started before its folder was moved here. If the original folder still exists, it was
- * copied rather than moved, and the result is undefined.
+ * Returns a server that was started before its folder was moved here. If the original folder still exists, this folder
+ * is a copy, and the function returns undefined.
  */
 export function readMovedServer(folder: RunFolder): RunningServer | undefined {
   const written = readWritten(folder)

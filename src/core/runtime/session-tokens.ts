@@ -1,7 +1,7 @@
 /**
- * Provides the token of a saved session and renews it while it is in use.
- * Invariant: only Vault decides whether a session has expired. Once it has, every request fails with 'login-expired',
- * so callers cannot mistake the expiry for a permission error.
+ * Provides the token of a saved session and renews the token while it is in use. Invariant: only Vault decides whether
+ * a session has expired. After the session expires, every request fails with 'login-expired', so callers cannot mistake
+ * the expiry for a permission error.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { lookupSelf, staticToken, type TokenProvider, type VaultClient, VaultError } from '../../vault/index.ts'
@@ -11,11 +11,15 @@ import { type Endpoint, openClient } from './endpoint.ts'
 import type { OpenHub } from './open-hub.ts'
 import { NEVER, readSession, type SavedSession, saveSession } from './saved-session.ts'
 
-/** The renewal interval. It is short so that a session lasts almost its full TTL after the last command. */
+/**
+ * The renewal interval. It is short so that, when the last command ends, the session still has almost its full TTL
+ * left.
+ */
 const RENEW_AFTER_MS = 300_000
 
 /**
- * A 403 within this time after Vault accepted the token is treated as a permission error rather than an expired login.
+ * If Vault returns a 403 within this time after it accepted the token, Plenum reports a permission error rather than an
+ * expired login.
  */
 const CONFIRMED_MS = 10_000
 
@@ -48,8 +52,8 @@ export function sessionTokens(hub: OpenHub, endpoint: Endpoint, saved: SavedSess
       // Do not overwrite a logout or a new login that happened in the meantime.
       if (isStored()) saveSession(hub, endpoint, session)
     } catch (error) {
-      // Ignore a failed renewal or a read-only home folder, because the token may still work. If it does not, the
-      // caller's request reports why.
+      // Ignore a failed renewal or a read-only home folder, because the token may still work. If the token no longer
+      // works, the caller's request fails with the reason.
       if (!(error instanceof VaultError || (error instanceof Error && 'syscall' in error))) throw error
       isSuspect ||= error instanceof VaultError && error.code === 'vault-denied'
       session = { ...session, renewAt: Date.now() + CONFIRMED_MS }

@@ -57,7 +57,7 @@ export async function executeAccessSteps(
   const steps = all.flatMap(({ says }) => says)
   if (steps.length === 0) return { outcome: 'unchanged', steps }
   if (preview !== undefined) {
-    // An indented line continues the change before it.
+    // An indented line belongs to the same change as the line above it.
     for (const change of steps.join('\n').split(/\n(?! )/)) preview(change)
     return { outcome: 'declined', steps }
   }

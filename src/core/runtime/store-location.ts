@@ -1,10 +1,9 @@
 /**
  * Decides where a hub's embedded stores are located: in `.plenum`, or in the user's data folder if `store: NAME` is
- * set.
- * Invariant: a hub folder can use an existing named store only if the user has given consent for that hub folder.
- * Consent is recorded in the user's configuration folder, and the hub folder that creates the store gets it
- * automatically. Any other hub folder could contain an untrusted plenum.yaml. Without consent, its paths point to its
- * own `.plenum`, and any attempt to use the store fails.
+ * set. Invariant: a hub folder can use an existing named store only if the user has given consent for that hub folder.
+ * Consent is recorded in the user's configuration folder. The hub folder that creates the store gets consent
+ * automatically, but any other hub folder could contain an untrusted plenum.yaml. If a hub folder has no consent, its
+ * paths point to its own `.plenum`, and any attempt to use the named store fails.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -100,8 +99,8 @@ export function allowStore({ hub, config }: StoreOwner, name: string): void {
 }
 
 /**
- * Grants this folder consent for a new named store. If an earlier store had the same name, the consent that other
- * folders had for it is removed. Call this before creating the store's folder.
+ * Records consent for this hub folder to use a new named store. If an earlier store had the same name, other hub
+ * folders lose their consent for that name. Call this before creating the store's folder.
  */
 export function claimStore(owner: StoreOwner, name: string): void {
   for (const [file, folder] of consentsFor(owner.config, name))

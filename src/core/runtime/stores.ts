@@ -40,14 +40,14 @@ export function decideStores(embedded: readonly string[], isShared: boolean): St
  * @throws {CommandError}
  */
 export function findStores(runPath: string, embedded: readonly string[]): Stores {
-  // Check for the store before reading `stores.json`. A concurrent process creates `stores.json` before the store, so
-  // in this order its new store is never mistaken for one from an older release.
+  // Check for the store before reading `stores.json`. A concurrent process creates `stores.json` first and the store
+  // second. By checking in the opposite order, this code never mistakes that new store for one from an older release.
   const isShared = existsSync(join(runPath, 'vault', 'store.json'))
   return readStores(runPath) ?? decideStores(embedded, isShared)
 }
 
 /**
- * Returns whether the environment still uses a store from an older release that contains the values of several
+ * Returns whether the environment still uses a store from an older release. Such a store contains the values of several
  * environments.
  */
 export function isMixed(runPath: string, { copies }: Stores, environment: string): boolean {
@@ -60,8 +60,8 @@ export function ensureStoresFile(runPath: string, stores: Stores): void {
 }
 
 /**
- * Records that the environment has its own store. If that store is deleted later, its replacement starts empty instead
- * of as a copy.
+ * Records that the environment has its own store. If that store is deleted later, the next store starts empty instead
+ * of as a copy of the first environment's store.
  */
 export function endSharing(runPath: string, environment: string): void {
   const stores = readStores(runPath)

@@ -1,6 +1,7 @@
 /**
- * Serializes commands that use a stopped embedded server. The command that holds the lock (its "turn") may start the
- * server, issue credentials and stop it again, so other commands must not rely on that server in the meantime.
+ * Serializes commands that use a stopped embedded server. While a command holds the lock (its "turn"), it may start the
+ * server, issue credentials and stop the server again. Other commands must therefore not rely on that server in the
+ * meantime.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { join } from 'node:path'
@@ -60,8 +61,8 @@ export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Prom
 }
 
 /**
- * Waits for the store's lock. While waiting, it holds a second lock, `waiting.lock`, which tells `plenum ui` to release
- * the store. Only one waiting command holds `waiting.lock` at a time.
+ * Waits for the store's lock. While it waits, this function holds a second lock, `waiting.lock`, which tells `plenum
+ * ui` to release the store. Only one waiting command holds `waiting.lock` at a time.
  */
 async function waitMarked(hub: OpenHub, waiting: Waiting): Promise<Lock> {
   let mark: Lock | undefined

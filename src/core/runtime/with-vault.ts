@@ -28,8 +28,8 @@ export interface VaultWork<T> {
   /** Cancels waiting for another command that is using a stopped server's store. */
   readonly signal?: AbortSignal | undefined
   /**
-   * Fails instead of starting with an empty store. `unless-new` makes an exception for a hub that was created by `init`
-   * and has no other Vault, because such a hub may be too new to have a store.
+   * If set, the command fails instead of starting with an empty store. `unless-new` allows an empty store if the hub
+   * was created by `init` and has no other Vault. Such a hub may be too new to have a store.
    */
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
@@ -49,7 +49,7 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   const { hub, observer, env, readOnly = false } = options
   // Never start a server on another user's behalf, because the work would then run as root.
   if (hub.onlyToken !== undefined) return onRunning(options)
-  // Do not use a server that runs while another command holds the lock, because it may stop at any moment.
+  // If another command holds the lock, do not use the running server, because that command may stop it at any moment.
   const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
   if (isServed) return onRunning(options)
   if (!isOthersTurn(hub)) requireStore(options)
@@ -98,8 +98,8 @@ async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoi
 }
 
 /**
- * Throws if the work needs an existing store and there is none. Otherwise a pipeline that forgets `-e` would succeed
- * against a new, empty store that nothing reads.
+ * Throws if the work needs an existing store and there is none. Otherwise a pipeline that omits `-e` by mistake would
+ * run successfully against a new, empty store that no client reads.
  */
 function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknown>, 'work'>): void {
   if (needsStore === undefined || existsSync(open.run.vault) || open.environment !== open.stores.first) return
@@ -117,7 +117,8 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
 
 /**
  * Throws if the embedded server is stopped. If the server is meant to run only on demand, warns instead. Without this
- * function, checks of Airflow's lookups would pass against a server that Airflow cannot reach.
+ * function, Plenum would start a temporary server, and its checks of Airflow's lookups would pass although Airflow
+ * cannot reach that server.
  * @throws {CommandError}
  */
 export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {

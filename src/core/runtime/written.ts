@@ -19,7 +19,10 @@ import { type Observer, warn } from './observer.ts'
  */
 const TIMEOUT_MS = 5000
 
-/** The paths written through each client, mapped to their project if the writer knew it. */
+/**
+ * The paths written through each client. Each path maps to its project, if the code that wrote the path knew the
+ * project.
+ */
 const written = new WeakMap<VaultClient, Map<string, string | undefined>>()
 
 export function addWritten(client: VaultClient, path: string, project?: string): void {
@@ -53,7 +56,10 @@ export async function noteWritten(hub: Hub, client: VaultClient, observer: Obser
   }
 }
 
-/** Groups the written paths by change list. Skips copies, because they do not appear in any list. */
+/**
+ * Groups the written paths by change list. Skips the teams' copies of shared entries, because change lists do not
+ * include them.
+ */
 function byChangeList(hub: Hub, paths: ReadonlyMap<string, string | undefined>) {
   const declared = new Map(hub.entries.map(({ path, project }) => [path, project]))
   const copies = new Set(hub.entries.flatMap((entry) => entry.copies ?? []))

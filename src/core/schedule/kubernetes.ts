@@ -1,8 +1,8 @@
 /**
- * Decides how a CronJob gets the hub's files, how it logs in, and where it writes.
- * If no Kubernetes namespace is given, the job mounts the hub's whole folder from a volume claim and logs in with the
- * credentials in that folder. If a namespace is given, a Vault role can be bound to the job's service account. The job
- * then gets the hub's files from a ConfigMap, unless it needs the real folder.
+ * Decides how a CronJob gets the hub's files, how it logs in, and where it writes. If no Kubernetes namespace is given,
+ * the job mounts the hub's whole folder from a volume claim. It then logs in with the credentials in that folder. If a
+ * namespace is given, a Vault role can be bound to the job's service account. The job then gets the hub's files from a
+ * ConfigMap, unless it needs the hub's whole folder.
  */
 import { posix, relative, resolve, sep } from 'node:path'
 import { POD_FILES, shellQuote } from '../../airflow/index.ts'
@@ -119,7 +119,10 @@ function repeatsTarget({ target }: OpenHub, variable: string, value: string): bo
   return variable === 'VAULT_NAMESPACE' && value === target.namespace
 }
 
-/** Folders used by the image or by the pod's other volumes. Mounting a volume there would hide their contents. */
+/**
+ * Folders used by the image or by the pod's other volumes. Mounting a volume at one of these paths would hide the
+ * folder's contents.
+ */
 const RESERVED_MOUNT_PATHS = [
   '/bin',
   '/dev',
@@ -135,7 +138,8 @@ const RESERVED_MOUNT_PATHS = [
 ]
 
 /**
- * Returns the mount path for the job's output volume, or undefined if the folder is inside the hub's folder.
+ * Returns the mount path for the job's output volume. Returns undefined if the output folder is inside the hub's
+ * folder.
  * @throws {CommandError}
  */
 function ownVolumeAt(given: string): string | undefined {

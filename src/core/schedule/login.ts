@@ -20,15 +20,15 @@ export interface TimerLogin {
   readonly fix: string
   /**
    * Runs before the timer is written. `account` is the login of a CronJob that has its own service account. If
-   * `preview` is set, the function must change nothing, and must return true if a real run would leave credentials on
-   * this machine.
+   * `preview` is set, the function must change nothing. It must then return whether a real run would leave credentials
+   * on this machine.
    */
   readonly setUp?: (account: PlatformLogin | undefined, preview: Preview | undefined) => Promise<boolean>
 }
 
 /**
- * Checks that the timer has a login. Returns a warning if this cannot be confirmed from here.
- * @throws {CommandError} if it has no login
+ * Checks that the timer has a login. Returns a warning if this command cannot confirm that.
+ * @throws {CommandError} if the timer has no login
  */
 export function requireTimerLogin(
   { target, run, environment, env }: OpenHub,

@@ -37,8 +37,8 @@ export function timerFiles(
 }
 
 /**
- * Returns false if any value contains a line break, which would end the entry, or a backslash, which cron
- * implementations handle differently.
+ * Returns false if any value contains a line break or a backslash. A line break would end the cron entry, and cron
+ * implementations differ in how they handle a backslash.
  */
 export function isSchedulable({ program, args, folder, user, env }: Invocation): boolean {
   return ![...program, ...args, folder, user, ...Object.values(env)].some((text) => /[\p{Cc}\\]/u.test(text))

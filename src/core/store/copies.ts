@@ -1,10 +1,9 @@
 /**
  * Keeps each team's copy of an entry in sync with the original. Only the current value is copied, not older versions or
- * settings.
- * Invariant: a copy that was changed outside Plenum is never overwritten. A path is marked as a copy before data is
- * written to it, so that an interruption cannot leave a second original. A user's token cannot mark an empty path, so
- * with such a token the data is written first. If that write is interrupted, the next apply recognises the copy by its
- * value.
+ * settings. Invariant: a copy that was changed outside Plenum is never overwritten. A path is marked as a copy before
+ * data is written to it, so that an interruption cannot leave a second original. A user's token cannot mark an empty
+ * path, so with such a token the data is written first. If the command is interrupted before it writes the mark, the
+ * next apply recognises the copy by its value.
  */
 import {
   copyMarks,
@@ -66,9 +65,9 @@ export async function syncCopies(
 }
 
 /**
- * Returns a function that repeats a change of the original on one copy, without reading any value. The function
- * resolves to false if the copy was changed outside Plenum. If the function fails, a second call resumes where the
- * first one stopped.
+ * Returns a function that applies the original's change to one copy, without reading any value. The function resolves
+ * to false if the copy was changed outside Plenum. If the function fails, a second call resumes where the first one
+ * stopped.
  */
 export function copyUpdate(kv: KvMount, original: Original, path: string, change: CopyChange): () => Promise<boolean> {
   let written: KvVersion | undefined
@@ -125,7 +124,8 @@ export function isUnfinished(marks: CustomMetadata): boolean {
 }
 
 /**
- * Returns whether this copy was left unmarked by an interrupted command, and contains an earlier value of the original.
+ * Returns whether an interrupted command left this copy unmarked while the copy contains an earlier value of the
+ * original.
  */
 async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: string): Promise<boolean> {
   if (!isAsWritten({ ...copy, version: copy.version - 1 }, hub)) return false

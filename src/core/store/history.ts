@@ -1,10 +1,10 @@
 /**
  * Copies the history of an entry: its readable versions and the settings `max_versions`, `cas_required` and
- * `delete_version_after`.
- * Invariant: the settings are written first, because Vault applies them as each version is written. The exception is a
- * `delete_version_after` that was set on the source after its value was written. That value does not expire in the
- * source, so the setting is written last and the copied value does not expire either. Anything that could not be copied
- * is returned as a loss. Deleted and destroyed versions cannot be read and are not copied.
+ * `delete_version_after`. Invariant: the settings are written first, because Vault applies them as each version is
+ * written. There is one exception. If `delete_version_after` was set on the source after the source's value was
+ * written, that value does not expire. This setting is then written last, so that the copied value does not expire
+ * either. Anything that could not be copied is returned as a loss. Deleted and destroyed versions cannot be read and
+ * are not copied.
  */
 import { plural } from '../../base/text/plural.ts'
 import { type Origin, originOf } from '../../hub/change-records.ts'
@@ -15,8 +15,8 @@ import { changedFields } from './changed-fields.ts'
 import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
 
 /**
- * The number of versions that Vault keeps unless the entry or its mount sets a limit. If both do, the larger limit
- * applies.
+ * The number of versions that Vault keeps unless the entry or its mount sets a limit. If both set a limit, the larger
+ * one applies.
  */
 const DEFAULT_MAX_VERSIONS = 10
 
@@ -47,7 +47,8 @@ interface HistoryWrite extends History {
   /** The number of versions that an interrupted run has already written. */
   readonly done?: number
   /**
-   * The number of versions that the target must keep, if more than `versions.length`. `max_versions` is raised to fit.
+   * The number of versions that the target must keep. Set this if it is more than `versions.length`. `max_versions` is
+   * raised to this number if necessary.
    */
   readonly room?: number
   /**
@@ -59,8 +60,8 @@ interface HistoryWrite extends History {
   readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
   /**
    * Called if the token cannot write the settings, which is the case for user and pipeline tokens. Throw to abort
-   * before anything is written. `isNeeded` is false if nothing would be lost without the settings, assuming that the
-   * mount keeps the default number of versions.
+   * before anything is written. `isNeeded` is false if nothing would be lost without the settings. This assumes that
+   * the mount keeps the default number of versions.
    */
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
   /**
@@ -92,8 +93,8 @@ export async function readHistory(
 }
 
 /**
- * Returns the settings that `target` inherits from `source`: all of them while the target is being created, and none
- * afterwards.
+ * Returns the settings that `target` inherits from `source`. A target that is being created inherits all of them, and
+ * an existing target inherits none.
  */
 export function inheritedSettings(target: KvVersion, { settings, isUntimed }: KvState): Omit<History, 'versions'> {
   const isNew = target.version === 0 || TIMER_DUE in target.marks
@@ -101,8 +102,8 @@ export function inheritedSettings(target: KvVersion, { settings, isUntimed }: Kv
 }
 
 /**
- * Returns a warning if a value that never expires in `source` would expire in `target` because of the target's own
- * settings.
+ * Returns a warning if the target's own settings would make the copied value expire, although that value never expires
+ * in `source`.
  */
 export function expiryWarning(target: KvState, source: KvState): string | undefined {
   const after = target.settings.deleteVersionAfter
@@ -111,8 +112,8 @@ export function expiryWarning(target: KvState, source: KvState): string | undefi
 }
 
 /**
- * Writes the versions after the version in `seen`. Pass the returned `written` to `writeMarks` or `saveRecords`. `loss`
- * is the result of `historyLoss`.
+ * Writes the history as new versions, following the version in `seen`. Pass the returned `written` to `writeMarks` or
+ * `saveRecords`. `loss` is the result of `historyLoss`.
  */
 export async function writeHistory(
   kv: KvMount,
@@ -143,8 +144,8 @@ export async function writeHistory(
 }
 
 /**
- * Marks the entry as having a history copy in progress. A user's token cannot mark an empty path, so in that case the
- * copy continues without the mark.
+ * Adds a mark that says that the entry's history is being copied. A user's token cannot mark an empty path, so in that
+ * case the copying continues without the mark.
  */
 async function markOpen(
   kv: KvMount,

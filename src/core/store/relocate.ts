@@ -2,8 +2,8 @@
  * Moves or copies an entry to another path on its mount, as specified by a plan.
  *
  * Invariant: after an interruption at any point, the entry still has an original and the next plan completes the work.
- * The target is marked as a copy before data is written to it. A move then marks the target as the original, and only
- * after that marks the source as a copy.
+ * The target is marked as a copy before data is written to it. A move then marks the target as the original, and
+ * finally marks the source as a copy.
  */
 import { originOf } from '../../hub/change-records.ts'
 import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'
@@ -72,8 +72,8 @@ async function copyHistory(kv: KvMount, original: Original, source: KvValue & { 
 }
 
 /**
- * Copies only the settings to a target that is already in use. Old versions are not copied, because clients would
- * briefly read them as the current value.
+ * Copies the settings, but no old versions, to a target that is already in use. While old versions were being written,
+ * clients would briefly read each of them as the current value.
  */
 async function copySettings(kv: KvMount, from: string, target: KvVersion): Promise<string | undefined> {
   const { settings, liveVersions } = await kv.readState(from)

@@ -1,11 +1,10 @@
 /**
- * Writes, marks, deletes and undeletes one version of an entry.
- * Invariant: each function takes the version that the caller last read, and throws `kv.conflict` if the entry has
- * changed since. Marks are written only for a version that exists, so pass the result of `writeVersion` to
- * `writeMarks`. If the marks were written first, a crash before the data write would leave a mark that attributes the
- * next version to Plenum, no matter who writes that version.
- * A version's change record is stored together with its marks, which saves a request. A caller that writes no marks
- * must call `saveRecords`.
+ * Writes, marks, deletes and undeletes one version of an entry. Invariant: each function takes the version that the
+ * caller last read, and throws `kv.conflict` if the entry has changed since. Marks are written only for a version that
+ * exists, so pass the result of `writeVersion` to `writeMarks`. If the marks were written first, a crash could leave a
+ * mark without its version. That mark would attribute the next version to Plenum, no matter who wrote it. A version's
+ * change record is stored together with its marks, which saves a request. A caller that writes no marks must call
+ * `saveRecords`.
  */
 import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
 import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
@@ -121,7 +120,7 @@ export async function remove(kv: KvMount, seen: Expected, versions: 'newest' | '
     await kv.deleteVersions(path, versions === 'all' ? now.versions : [version])
     return now
   })
-  // Copies do not appear in any history, so they need no deletion record.
+  // The teams' copies of an entry do not appear in any history, so they need no deletion record.
   if (!before.isLive || isCopy(before.marks)) return
   const deleted = await withDeletionRecord(kv, path, version)
   if (deleted !== undefined) await saveRecords(kv, deleted, true)
@@ -166,8 +165,8 @@ export function undelete(kv: KvMount, seen: Expected, version: number = seen.ver
 }
 
 /**
- * Reads the entry's state and throws a conflict if it differs from `seen`. This is needed because check-and-set applies
- * only to data writes and does not detect a deletion.
+ * Reads the entry's state and throws a conflict if it differs from `seen`. Vault's check-and-set is not enough, because
+ * it applies only to data writes and does not detect a deletion.
  */
 export async function requireUnchanged(kv: KvMount, seen: Expected): Promise<KvState> {
   const now = await kv.readState(seen.path)

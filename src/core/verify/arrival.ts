@@ -41,8 +41,8 @@ export type ArrivalOutcome =
 export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
   readonly outcome: ArrivalOutcome
   /**
-   * Set if the role that should read the entry cannot log in from this machine. It names that role. The entry was read
-   * with the user's own login instead.
+   * The name of the role that should have read the entry. Set if that role cannot log in from this machine, in which
+   * case the entry was read with the user's own login.
    */
   readonly untriedRole?: string
 }
@@ -119,7 +119,7 @@ async function verifyImportedEntry(
 
 /**
  * Returns whether the provider changes the connection's type. Providers up to 4.7.1 use the type as stored in Vault.
- * Later versions normalise it as they do for `AIRFLOW_CONN_…`.
+ * Later versions normalise the type, as they do for a connection in an `AIRFLOW_CONN_…` variable.
  */
 export function isTypeTranslated(data: Sensitive<JsonObject>, read: AirflowReading): boolean {
   return read.kind === 'connection' && (read.connection.connType ?? '') !== (data.reveal()['conn_type'] ?? '')

@@ -31,8 +31,8 @@ import { deniedHint, missingHint } from './hints.ts'
 import type { OnRead } from './lookup.ts'
 
 /**
- * An entry name that is never declared. Vault must respond with 404. A 403 makes Airflow's backend raise an error, and
- * Airflow then misses secrets that it would find in other sources.
+ * An entry name that is never declared. Vault must respond to a lookup of this name with 404. A 403 would make
+ * Airflow's backend raise an error, and Airflow would then miss secrets that are defined in its other sources.
  */
 export const NONEXISTENT_ENTRY = 'plenum-verify-no-such-entry'
 
@@ -53,9 +53,9 @@ export interface Check {
 }
 
 /**
- * Returns the checks for each role. A role's first check also logs it in. If `only` names a project, the result is
- * limited to the checks of that project's roles, plus one more: a role shared by all tasks must not be able to read the
- * project's secrets.
+ * Returns the checks for each role. A role's first check also logs it in. If `only` names a project, returns the checks
+ * of that project's roles and one additional check. The additional check confirms that a role shared by all tasks
+ * cannot read the project's secrets.
  */
 export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMap<HubRole, readonly Check[]> {
   const checks = new Map<HubRole, readonly Check[]>()
@@ -111,8 +111,9 @@ function isolationChecks(hub: Hub, role: HubRole): Check[] {
 }
 
 /**
- * Returns the checks for a team's pipeline role. One of them checks that the policy of the former role for all teams
- * has been deleted. It runs with this role because a pipeline is allowed to read that policy.
+ * Returns the checks for a team's pipeline role. There used to be a single role for all teams, and one check confirms
+ * that its policy has been deleted. That check uses the pipeline role, because a pipeline is allowed to read that
+ * policy.
  */
 function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const check = checkOf(role)
@@ -233,8 +234,8 @@ async function answerTo(
 }
 
 /**
- * Returns whether an apply wrote the entry: either a copy, or a declared original that has not moved to its new owner
- * yet.
+ * Returns whether an apply wrote the entry. Such an entry is either a copy, or a declared original that has not moved
+ * to its new owner yet.
  */
 function isPlacedByApply(marks: CustomMetadata): boolean {
   return isMarked(marks) && !isImportedOrSynced(marks)

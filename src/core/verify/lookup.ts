@@ -1,8 +1,7 @@
 /**
  * Performs one lookup the way Airflow does: sends the VaultBackend's request with Airflow's role, and parses the
- * response as the provider would. The declared provider version decides whether the lookup succeeds. If that version
- * can read the entry but the other generation of providers cannot, the lookup succeeds with a warning, because the hub
- * may upgrade later.
+ * response as the provider would. The declared provider version decides whether the lookup succeeds. A successful
+ * lookup gets a warning if the other generation of providers cannot read the entry, because the hub may upgrade later.
  */
 import {
   type AirflowReading,
@@ -26,7 +25,7 @@ import type { Lookup, LookupOutcome } from './findings.ts'
 
 interface PlannedLookup extends Lookup {
   readonly path: string
-  /** Paths that Airflow tries first. They should be empty. */
+  /** The paths that Airflow tries before this one. They should be empty. */
   readonly before?: readonly string[]
 }
 

@@ -53,7 +53,10 @@ export interface AirflowBackendInfo {
    * not set.
    */
   readonly variables: readonly string[]
-  /** Settings that look up an option in the backend and find nothing. Airflow then falls back to a default. */
+  /**
+   * The settings that tell Airflow to look up an option in the backend, where that option does not exist. Airflow then
+   * falls back to a default.
+   */
   readonly lostOptions: readonly string[]
 }
 

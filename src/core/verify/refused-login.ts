@@ -1,6 +1,7 @@
 /**
- * Explains why a role cannot log in. Vault returns one generic error for every invalid secret ID and another for all
- * other denials. If Plenum can read the role and the secret ID from Vault, their settings show the reason. Pure.
+ * Explains why a role cannot log in. Vault's errors do not give the reason: there is one generic error for every
+ * invalid secret ID, and another for all other denials. Plenum finds the reason in the settings of the role and of the
+ * secret ID, if it can read them from Vault. Pure.
  */
 import type { PlatformLogin } from '../../hub/index.ts'
 import type { JsonRecord, SecretIdInfo, VaultError } from '../../vault/index.ts'

@@ -182,8 +182,8 @@ function lookupLine(
 }
 
 /**
- * The hint for an `external` entry in the wrong format. plenum.yaml has no value for it, so only the entry's writer can
- * fix it.
+ * The hint for an `external` entry in the wrong format. plenum.yaml has no value for the entry, so it must be fixed by
+ * whoever wrote it to Vault.
  */
 const EXTERNAL_FORM =
   'the entry is declared as external: change the format in the system that writes it, or import it with --overwrite'

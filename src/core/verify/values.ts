@@ -63,7 +63,7 @@ export function withoutUntried(report: VerifyReport): VerifyReport {
 }
 
 function unanswered({ kind, id, fields }: DeclaredEntry, data: JsonObject): ValueProblem[] {
-  // This connection was stored as a single URI outside Plenum. `plan` reports that.
+  // Skip a connection that was stored as a single URI outside Plenum. `plan` reports such connections.
   if (kind === 'connection' && ('conn_uri' in data || 'uri' in data)) return []
   return [...fields]
     .filter(([field, source]) => source.kind === 'prompt' && !has(data, splitFieldPath(field)))

@@ -77,7 +77,7 @@ interface RoleLoginResult {
   readonly role: HubRole
   readonly first: IsolationFinding
   readonly inside: { readonly client: VaultClient; readonly rest: readonly Check[] } | undefined
-  /** Where the role can log in, if not from this machine. */
+  /** Says where the role can log in. Set if it cannot log in from this machine. */
   readonly elsewhere?: string
 }
 
@@ -102,7 +102,8 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
 
 async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options: VerifyOptions): Promise<VerifyReport> {
   const { hub, project, concurrency, signal } = options
-  // With team roles, a key is always needed to compare copies with their originals by digest.
+  // If teams have their own roles, a digest key is always needed, because each team's copy is compared with its
+  // original by digest.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
   const readers = entered.filter(({ role }) => isReader(role.purpose))
   const part = project === undefined ? hub : hubOfProject(hub, project)
@@ -165,8 +166,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
 }
 
 /**
- * Marks a lookup as failed if its result differs from the original entry. A difference means that the copy is outdated,
- * or that another entry shadows the copy.
+ * Marks a lookup as failed if its result differs from the original entry. A difference means that the team's copy of
+ * the entry is outdated, or that Airflow finds another entry before that copy.
  */
 function comparedWithOriginals(
   lookups: readonly LookupFinding[],

@@ -28,8 +28,8 @@ export async function readLastReview(client: VaultClient, hub: Hub): Promise<Las
 }
 
 /**
- * Stores a review. A review with gaps in its logs never postpones the next due date. A review of a short period never
- * brings that date forward.
+ * Stores a review. A review with gaps in its logs never makes the next review due later than it already was. A review
+ * of a short period never makes it due earlier.
  */
 export async function recordReview(client: VaultClient, hub: Hub, review: LastReview): Promise<void> {
   const { last, cas } = await read(client, hub)

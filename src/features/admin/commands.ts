@@ -29,7 +29,8 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
   const gone = ofKind(deleted, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
   const again =
     'Nothing was changed: this hub is already set up. Ask its operator to run `plenum admin` with their token.'
-  // The hub's operator can issue credentials for these roles, so check that their names do not belong to another hub.
+  // The hub's `operator` role can issue credentials for these roles, so check that no other hub has roles with the same
+  // names.
   const timers = timerRoles(open).flatMap(({ name, policy }) =>
     actionOf.has(`policy:${operator}`) && !actionOf.has(`policy:${name}`) ? [[name, policy] as const] : [],
   )

@@ -148,8 +148,8 @@ function policyEntry(policy: DesiredSettings): string {
 }
 
 /**
- * Renders a role. Roles other than AppRoles use a generic resource, because `vault_jwt_auth_backend_role` splits a
- * claim at commas and would accept each part.
+ * Renders a role. Roles other than AppRoles use a generic resource. `vault_jwt_auth_backend_role` would split a claim's
+ * value at commas, and the role would then accept each part as a valid value.
  */
 function role({ address, settings }: DesiredSettings): string {
   const place = parseRoleLocation(idOf(address))

@@ -2,8 +2,8 @@
  * `plenum adopt`: plans the changes, asks for confirmation once, imports the values into Vault, and then edits the
  * files.
  *
- * Invariant: no file changes until every entry has been read back the way its client reads it, and the undo record is
- * stored in Vault. Project code never runs without confirmation or in a dry run.
+ * Invariant: two steps finish before any file changes. Every entry is read back the way its client reads it, and the
+ * undo record is stored in Vault. Project code runs only after confirmation, and never in a dry run.
  */
 import { randomBytes } from 'node:crypto'
 import type { Remark } from './model/draft.ts'
@@ -95,10 +95,11 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   // remove them.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
-  // Skip verification if the project uses a chart and nothing needs to change. This may be a colleague's clone, which
-  // has no credentials. It needs none, because `verify --kubectl` checks the release.
+  // Skip verification if the project uses a chart and nothing needs to change. The folder may be a colleague's clone,
+  // which has no credentials. Such a clone needs no credentials, because `verify --kubectl` checks the release.
   const proves = options.skip?.includes('proof') !== true && !(isIdle && planned.survey.release !== undefined)
-  // There is no confirmation prompt when nothing changes, so in that case load the DAGs only if --airflow was passed.
+  // If nothing changes, the user gets no confirmation prompt. In that case, load the DAGs only if the user passed
+  // --airflow.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
   if (airflow !== undefined)
     project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which executes their code` })
@@ -208,8 +209,8 @@ async function changeFiles(
       await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
       prepareFiles(edits.filter((edit) => !isIgnoreFile(edit)))
       connection?.write()
-      // plenum.yaml gets a separate undo record, which is undone last. The undo record for the other files cannot be
-      // found without plenum.yaml.
+      // plenum.yaml gets a separate undo record. That record is undone last, because Plenum needs plenum.yaml to find
+      // the undo record for the other files.
       const now = Date.now()
       for (const [index, isHub] of [true, false].entries()) {
         const { left } = await executeFinish(

@@ -66,7 +66,8 @@ export function amendHub(options: ChartOptions): (text: string, isNew: boolean) 
 }
 
 /**
- * Rejects unreadable chart values, and options that would produce a plenum.yaml that does not match the release.
+ * Rejects chart values that cannot be read. Also rejects options if the resulting plenum.yaml would not match the
+ * release.
  * @throws {CommandError | NotEditable}
  */
 export function validateChartOptions(
@@ -114,8 +115,8 @@ function isSameVault(one: VaultTarget, other: VaultTarget): boolean {
 
 /**
  * Refuses to overwrite roles that existed before plenum.yaml defined the pods' login. Such roles belong to another hub
- * with the same name, or to an environment that uses this Vault at another address. Overwriting them would lock those
- * pods out.
+ * with the same name, or to an environment that uses this Vault at another address. Overwriting the roles would lock
+ * out the pods that use them.
  * @throws {CommandError}
  */
 export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['changes']): void {
@@ -169,8 +170,8 @@ export interface AuthMethodProblem {
 }
 
 /**
- * Returns the first auth method that is not set up. Roles cannot be written for such a method. If the token cannot
- * check a method, the plan checks it later.
+ * Returns the first auth method that is not set up. Roles cannot be written for such a method. If the token is not
+ * allowed to check a method, this function skips it, and the plan checks it later.
  */
 export async function findAuthMethodProblem(
   hub: OpenHub,

@@ -29,9 +29,8 @@ import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
 
 /**
- * Requires that the last values file does not point to another environment's Vault, because editing that file would
- * reconfigure the other environment. Earlier values files need no check, because the last file overrides their
- * settings.
+ * Fails if the last values file points to another environment's Vault, because editing that file would reconfigure the
+ * other environment. Earlier values files need no check, because the last file overrides their settings.
  */
 export function requireOwnFile({ draft, deployment }: Project, { hub, environment }: OpenHub): void {
   const files = deployment.files.slice(-1)

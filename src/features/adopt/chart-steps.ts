@@ -113,8 +113,9 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
 }
 
 /**
- * Reports worker variables that a team's worker set lacks. A worker set's `env` replaces the general `env` of the
- * workers. Each team therefore has its own copy of the variables, and later edits to the general `env` do not reach it.
+ * Reports the workers' environment variables that a team's worker set lacks. A worker set's `env` replaces the general
+ * `env` of the workers. Each team therefore has its own copy of the variables, and later edits to the general `env` do
+ * not change that copy.
  */
 function* workerVariables({ pods, release: { values } }: Wired): Generator<Item> {
   const listOf = (layer: Json | undefined): readonly Json[] => [valueAt(layer, ['env']) ?? []].flat()

@@ -1,9 +1,8 @@
 /**
  * Populates the embedded Vault in a clone of an adopted project. The clone's plenum.yaml declares entries, but adoption
  * removed their values from the files. The values are therefore read from the git commit before the adoption, and from
- * this clone's `.env`.
- * Invariant: old values are restored only for entries that have never had a value in this Vault, and for keys that are
- * missing from `.env`.
+ * this clone's `.env`. Invariant: an entry's old value is restored only if the entry has never had a value in this
+ * Vault. An old key is restored only if it is missing from `.env`.
  */
 import { existsSync } from 'node:fs'
 import { formatOf, settingsInText } from './model/settings.ts'
@@ -20,7 +19,9 @@ import { git, type GitCommand } from '../../base/system/git.ts'
 
 export interface Recovered {
   readonly entries: readonly ImportedEntry[]
-  /** The `.env` variables that the recovered entries were built from, and that nothing else reads. */
+  /**
+   * The `.env` variables from which the recovered entries were built. A variable is omitted if anything else reads it.
+   */
   readonly moved: readonly string[]
 }
 
@@ -108,8 +109,8 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
 }
 
 /**
- * Finds the commit that added plenum.yaml, and returns the earlier contents of the files that it modified, keyed by
- * absolute path.
+ * Finds the files that were modified by the commit that added plenum.yaml. Returns their contents before that commit,
+ * keyed by absolute path.
  */
 function filesBeforeAdoption({ folder, env }: Project): Map<string, TextFile> {
   const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: env.all() }).stdout

@@ -44,8 +44,8 @@ export function compareLookups(
     ),
     ...computedNames({ code: readingCode(code), uses: facts.dags.uses, processes: before }),
   ].filter(({ id }) => !id.includes('*'))
-  // Some lookups are meant to start resolving: those for entries that are already in plenum.yaml, or that the edited
-  // code needs.
+  // Some lookups are meant to fail before the adoption and succeed after it. These are the lookups of entries that are
+  // already in plenum.yaml, and of entries that the edited code needs.
   const meant = new Set([...edits.needs, ...early.hub.entries].map(caselessKey))
   return {
     compared: new Set(lookups.flatMap(lookupOf).map(({ kind, id }) => `${kind}:${id}`)).size,

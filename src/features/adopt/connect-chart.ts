@@ -139,7 +139,8 @@ export async function connectChart(
         : [],
     )
     changeValues(draft, deployment, switches)
-    // Leave settings from an earlier Plenum release unchanged, because they still work with the Secret in the cluster.
+    // If an earlier version of Plenum wrote the settings, leave them unchanged, because they still work with the Secret
+    // in the cluster.
     const isOld = settings.some(({ value }) => value.includes(OLD_SECRET))
     if (isOld && pods.teams.length === 0 && pods.roles[0]?.login === undefined) return
     changeValues(draft, deployment, withoutBackendVariables(release.values))

@@ -130,8 +130,8 @@ export async function connect(
   // `plenum run` starts the embedded server itself.
   const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
   const isInUse = service !== undefined && existsSync(kwargs)
-  // A Vault compose service that is already in use has newer values than the embedded store, so promote only the
-  // changed entries.
+  // If the Vault compose service is already in use, its values are newer than those in the embedded store. In that
+  // case, promote only the entries that this run changed.
   const fill = (line: string, changed: readonly string[]): string[] => {
     if (!isInUse || !line.startsWith('plenum promote')) return [line]
     return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
@@ -206,7 +206,8 @@ function readerOf(project: Project, { hub, endpoint, service }: VaultChoice, rol
   if (!isEmbedded && isLoopback(endpoint.airflowAddress ?? endpoint.address))
     throw new NotEditable('containers cannot reach a Vault on a loopback address; set airflow_address in plenum.yaml')
   const escaped = (path: string): string => path.replaceAll('$', '$$$$')
-  // With a platform login, the settings refer to a token file on this machine, so mount it at the same path.
+  // With a platform login, the settings refer to a token file on this machine, so mount that file at the same path in
+  // the containers.
   if (role.login !== undefined) {
     const { settings, mounts } = composeService(hub, role, endpoint)
     return {

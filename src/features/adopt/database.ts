@@ -1,7 +1,7 @@
 /**
  * Reads the connections and variables that were created in Airflow's UI. In a compose project, connects to the port
- * that the database service publishes on this machine. If the database cannot be read, the result contains commands
- * that export its contents.
+ * that the database service publishes on this machine. If the database cannot be read, the result lists commands that
+ * the user can run to export the database's contents.
  */
 import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -70,8 +70,8 @@ export async function readProjectDatabase(
 }
 
 /**
- * Locates Airflow's database. Returns a string with the reason if it is unreachable, or undefined if there is no
- * database.
+ * Locates Airflow's database. If the database is unreachable, returns the reason as a string. If there is no database,
+ * returns undefined.
  */
 async function locateDatabase(
   project: Project,
@@ -116,8 +116,8 @@ async function locateDatabase(
 }
 
 /**
- * Locates Airflow's home folder. `usedHome` is set if Airflow is installed on this machine and is not started by any
- * file in the project.
+ * Locates Airflow's home folder. `usedHome` is set for an Airflow that is installed on this machine, unless a file in
+ * the project starts that Airflow.
  */
 function homeOf(project: Project, isInstalled: boolean) {
   const { kind, home } = project.deployment

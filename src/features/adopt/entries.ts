@@ -116,7 +116,7 @@ function namesOf({ origins }: ImportedEntry): string[] {
   return origins.flatMap(({ place }) => (place.kind === 'lines' ? place.name : []))
 }
 
-/** Returns the `names` that nothing reads once the code is edited and the variables in `leaving` are removed. */
+/** Returns those of `names` that will be unused after the code is edited and the variables in `leaving` are removed. */
 function unreadNames(
   names: readonly string[],
   code: readonly CodeFile[],
@@ -138,8 +138,8 @@ function takenIds({ readings, early, valueless }: Survey): NonNullable<EditOptio
   const found = readings.flatMap((one) => one.found)
   const all = [...early.hub.entries.filter((entry) => !valueless.includes(entry)), ...found]
   const of = (wanted: string): Set<string> => new Set(all.flatMap(({ kind, id }) => (kind === wanted ? id : [])))
-  // Code that reads AIRFLOW_VAR_X means the Airflow variable that was imported from that environment variable, so the
-  // matching ID is not a conflict.
+  // If code reads AIRFLOW_VAR_X, it refers to the Airflow variable that was imported from AIRFLOW_VAR_X. An existing
+  // variable with that ID is therefore not a conflict.
   const plain = new Set([...of('name')].map((name) => name.toLowerCase()))
   const isMeant = (id: string): boolean =>
     !plain.has(id) && found.some((one) => one.id === id && one.environmentName?.startsWith('AIRFLOW_VAR_') === true)

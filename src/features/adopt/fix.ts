@@ -1,6 +1,6 @@
 /**
- * `plenum doctor --fix`: applies the adopt edits that do not need Vault. There is no undo record, so users revert with
- * git.
+ * `plenum doctor --fix`: makes those edits of `plenum adopt` that do not need Vault. It writes no undo record, so users
+ * revert the edits with git.
  */
 import { isAcceptedRead } from './model/accepted.ts'
 import { declareConnection, escapeDollar, intendedOption, respelt } from './model/corrections.ts'

@@ -59,8 +59,8 @@ function ownHome(project: Project): string | undefined {
 }
 
 /**
- * Returns the absolute path of Airflow's home. Undefined if an env file specifies a folder that does not exist here,
- * such as `$(pwd)`.
+ * Returns the absolute path of Airflow's home. Undefined if an env file specifies a folder that does not exist on this
+ * machine, for example because the value is `$(pwd)`.
  */
 export function airflowHomeOf(project: Project): string | undefined {
   const named = ownHome(project) ?? variableOf(project, 'AIRFLOW_HOME')
@@ -137,8 +137,8 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
 }
 
 /**
- * Returns shell commands that load the env files. They are needed because some values remain in those files, and
- * neither Airflow nor `plenum run` reads env files. The first file takes precedence.
+ * Returns shell commands that load the env files. The commands are needed because some values remain in those files,
+ * and neither Airflow nor `plenum run` reads env files. The first file takes precedence.
  */
 function loadEnvFiles(project: Project): string[] {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()

@@ -1,8 +1,9 @@
 /**
  * Plans all steps of `plenum adopt` in memory: the entries for Vault, and the draft of every file.
  *
- * Invariant: every lookup in every Airflow service has the same result before and after. If a plan violates this, it is
- * retried without the affected values and, if that is not enough, without connecting Airflow to Vault.
+ * Invariant: every lookup in every Airflow service has the same result before and after the adoption. If a plan
+ * violates this, Plenum plans again without the affected values. If that is not enough, it plans again without
+ * connecting Airflow to Vault.
  */
 import { acceptedEntries } from './model/accepted.ts'
 import { type UnmovedEntry, movableOf } from './model/movable.ts'
@@ -43,10 +44,13 @@ export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
   /** The absolute paths of plenum.yaml and its project files. */
   readonly hubFiles: readonly string[]
   readonly connection: Connection | undefined
-  /** Why Airflow could not be connected to Vault, if that was attempted. */
+  /** The reason why Airflow could not be connected to Vault. Set only if the plan tried to connect it. */
   readonly refusal: NotEditable | undefined
   readonly unready: AuthMethodProblem | undefined
-  /** The IDs that still need `plenum apply`. Set only for charts, because other projects run `plenum up` next. */
+  /**
+   * The IDs that still need `plenum apply`. Set only for charts. In other projects the user runs `plenum up` next,
+   * which writes these entries.
+   */
   readonly unapplied: readonly string[]
   readonly before: readonly Process[]
   readonly after: readonly Process[]
@@ -69,8 +73,8 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
   for (;;) {
     const { planned, changes } = await attempt(survey, options, limits)
     const [change] = changes
-    // If Airflow cannot be connected to Vault, plan again. This also drops the safe edits that were drafted in order to
-    // connect it.
+    // If Airflow cannot be connected to Vault, plan again. The new plan omits the safe edits that were drafted in order
+    // to connect Airflow.
     if (planned.refusal !== limits.refusal) {
       limits = { kept: [], refusal: planned.refusal }
       continue
@@ -101,7 +105,7 @@ async function attempt(
   const { code, stores } = survey
   const project = survey.open()
   const { draft } = project
-  // With `plenum run`, Airflow may already be reading the values in Vault even though no file shows it.
+  // If Airflow is started with `plenum run`, it may already be reading from Vault even though no file configures that.
   const isRun = project.deployment.kind === 'elsewhere' && limits.refusal === undefined && !skip.includes('wiring')
   const before = processesOf(project, {
     ...stores,
@@ -201,7 +205,9 @@ async function attempt(
   return { planned, changes }
 }
 
-/** Drafts the safe edits and connects Airflow to Vault. `known` is the error from an earlier attempt, if any. */
+/**
+ * Drafts the safe edits and connects Airflow to Vault. `known` is the error from an earlier planning attempt, if any.
+ */
 async function draftWiring(
   project: Project,
   survey: Survey,
@@ -246,7 +252,10 @@ interface Declaring extends PlanOptions {
   readonly wires: boolean
 }
 
-/** Drafts plenum.yaml. Also declares the projects of missing IDs, because `plenum add` needs them. */
+/**
+ * Drafts plenum.yaml. Also declares the projects to which missing IDs belong, because `plenum add` needs those projects
+ * to exist.
+ */
 function declare(project: Project, { hub, teams, release }: Survey, options: Declaring): Declared {
   const { connection, entries, missing, provider } = options
   const projects = [...new Set([...teams.named, ...missing.map((one) => one.project)])]

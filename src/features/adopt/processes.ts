@@ -70,8 +70,8 @@ export function processesOf(project: Project, stores: Stores): Process[] {
 }
 
 /**
- * Models a release as one process for the workers, plus one for all components that the chart values configure
- * differently.
+ * Models a release as two processes. One represents the workers. The other represents all components that the chart
+ * values configure differently from the workers.
  */
 function podsOfChart(project: Project, stores: Stores): Process[] {
   const { draft, deployment } = project

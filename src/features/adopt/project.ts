@@ -40,7 +40,10 @@ export class Project {
   /** The text that Plenum adds to a chart's values. It contains no secrets, so the diff shows its lines unredacted. */
   ownText: string | undefined
   readonly #airflowVersion: string
-  /** The original contents of each file. A file is read once, and is overwritten only if it still has these bytes. */
+  /**
+   * The original contents of each file. A file is read once. Plenum later overwrites it only if its contents on disk
+   * are still the same.
+   */
   readonly #bytes = new Map<string, Buffer | undefined>()
   /** Maps each file's real path to the path by which it was first requested. */
   readonly #paths = new Map<string, string>()
@@ -196,7 +199,7 @@ export class Project {
    * not in a git repository.
    */
   requireClean(needsGit: boolean): void {
-    // Ignore .dockerignore, because a failed adopt may have added a line to it and that must not block the next
+    // Skip .dockerignore, because a failed adopt may have added a line to it. That change must not block the next
     // attempt.
     const args = ['--porcelain', '-uno', '--', '.', ':!*.dockerignore']
     const statusOf = (cwd: string) => git('status', args, { cwd, env: this.env.all() }).stdout
@@ -236,8 +239,8 @@ export class Project {
 }
 
 /**
- * Checks that no file has changed since it was read, because the edits depend on each other. Then creates the new files
- * as empty files.
+ * Checks that no file has changed since it was read. All files are checked up front, because the edits depend on each
+ * other. Then creates each new file, empty for now.
  * @throws {CommandError}
  */
 export function prepareFiles(edits: readonly FileEdit[]): void {

@@ -15,7 +15,7 @@ import type { Project } from './project.ts'
 import { isInside } from '../../base/system/programs.ts'
 
 /**
- * The error message that compose prints if a value that adopt moved to `.env` is missing, as it is in a fresh clone.
+ * The error message that compose prints if `.env` lacks a value that adopt moved there. This happens in a fresh clone.
  */
 export const WHEN_UNSET = 'run plenum adopt'
 

@@ -204,8 +204,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
 const WRITES_VAULT = /\/v1\/\S*data\/|\b(?:vault|bao) +(?:kv +put|write)\b|create_or_update_secret/
 
 /**
- * Returns the entries that scripts write to a Vault, as `kind:id`. Includes every known ID that such a script mentions,
- * because doctor cannot analyse every script.
+ * Returns the entries that scripts write to a Vault, as `kind:id`. Doctor cannot analyse every script, so any known ID
+ * that appears in such a script is included.
  */
 function seededIds(
   { definitions }: Facts,
@@ -218,9 +218,9 @@ function seededIds(
 }
 
 /**
- * Returns the entries assumed to be in Airflow's database. Exports and airflow_settings.yaml count, because they are
- * meant to be loaded into the database. Later items in the result take precedence: an export made for adopt overrides
- * those files, and actual database rows override everything.
+ * Returns the entries assumed to be in Airflow's database. This includes the entries in exports and in
+ * airflow_settings.yaml, because those files are meant to be loaded into the database. Later items in the result take
+ * precedence. An export made for adopt overrides the other files, and actual database rows override everything.
  */
 function inDatabase(files: readonly Reading[], rows: readonly Reading[]): FoundEntry[] {
   const found = files.flatMap((one) => (one.source === 'env-file' || one.source === 'compose' ? [] : one.found))

@@ -32,7 +32,7 @@ export function conflictsInValues(records: readonly UndoRecord[], read: (path: s
   })
 }
 
-/** Returns the options that pods would read from the chart's Secret again, instead of from Vault, after the undo. */
+/** Returns the options that pods now read from Vault, but would read from the chart's Secret after the undo. */
 export function switchedOptions(records: readonly UndoRecord[]): string[] {
   const added = records.flatMap(({ files }) => files.flatMap(({ hunks }) => hunks.map(({ after }) => after))).join('')
   return BUILT_IN_OPTIONS.filter((option) => added.includes(`${variableOfOption(option)}: false`))

@@ -137,7 +137,10 @@ async function undoRecord(
   return left
 }
 
-/** Saves a Fernet key that adopt generated. It has no other copy, and Airflow may have encrypted rows with it. */
+/**
+ * Saves a Fernet key that adopt generated. No other copy of the key exists, and Airflow may have encrypted rows with
+ * it.
+ */
 function saveGeneratedKey(hunks: readonly Pick<Hunk, 'before' | 'after'>[], file: string, observer: Observer): void {
   const key = /AIRFLOW__CORE__FERNET_KEY *= *["']?([\w-]{43}=)/.exec(hunks.map(({ after }) => after).join(''))?.[1]
   if (key === undefined || hunks.some(({ before }) => before.includes(key))) return

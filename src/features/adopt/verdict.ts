@@ -1,7 +1,11 @@
 /**
- * Decides the final result of an adoption. A project is adopted if Airflow is connected to Vault, no lookup has
- * changed, and nothing remains that Plenum could have moved. Skipped steps, values that no file contains, and
- * pre-existing defects are only listed as notes. Pure.
+ * Decides the final result of an adoption. A project is adopted if three conditions hold:
+ * - Airflow is connected to Vault.
+ * - No lookup has a different result.
+ * - Plenum has moved everything that it could move.
+ *
+ * Skipped steps, values that no file contains, and pre-existing defects are listed as notes and do not block the
+ * adoption. Pure.
  */
 import { resolve } from 'node:path'
 import { withManagedSteps } from './model/managed.ts'
@@ -39,8 +43,8 @@ export function verdictOf(planned: Planned, proof: AdoptionVerification | undefi
 }
 
 /**
- * Returns a function that adds this run's options to suggested `plenum adopt` commands. Otherwise a command that
- * resolves one step could bring back a step that those options had resolved.
+ * Returns a function that adds this run's options to suggested `plenum adopt` commands. Without those options, a
+ * suggested command could resolve one step but reopen another step that the options had resolved.
  */
 function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
   const { skip = [], except = [], file = [], wired } = options
@@ -124,7 +128,8 @@ function databaseFlags({ database: source }: Planned['survey']): string {
 }
 
 /**
- * Reports on Airflow's database. An unread database blocks the adoption if the code needs an ID that no file defines.
+ * Reports on Airflow's database. If Plenum did not read the database and the code needs an ID that no file defines, the
+ * adoption is blocked.
  */
 function* database(
   { survey, undefinedIds, opened, after, held, hub }: Planned,
@@ -188,8 +193,8 @@ function* values(
       `Not imported, because a lookup's result would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
       [RERUN_ADOPT, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
-  // Plenum cannot know whether Airflow has been started with `plenum run` so far, so it cannot tell which value Airflow
-  // has been using.
+  // Plenum does not know whether the user has been starting Airflow with `plenum run`. It therefore cannot tell which
+  // value Airflow has been using.
   const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
   const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
   const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))

@@ -32,8 +32,8 @@ export interface AdoptionVerification {
   /** The result of loading the DAGs. Undefined if they were not loaded. */
   readonly dags: { readonly loaded: number; readonly broken: readonly string[] } | undefined
   /**
-   * The DAGs that loaded before the files were changed but no longer do. DAGs broken by an earlier run are listed by
-   * file name.
+   * The DAGs that loaded before the files were changed but now fail to load. DAGs broken by an earlier run are listed
+   * by file name.
    */
   readonly lostDags: readonly string[]
 }
@@ -46,8 +46,8 @@ type AdoptionVerifyOptions = Pick<PlanOptions, 'observer' | 'signal'> & {
 export async function loadBefore(planned: Planned, options: AdoptionVerifyOptions): Promise<LoadedDags | undefined> {
   const { before, hub } = planned
   if (options.airflow === undefined) return undefined
-  // After only `plenum init` and `plenum add`, Airflow has no credentials yet and would fail to start with the Vault
-  // backend.
+  // If the user has run only `plenum init` and `plenum add`, Airflow has no credentials yet. It would fail to start
+  // with the Vault backend.
   const { kwargs } = airflowCredentialFiles(hub, roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)))
   const lacksLogin = hub.target.kind === 'embedded' && !existsSync(kwargs)
   if (lacksLogin || !before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
@@ -96,8 +96,8 @@ export async function verifyAdoption(
 }
 
 /**
- * Returns the DAGs that no longer load. Also records which files define them in the run folder, because later runs have
- * no baseline to compare with.
+ * Returns the DAGs that no longer load. Also writes the names of their files to the run folder, because a later run
+ * cannot tell which DAGs loaded before the adoption.
  */
 function lostDags({ run }: OpenHub, before: LoadedDags | undefined, now: LoadedDags): string[] {
   const list = join(run.path, BROKEN_LIST)
@@ -120,8 +120,8 @@ async function load(
 ): Promise<LoadedDags | undefined> {
   if (python === undefined) return undefined
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
-  // Skip loading if the role has no token. The backend could not log in, and DAG code must not get the user's own
-  // token.
+  // Do not load the DAGs if the role has no token. The backend could not log in, and DAG code must not get the user's
+  // own token.
   if (endpoint !== undefined && missingToken(hub, role) !== undefined) return undefined
   const kwargs = endpoint && { ...kwargsOnThisMachine(hub, role).reveal(), url: endpoint.address }
   return loadDags(project, { python, processes, kwargs, signal, files: survey.facts.dags.files })

@@ -28,8 +28,8 @@ export interface AgentStartOptions extends HubOptions, AgentListenOptions {
   /** A credential folder to use instead of the hub, environment and role options. */
   readonly credentials?: string | undefined
   /**
-   * The contents of `agent.json`, overriding the file in the folder. Needed for a sidecar, whose folder has only its
-   * token and certificates.
+   * The contents of `agent.json`, overriding the file in the credential folder. A sidecar needs this, because its
+   * folder contains only its token and certificates.
    */
   readonly config?: string | undefined
   /** The folder for the encrypted cache. Default: the credential folder. */

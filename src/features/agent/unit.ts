@@ -32,8 +32,8 @@ export function prepareAgentService(choice: AgentStartOptions): ServiceJob {
 }
 
 /**
- * Returns the name of a folder under /run for systemd to recreate, since /run is empty after a reboot. systemd changes
- * the folder's owner, so the folder must not belong to another user.
+ * Returns the name of a folder under /run. systemd must recreate the folder, because /run is empty after a reboot.
+ * systemd changes the folder's owner, so the folder must not belong to another user.
  */
 function runtimeFolderOf(folder: string): string | undefined {
   const stat = statSync(folder, { throwIfNoEntry: false })

@@ -24,8 +24,8 @@ import { type BackupPlaceOptions, placeOf } from './find.ts'
 export interface StartedRestore {
   readonly restore: UnfinishedRestore
   /**
-   * Digests of revoked values, read from the store that the restore replaces. They must not be stored outside Vault, so
-   * they are kept only in memory and are unavailable if the restore is run again.
+   * Digests of revoked values, read from the store that the restore replaces. The digests must not be stored outside
+   * Vault, so they are kept only in memory. If the restore is run a second time, they are no longer available.
    */
   readonly digests: RevokedRecords | undefined
 }
@@ -70,7 +70,8 @@ export async function planRestore(
   const replaced = await unlessUnreadable('the store being replaced', options, async () =>
     withReplaced?.(async (session) => ({
       events: await readVaultLog(session),
-      // Covers revocations made by older releases, and revocations that were interrupted before they were logged.
+      // Also read what is revoked right now. This covers revocations made by older releases, and revocations that were
+      // interrupted before they were logged.
       revoked: await revokedNames(session, 'all'),
       digests: await readRevokedRecords(session),
       isSameStore: (await sealStatus(session.client, session.signal)).clusterId === origin,
@@ -101,9 +102,9 @@ export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () 
 }
 
 /**
- * Returns the marker for the restore of a single entry. `inBackup` is the revocation log in the snapshot. The restore
- * repeats only revocations of the entry or of its project. It does not repeat a removal, because its purpose is to undo
- * the removal.
+ * Returns the marker for the restore of a single entry. `inBackup` is the revocation log in the snapshot. The only
+ * events that this restore repeats are revocations of the entry or of its project. It does not repeat the entry's
+ * removal, because the purpose of the restore is to undo that removal.
  */
 export async function planEntryRestore(
   session: Session,

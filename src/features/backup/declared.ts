@@ -1,6 +1,6 @@
 /**
- * Checks whether a backup contains the entries that plenum.yaml declares. A backup of an empty store passes its restore
- * test, but contains none of them.
+ * Checks whether a backup contains the entries that plenum.yaml declares. A restore test cannot detect this: a backup
+ * of an empty store passes the test, although it contains none of the entries.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -12,7 +12,10 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readSecretVersions, type VaultClient, VaultError } from '../../vault/index.ts'
 
 export interface Declared extends NonNullable<Backup['declared']> {
-  /** The ids of the missing entries. A backup's description is plaintext, so it stores only their count. */
+  /**
+   * The ids of the missing entries. A backup's description file is plaintext, so it stores the number of missing
+   * entries but not their ids.
+   */
   readonly ids?: readonly string[]
 }
 

@@ -96,8 +96,8 @@ function warnOfSkipped({ observer }: OperationOptions, { message, code }: Backup
 }
 
 /**
- * Why a backup is looked up. A restore test needs a backup of the running store, but a restore may need a backup of a
- * store that was lost.
+ * The reason for looking up a backup. A restore test needs a backup of the running store, but a restore may need a
+ * backup of a store that was lost.
  */
 type Purpose = 'prove' | 'restore'
 
@@ -122,8 +122,8 @@ export async function findBackup(
 }
 
 /**
- * Returns the newest backup as of `at`. If that backup is damaged, it is still returned and causes an error later, so
- * that the user never silently gets an older backup than requested.
+ * Returns the newest backup as of `at`. A damaged backup is returned too, and causes an error later. This way, the user
+ * never gets an older backup than requested without noticing.
  */
 async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Purpose): Promise<Backup | undefined> {
   const { at, observer } = options
@@ -149,8 +149,8 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
 }
 
 /**
- * Narrows the backups to those of a single cluster. Nodes that were initialised by mistake form a new cluster, and a
- * backup of that cluster must not be picked just because it is the newest.
+ * Narrows the backups to those of a single cluster. Nodes that were initialised by mistake form a new cluster. A backup
+ * of that cluster may be the newest one, but must not be picked for that reason alone.
  */
 async function narrowToOneCluster(
   hub: OpenHub,

@@ -1,8 +1,8 @@
 /**
  * Finishes a restore. Repeats the revocations, removals and retirements that were made after the backup, and tests
- * rotated entries.
- * Invariant: the marker file, and the flag in Vault that other machines see, are cleared only when all of those events
- * have been repeated. Every step is idempotent, so running the restore again finishes an interrupted one.
+ * rotated entries. An unfinished restore is recorded in a marker file, and in a flag in Vault that other machines can
+ * see. Invariant: the file and the flag are cleared only after all of those events have been repeated. Every step is
+ * idempotent, so running the restore again finishes an interrupted one.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -40,8 +40,8 @@ const OF_VALUES = /^(?:connection|variable|secret|project):.* was revoked$/
 const HEADING = 'the backup is restored; these steps repeat the revocations and removals that the restore undid'
 
 /**
- * Runs the steps that follow a restore. Vault has already been changed, so errors are returned in `unfinished`. Only an
- * interrupt or a usage error is thrown.
+ * Runs the steps that follow a restore. Vault has already been changed, so errors are returned in `unfinished` instead
+ * of being thrown. The exceptions are interrupts and usage errors, which are thrown.
  */
 export async function finishRestore(
   hub: OpenHub,
@@ -135,8 +135,8 @@ function eventsDatedAfter({ events }: UnfinishedRestore, { takenAt }: Backup): R
 }
 
 /**
- * Merges the replaced store's digests of revoked values into the restored Vault. The digests also cover values written
- * after the backup, which a stale `.env` could reintroduce.
+ * Merges the digests of revoked values from the replaced store into the restored Vault. These digests include values
+ * that were written after the backup. A stale `.env` could otherwise reintroduce such a value.
  */
 async function mergeReplacedDigests(session: Session, digests: RevokedRecords): Promise<void> {
   for (const path of await mergeRevokedRecords(session, digests))

@@ -17,8 +17,8 @@ export async function warnIfGone(
   observer: Observer,
 ): Promise<void> {
   if (last === undefined || last.place.replace(/\/$/, '') !== place.address.replace(/\/$/, '')) return
-  // A newer backup is acceptable too. A restore brings back an old record of backups, and retention may since have
-  // removed the last backup that this record names.
+  // A backup that is newer than the last recorded one is acceptable too. A restore brings back an old record of
+  // backups. Retention may since have removed the last backup in that record.
   if (own.some((one) => one.name === last.name || newestFirst(Date.now())(one, last) < 0)) return
   // An unreadable description file is reported by a separate warning.
   if ((await place.list(last.name)).has(`${last.name}.json`)) return

@@ -2,11 +2,11 @@
  * Installs a snapshot on running nodes (a scratch server or a new cluster) and waits until they serve it.
  *
  * Invariants:
- * - Nodes with auto-unseal first verify the snapshot with their own seal key. After installing a snapshot sealed with
+ * - Nodes with auto-unseal first verify the snapshot with their own seal key. If they installed a snapshot sealed with
  *   another key, they could never unseal again.
- * - Restored nodes count as serving only once one of them is the leader. A snapshot records the leader at the time it
- *   was taken, and until the nodes hold their own election they forward requests to that leader, which may be
- *   production.
+ * - Restored nodes count as serving only after one of them has become the leader. A snapshot records which node was the
+ *   leader when it was taken. Until the restored nodes hold their own election, they forward requests to that node,
+ *   which may be in production.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import {
@@ -49,9 +49,9 @@ export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<
 }
 
 /**
- * Uploads the snapshot and waits until it is applied. `markedAt` is when the current record of backups was written. If
- * the current token is also valid in the snapshot, `markedAt` is used to detect when the nodes have switched to the
- * snapshot's data.
+ * Uploads the snapshot and waits until it is applied. `markedAt` is the time at which Vault's current record of backups
+ * was written. The current token may also be valid in the snapshot. In that case, Plenum uses `markedAt` to detect when
+ * the nodes have switched to the snapshot's data.
  */
 export async function install(
   cluster: FoundCluster,

@@ -61,8 +61,8 @@ export function wrongShares({ name }: Backup): BackupError {
 }
 
 /**
- * Checks whether the error only means that keys, a server binary or isolation are unavailable. The backup itself may be
- * fine.
+ * Checks whether the error means that something needed for the test is unavailable: keys, a server binary or isolation.
+ * The backup itself may then be fine.
  */
 export function isUntestable(error: unknown): error is BackupError | CommandError {
   const codes = ['backup-locked', 'backup-no-program', 'backup-not-isolated']

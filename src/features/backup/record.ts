@@ -1,6 +1,6 @@
 /**
- * Maintains the record of backups in Vault. A failed write is only a warning, because a backup matters most when Vault
- * is rejecting writes.
+ * Maintains the record of backups in Vault. If the record cannot be written, Plenum warns and continues, because a
+ * backup matters most when Vault is rejecting writes.
  */
 import { VaultError } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -23,7 +23,7 @@ type Outcome =
 /**
  * Rewrites the record unchanged, and returns it with the server's timestamp for that write in `markedAt`. A snapshot
  * that contains this write also contains all earlier writes. If Vault rejects the write, `markedAt` is undefined, and
- * the `record` function reports the problem later. A dry run only reads the record.
+ * the `record` function reports the problem later. A dry run reads the record without rewriting it.
  */
 export async function mark({
   client,

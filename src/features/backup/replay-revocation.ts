@@ -48,7 +48,8 @@ async function stepsOf(session: Session, event: Revocation): Promise<AccessStep[
 }
 
 /**
- * Returns the step that deletes an entry. Its copies are deleted first, so that a second run still finds the original.
+ * Returns the step that deletes an entry. The teams' copies of the entry are deleted before the original. If the run is
+ * interrupted, a second run therefore still finds the original.
  */
 async function entryRemoval(session: Session, name: string): Promise<AccessStep[]> {
   const entry = await entryNamed(session, name)

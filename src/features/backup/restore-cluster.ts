@@ -1,7 +1,10 @@
 /**
  * Restores a whole backup into the nodes of an environment.
- * Invariant: nodes that were initialised before this restore are overwritten only if three conditions hold: `replace`
- * is set, a scratch server has opened the backup, and the nodes' current data has been backed up.
+ *
+ * Invariant: nodes that were initialised before this restore are overwritten only if three conditions hold:
+ * - `replace` is set.
+ * - A scratch server has opened the backup.
+ * - The nodes' current data has been backed up.
  */
 import { type InitialKeys, sealStatus, staticToken } from '../../vault/index.ts'
 import {
@@ -134,8 +137,8 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
 
 /**
  * Unseals the nodes that still use their initial keys, and returns how many nodes received the snapshot in an earlier
- * run. If the leader crashed during a restore, it may be the only node with the snapshot. It cannot talk to the other
- * nodes until they receive the snapshot too.
+ * run. If the leader crashed during a restore, it may be the only node with the snapshot. That node cannot communicate
+ * with the other nodes until they receive the snapshot too.
  */
 async function nodesWithSnapshot(
   cluster: FoundCluster,

@@ -12,8 +12,8 @@ export interface RestoreBackupOptions extends StoredBackupOptions {
   readonly replace?: boolean | undefined
   readonly recipient?: readonly string[] | undefined
   /**
-   * Do not repeat the revocations, removals and retirements made after the backup. Everything that they blocked then
-   * works again. Default false.
+   * Do not repeat the revocations, removals and retirements made after the backup. Everything that was revoked, removed
+   * or retired in that time then works again. Default false.
    */
   readonly leaveOpen?: boolean | undefined
   /** Asks for confirmation. Called before anything is changed, and again before revocations are repeated. */
@@ -36,9 +36,9 @@ export interface ShutOut {
 
 export interface AfterRestore {
   readonly revocationLog: Coverage
-  /** The items that were revoked, removed or retired after the backup, and that the restore reinstated. */
+  /** The items that the restore reinstated although they were revoked, removed or retired after the backup. */
   readonly shutOut: readonly ShutOut[]
-  /** The results of testing restored entries that have a rotate rule against their providers. */
+  /** For each restored entry that has a rotate rule, the result of testing its value against its provider. */
   readonly rotated: readonly LoginCheck[]
   /** Why the restore must be run again. Null if it is finished. */
   readonly unfinished: string | null
@@ -60,6 +60,6 @@ export interface BackupRestored extends Partial<AfterRestore> {
 /** The result of replacing a store, plus the digests that `finishRestore` merges into the restored Vault. */
 export interface Replaced extends BackupRestored {
   readonly digests?: RevokedRecords | undefined
-  /** Set only in a dry run of an entry's restore: the marker that the restore would write. */
+  /** The marker that the restore would write. Set only in a dry run that restores a single entry. */
   readonly planned?: UnfinishedRestore
 }

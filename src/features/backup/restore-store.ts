@@ -1,6 +1,6 @@
 /**
- * Restores the embedded store of `plenum up`. The new store is built next to the old one, and replaces it only after
- * the key file has unsealed the backup. The old store is renamed, not deleted.
+ * Restores the embedded store of `plenum up`. The new store is built next to the old one. It replaces the old store
+ * only after the key file has unsealed the backup. The old store is renamed, not deleted.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { basename } from 'node:path'

@@ -70,7 +70,8 @@ export async function prove(session: Session, place: Destination, fetched: Fetch
     const proof = await withScratch(session, fetched, keys, async (restored) => {
       const against = (running: VaultClient) => compare(session, backup, restored, running)
       if (session.endpoint.kind !== 'embedded') return against(session.client)
-      // The operator's token of `plenum up` cannot list the whole mount, so compare against a copy of the store.
+      // On the embedded server, the operator's token cannot list the whole mount, so compare the backup with a copy of
+      // the store.
       return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
     })
     if (session.isDryRun === true) return { ...backup, proof }

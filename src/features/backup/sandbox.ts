@@ -1,9 +1,9 @@
 /**
  * Isolates a scratch server with bubblewrap. The server gets its own network, and a file system that contains only its
  * folder, its seal's files, libraries and CA certificates. It therefore cannot reach other ports or Unix sockets on
- * this machine.
- * The only ways in and out of the sandbox are two Unix sockets in the server's folder. Plenum sends requests through
- * one. The other always connects to the transit seal's address, no matter which address the server requests.
+ * this machine. The only ways in and out of the sandbox are two Unix sockets in the server's folder. Plenum sends its
+ * requests through the first socket. The second socket always connects to the transit seal's address, no matter which
+ * address the server requests.
  */
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
@@ -65,7 +65,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox | st
   if (tried.startError?.code === 'ENOENT') return 'bubblewrap (`bwrap`) is not installed'
   if (tried.failure !== undefined)
     return `${options.program} does not run in bubblewrap (${/^(?:bwrap|\w*Error): .*/m.exec(tried.stderr)?.[0] ?? tried.failure})`
-  // A socket path is limited to 107 bytes and TMPDIR can be longer, so address the folder by its descriptor.
+  // A socket path is limited to 107 bytes and TMPDIR can be longer, so refer to the folder by its file descriptor.
   const descriptor = openSync(folder, 'r')
   const shortPath = (name: string): string => `/proc/self/fd/${descriptor}/${name}`
   const relay = address === undefined ? undefined : createServer((client) => relayTo(new URL(address), client))

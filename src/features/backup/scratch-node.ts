@@ -3,8 +3,8 @@
  * process. Its folder contains the store, encrypted as in production.
  *
  * Invariant: the server changes nothing outside that folder. It runs in a sandbox, unless the snapshot contains only
- * passive engines. In both cases it gets a copy of the snapshot without audit devices, secret leases or the leader's
- * address.
+ * passive engines. With or without a sandbox, it gets a copy of the snapshot that omits the audit devices, the secret
+ * leases and the leader's address.
  */
 import { join } from 'node:path'
 import { scratchConfig } from '../../core/cluster/server-config.ts'

@@ -16,8 +16,8 @@ export interface ScratchProgram {
   readonly server: 'vault' | 'openbao'
   readonly path: string
   /**
-   * Set if the snapshot was taken by a different server product. Builds the error to report if the server cannot open
-   * the snapshot. In this case, such a failure does not mean that the backup is bad.
+   * Builds the error to report if the server cannot open the snapshot. Set if a different server product took the
+   * snapshot, because a failure then does not mean that the backup is bad.
    */
   readonly mismatch?: (failure: string) => CommandError
 }

@@ -15,8 +15,8 @@ import { BackupError } from '../../core/backups/errors.ts'
 import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
 
 /**
- * Runs `work` logged in as the `backup` role if its credentials are on this machine and VAULT_TOKEN is not set, and as
- * the operator otherwise.
+ * Runs `work` as the `backup` role if that role's credentials are on this machine and VAULT_TOKEN is not set. Otherwise
+ * runs it as the `operator` role.
  */
 export function asBackup<T>(
   hub: OpenHub,
@@ -78,8 +78,8 @@ async function destroyLogin({ client }: Session, role: string, accessor: string)
   try {
     await destroySecretId(client, AUTH_MOUNT, role, accessor)
   } catch (error) {
-    // Ignore a missing accessor: a concurrent renewal, or an attempt whose response was lost, has already destroyed the
-    // secret ID.
+    // Ignore a missing accessor, which means that the secret ID is already destroyed. Either a concurrent renewal
+    // destroyed it, or an earlier attempt succeeded and its response was lost.
     if (!(error instanceof VaultError && error.errors.join().includes('failed to find accessor'))) throw error
   }
 }

@@ -43,7 +43,7 @@ export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
   /** The number of backups to keep. Default 30. 0 keeps all. */
   readonly keep?: number | undefined
   readonly prove?: boolean | undefined
-  /** Run a restore test every this many backups. Default 7. 0 disables restore tests. */
+  /** The interval between restore tests, as a number of backups. Default 7. 0 disables restore tests. */
   readonly proveEvery?: number | undefined
 }
 
@@ -51,7 +51,10 @@ export interface BackupTaken {
   readonly backup: Backup
   readonly place: string
   readonly removed: readonly string[]
-  /** The backups in `removed` that a versioned bucket only hides behind a delete marker. Their data is still stored. */
+  /**
+   * The backups in `removed` whose data is still stored, because a versioned bucket has hidden them behind a delete
+   * marker instead of deleting them.
+   */
   readonly retained: readonly string[]
   /** The parts that a backup of an embedded store does not include. */
   readonly notIncluded?: {
@@ -249,8 +252,8 @@ export async function save(
 }
 
 /**
- * Copies the revocation log to the destination. A failure only causes a warning. The backup is still valid, and a
- * restore reports the time up to which the log is complete.
+ * Copies the revocation log to the destination. A failure causes a warning but no error. The backup is still valid, and
+ * a restore reports the time up to which the log is complete.
  */
 async function copyRevocationLog(session: Session, place: Destination, earlier: readonly Backup[]): Promise<void> {
   const { hub, environment, observer, signal } = session
@@ -294,8 +297,8 @@ async function runRequestedRestoreTest(
 }
 
 /**
- * Runs a restore test that is due but was not requested. It never prompts for key shares, and only warns if the test
- * cannot be run.
+ * Runs a restore test that is due but was not requested. It never prompts for key shares. If the test cannot be run, it
+ * warns instead of failing.
  */
 async function runDueRestoreTest(
   session: Session,

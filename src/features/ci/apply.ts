@@ -1,6 +1,6 @@
 /**
- * The job that runs after a merge: logs in as the pipeline and runs a normal apply, but only for the branch's newest
- * commit.
+ * The job that runs after a merge. It logs in as the pipeline and runs a normal apply. It refuses to apply any commit
+ * except the newest one on the branch.
  */
 import { brokenReference, referenceUses } from '../../hub/index.ts'
 import { variablesOf } from './model/files.ts'
@@ -31,9 +31,9 @@ const SET_IN_CI =
   "set each variable in the pipeline's CI environment; if a value is meant to be empty, write it directly in plenum.yaml"
 
 /**
- * Rejects `env` references whose variable is empty or unset. GitHub passes an empty string for an unset secret, which
- * would remove the password from a connection. GitLab leaves the variable unset, so a sample value from `env_files`
- * would replace the password.
+ * Rejects `env` references whose variable is empty or unset. If a CI secret is missing, GitHub passes an empty string,
+ * which would remove the password from a connection. GitLab leaves the variable unset, so a sample value from
+ * `env_files` would replace the password.
  */
 function withVariablesChecked(open: OpenHub, project: string | undefined): OpenHub {
   const { hub, env } = open

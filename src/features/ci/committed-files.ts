@@ -22,7 +22,7 @@ interface Options {
 
 /**
  * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the target branch
- * already referred to the missing file, this function only warns, because the pipeline may provide the file.
+ * already referred to the missing file, this function warns instead, because the pipeline may provide the file.
  * @throws {CommandError}
  */
 export function requireCommittedFiles(

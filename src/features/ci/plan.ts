@@ -46,8 +46,8 @@ export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<
   const base = typeof found === 'string' ? undefined : found
   const revisions = { base, head: hub, project }
   const { added, existing } = refusalsOf(revisions)
-  // If the hub on the target branch is broken, a reference that conflicts with another team's may have existed before
-  // this branch. Such a reference therefore only causes a warning.
+  // If the hub on the target branch is broken, Plenum cannot tell whether a conflict with another team's reference is
+  // new in this branch. Such a conflict therefore causes a warning instead of an error.
   const certain = added.filter(({ message }) => found !== 'broken' || message.code !== 'plan-reference-contested')
   for (const { message } of [...existing, ...added.filter((one) => !certain.includes(one))]) {
     const { message: text, ...problem } = problemOf(message)
@@ -134,8 +134,8 @@ async function readStored(
 }
 
 /**
- * Checks that the GitHub workflow passes every referenced variable. A workflow must list each secret by name, and a
- * missing one would otherwise be noticed only after the merge.
+ * Checks that the GitHub workflow passes every referenced variable. A workflow must list each secret by name. Without
+ * this check, a missing secret would not be noticed until after the merge.
  */
 function requireVariablesPassed(open: OpenHub, project: string | undefined): void {
   const { hub, environment } = open

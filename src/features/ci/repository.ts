@@ -56,8 +56,8 @@ export function filesAt(open: OpenHub, revision: string): HubFiles {
     run(open, 'cat-file', ['--filters', `${commit}:./${relative(folder, real).replaceAll(sep, '/')}`])
   const files: HubFiles = {
     read: (path) => blob(realPath(path, files)),
-    // Git stores a symlink as a blob that contains its target. A link that the checkout has changed or removed is
-    // treated as a regular file.
+    // Git stores a symlink as a blob that contains the link's target. If the link has been changed or removed in the
+    // checkout, it is treated as a regular file.
     readLink(path) {
       const target = open.files.readLink?.(path)
       return target === undefined || !isWithinFolder(path, root) || blob(path)?.toString() === target

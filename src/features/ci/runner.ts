@@ -29,8 +29,8 @@ function pullRequest(env: EnvSource): z.infer<typeof EVENT>['pull_request'] {
 }
 
 /**
- * Fails with a clear message for a pull request from a fork. This is not the security check: a fork's job never gets a
- * token that a Vault role accepts.
+ * Fails with a clear message for a pull request from a fork. Security does not depend on this check, because a fork's
+ * job never gets a token that a Vault role accepts.
  * @throws {CommandError}
  */
 export function refuseFork(env: EnvSource): void {

@@ -96,8 +96,8 @@ export function writeClusterFiles({ path, cluster, files }: ClusterFiles): void 
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
     if (change === 'replaced') writePrivateFile(`${file}.before`, readText(file))
     if (change !== 'none') writePrivateFile(file, text.reveal())
-    // The container's user does not own the mounted files, so they must be world-readable. On the host, the private
-    // parent folder protects them.
+    // The container's user does not own the mounted files, so the files must be world-readable. On the host, the
+    // private parent folder protects them.
     const isMounted = cluster.platform === 'compose' && dirname(name) === cluster.nodes[0]?.name
     if (isMounted) chmodSync(dirname(file), 0o755)
     const isKey = SECRET.test(name) || (seal.kind === 'static' && [seal.keyFile, seal.previous?.keyFile].includes(name))
@@ -136,8 +136,8 @@ function addCaToRoles(options: ConfigOptions, previous: string, next: string, is
 
 /**
  * Plans a single node that initialises and unseals itself, for a Compose file in `composeFolder`. Returns the
- * `services` and `volumes` to add to that file, and the files that they need. Writes nothing: pass the result to
- * `writeClusterFiles`.
+ * `services` and `volumes` to add to the Compose file, together with the files that those services need. Writes
+ * nothing: pass the result to `writeClusterFiles`.
  */
 export async function planComposeService(
   options: ConfigOptions,
@@ -184,8 +184,8 @@ function describe(
 }
 
 /**
- * Returns the seal with a new key. A node can hold only two keys, so adding a third before every node has restarted
- * would drop the key that decrypts the data.
+ * Returns the seal with a new key. A node can hold only two keys. If a third key were added before every node has
+ * restarted, the key that decrypts the data would be dropped.
  */
 function nextSeal(seal: ClusterDescription['seal'] | undefined): ClusterDescription['seal'] {
   if (seal?.kind !== 'static') throw invalidConfigError('--new-seal-key needs an existing cluster with the static seal')
@@ -203,7 +203,7 @@ function nextSeal(seal: ClusterDescription['seal'] | undefined): ClusterDescript
   return { kind, keyId: next, keyFile: sealKeyFile(next), previous: { keyId, keyFile } }
 }
 
-/** Rejects changes that would break nodes that already have data. */
+/** Rejects any change that would break nodes with existing data. */
 function requireSameCluster(before: ClusterDescription, after: ClusterDescription): void {
   const kindOf = ({ server, platform, seal }: ClusterDescription) =>
     `${server} on ${platform} with the ${seal.kind} seal${seal.kind === 'transit' ? ` (key ${seal.key})` : ''}`
@@ -241,8 +241,8 @@ function sealOf(
 }
 
 /**
- * Returns the two newest seal keys in the folder. If the folder has no seal key, returns the first key, which still has
- * to be created.
+ * Returns the two newest seal keys in the folder. If the folder has no seal key, returns a description of the first
+ * key, whose file still has to be created.
  */
 function firstSealKeys(present: readonly string[]): object {
   const [current = { keyId: '1', keyFile: 'seal.key' }, previous] = present

@@ -2,8 +2,8 @@
  * Generates the contents of the key and certificate files in a cluster's folder, reusing the files that already exist.
  *
  * Invariant: once the folder describes a cluster, the seal key and the CA are replaced only on request. A clone of the
- * hub has neither, and generating new ones would lock everyone out. A new seal key goes into a new file, so no seal key
- * is ever lost.
+ * hub contains neither the seal key nor the CA, and generating new ones there would lock everyone out. A new seal key
+ * goes into a new file, so no seal key is ever lost.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -86,8 +86,8 @@ function hintIfMissing({ seal }: ClusterDescription, name: string, { newSealKey 
 }
 
 /**
- * Validates a seal key, which must be text. The server also accepts a key of raw bytes, but such a key would not be
- * copied to the nodes' folders unchanged.
+ * Validates a seal key, which must be text. The server also accepts a key of raw bytes, but such a key would be altered
+ * when Plenum copies it to the nodes' folders.
  */
 function sealKey(text: string, file: string): string {
   const key = text.trim()

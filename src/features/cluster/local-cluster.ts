@@ -1,6 +1,7 @@
 /**
- * `plenum cluster up` and `down`: runs the nodes of a cluster's folder on this machine. PIDs are reused, so a node
- * counts as running only if the process in its pid file was started with that node's configuration file.
+ * `plenum cluster up` and `down`: runs the nodes of a cluster's folder on this machine. PIDs are reused, so a live PID
+ * does not prove that a node is running. The process in the pid file must also have been started with that node's
+ * configuration file.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'

@@ -25,8 +25,8 @@ export interface NodeTls {
 }
 
 /**
- * Returns why clients would reject the certificate, as a phrase that follows "the certificate". Undefined if it is
- * valid for all of `names`.
+ * Returns why clients would reject the certificate, as a phrase that follows "the certificate". Returns undefined if
+ * the certificate is valid for all of `names`.
  */
 export function certificateFault({ certificate, key, ca }: NodeTls, names: readonly string[]): string | undefined {
   try {

@@ -20,11 +20,11 @@ export interface NodeStart extends ProcessEnvOptions {
    * created in it.
    */
   readonly folder: string
-  /** If true, the node outlives this process. Otherwise it is killed when this process exits for any reason. */
+  /** If true, the node outlives this process. Otherwise the node is killed when this process exits for any reason. */
   readonly detached?: boolean
   /**
-   * The node's environment variables. Only PATH is inherited, because `BAO_*` and `VAULT_*` would override the
-   * configuration file.
+   * The node's environment variables. The node inherits no variable except PATH, because `BAO_*` and `VAULT_*` would
+   * override the configuration file.
    */
   readonly env?: Readonly<Record<string, string>>
 }
@@ -87,7 +87,10 @@ export async function startNode(options: NodeStart): Promise<NodeProcess> {
   return { kill }
 }
 
-/** Returns the `-config` argument, which also identifies this folder's process among all others. */
+/**
+ * Returns the `-config` argument. Plenum also uses this argument to recognise the process that was started for this
+ * folder.
+ */
 export function configFlag(folder: string): string {
   return `-config=${join(folder, 'server.hcl')}`
 }

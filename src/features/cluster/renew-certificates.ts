@@ -36,7 +36,7 @@ export interface CertificateOptions extends ProcessEnvOptions, PreviewOptions {
 }
 
 export interface RenewedCertificates {
-  /** The nodes that are serving the certificate in their folder. */
+  /** The nodes that serve the same certificate as the one stored in their folder. */
   readonly nodes: { readonly name: string; readonly renewed: boolean; readonly ends: string }[]
   readonly problems: Problem[]
 }
@@ -49,7 +49,7 @@ export async function renewCertificates(
   try {
     for (const node of folder.nodes) await renewNode(folder, node, options, result)
   } catch (error) {
-    // Stop at the first failure, so that it is not repeated on the other nodes.
+    // Stop at the first failure, so that the same failure does not affect the other nodes.
     if (!(error instanceof CommandError)) throw error
     result.problems.push(...describeFailure(error).problems)
   }

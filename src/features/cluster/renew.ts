@@ -18,8 +18,8 @@ export interface Renewal extends RenewedCertificates {
 }
 
 /**
- * Renews certificates and then credentials. If the cluster has no folder, renews only the credentials. A failure to
- * renew one of the two does not stop the renewal of the other.
+ * Renews certificates and then credentials. If the cluster has no folder, skips the certificates. If one of the two
+ * steps fails, the other still runs.
  */
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options

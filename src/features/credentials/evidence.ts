@@ -3,8 +3,9 @@
  * or undefined. Pure.
  *
  * A lack of recent use proves nothing: an idle scheduler can hold the old secret ID for weeks, while tasks at the same
- * address use the new one. So the local processes must show a restart, and the audit log must show that there were no
- * other clients. Server times are never compared with this machine's clock.
+ * address use the new one. Plenum therefore requires two kinds of evidence. Airflow's processes on this machine must
+ * have restarted, and the audit log must show that there were no other clients. Server times are never compared with
+ * this machine's clock.
  */
 import type { SecretIdInfo } from '../../vault/index.ts'
 import type { AirflowProcess } from './processes.ts'
@@ -30,8 +31,8 @@ export interface Succession {
 }
 
 /**
- * Returns why the audit logs do not prove that the old secret ID is unused, or undefined if they do. `here` lists this
- * machine's addresses.
+ * Returns a reason why the audit logs fail to prove that the old secret ID is unused. Returns undefined if they prove
+ * it. `here` lists this machine's addresses.
  */
 export function auditLogGap(
   uses: Uses,

@@ -1,7 +1,7 @@
 /**
  * Reports AppRole lockouts. Vault locks a role after a few logins with a retired secret ID, and then rejects the role's
  * valid secret IDs too. When Plenum enables the auth method itself, it disables lockout. An auth method that already
- * existed may be shared with others, so Plenum reports lockouts there but does not disable them.
+ * existed may have other users. On such a method, Plenum reports locked roles but leaves lockout enabled.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'

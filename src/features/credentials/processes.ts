@@ -1,6 +1,6 @@
 /**
- * Finds Airflow's processes on this machine through Linux's /proc. On other systems it finds none, so a restart cannot
- * be confirmed.
+ * Finds Airflow's processes on this machine through Linux's /proc. On other systems it finds no processes, so Plenum
+ * cannot confirm that Airflow has restarted.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { uptime } from 'node:os'
@@ -37,7 +37,7 @@ export function airflowProcesses(pids: readonly number[] = allPids()): AirflowPr
   })
 }
 
-/** Lists all PIDs. Returns none if PID 1 is hidden, because other users' processes are then hidden too. */
+/** Lists all PIDs. Returns an empty list if PID 1 is hidden, because other users' processes are then hidden too. */
 function allPids(): number[] {
   return existsSync('/proc/1/stat') ? readdirSync('/proc').map(Number).filter(Number.isInteger) : []
 }

@@ -23,7 +23,10 @@ import { type Endpoint, endpointOf, isDeclared } from '../../core/runtime/endpoi
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
-  /** Renew only these roles, by short name. Without `due` or `olderThan`, they are renewed immediately. */
+  /**
+   * Renew only these roles, by short name. If neither `due` nor `olderThan` is set, these roles are renewed
+   * immediately.
+   */
   readonly roles?: readonly string[] | undefined
   /** Also replace secret IDs that expire within this many milliseconds. */
   readonly due?: number | undefined
@@ -36,8 +39,8 @@ export interface RenewedCredentials extends Retirement {
   readonly issued: readonly string[]
   readonly kept: readonly string[]
   /**
-   * The roles that are revoked, or whose credentials the token cannot see or replace. Each was reported in a warning
-   * with a fix.
+   * The roles that are revoked, or whose credentials the token cannot see or replace. For each of these roles, Plenum
+   * has reported a warning that explains the fix.
    */
   readonly denied: readonly string[]
 }

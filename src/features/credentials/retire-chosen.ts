@@ -92,9 +92,9 @@ export async function retireSecretIds(
       })
       const endTokens = () => unlessDenied(() => revokeTokensOf(at, chosen))
       const take = async (): Promise<void> => {
-        // Revoke the tokens both before and after destroying the secret IDs. The first revocation is needed if this run
-        // is interrupted, because a second run could not find a destroyed secret ID. The second revocation catches any
-        // logins that happened in between.
+        // Revoke the tokens both before and after destroying the secret IDs. The first revocation protects against an
+        // interruption: once a secret ID is destroyed, a second run could not find it to revoke its tokens. The second
+        // revocation catches any logins that happened in between.
         await endTokens()
         await logRevocation(
           hub,

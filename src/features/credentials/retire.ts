@@ -46,8 +46,8 @@ export interface Retirement {
 }
 
 /**
- * Destroys replaced secret IDs that are provably no longer used. Pass only roles whose current secret ID works and was
- * issued before this run.
+ * Destroys replaced secret IDs if there is proof that they are no longer used. The caller must pass only roles whose
+ * current secret ID works and was issued before this run.
  */
 export async function retireOnEvidence(
   hub: OpenHub,
@@ -94,8 +94,8 @@ export async function retireOnEvidence(
 }
 
 /**
- * Checks whether programs other than Plenum use the credential. The secret IDs of the operator and the renewal job are
- * used only by Plenum and expire, so they need no reminder to retire them.
+ * Checks whether programs other than Plenum use the credential. Only Plenum uses the secret IDs of the `operator` role
+ * and of the renewal job. These secret IDs also expire, so the user needs no reminder to retire them.
  */
 export function hasOtherReaders({ declared, credential }: Holding): boolean {
   return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew
@@ -192,7 +192,8 @@ async function replacedOf(
   { signal, preview }: EvidenceOptions,
 ): Promise<SecretIdInfo[]> {
   const { name, files, info } = holding
-  // After an interrupted renewal, the record may list the current secret ID as replaced, so exclude it.
+  // After an interrupted renewal, the record may list the current secret ID as replaced, so exclude the current secret
+  // ID from the list.
   const recorded = readRecord(files).replaced.filter(({ accessor }) => accessor !== info?.accessor)
   if (recorded.length === 0) return []
   const alive = await listSecretIds(client, AUTH_MOUNT, name, signal)

@@ -1,7 +1,7 @@
 /**
  * Reads the audit logs to find when and from where each secret ID was last used. Plenum stores a serial in each secret
- * ID's metadata. Vault copies that metadata into the secret ID's tokens and logs it in plaintext, so the serial appears
- * in the audit record of every request.
+ * ID's metadata. Vault copies that metadata into the secret ID's tokens and logs it in plaintext. The serial therefore
+ * appears in the audit record of every request made with those tokens.
  */
 import { namePrefix } from '../../hub/index.ts'
 import { readHubLogs } from '../../core/audit-log/find.ts'
@@ -22,8 +22,8 @@ export interface Uses {
   /** True if no node's log or log file is missing, and every line could be read. */
   readonly isWhole: boolean
   /**
-   * Returns the usage of the secret ID with this `metadata`, or of the whole role if `metadata` is omitted. All of a
-   * role's secret IDs that have no serial are treated as a single secret ID.
+   * Returns the usage of the secret ID with this `metadata`, or of the whole role if `metadata` is omitted. If several
+   * of a role's secret IDs have no serial, they are treated as a single secret ID.
    */
   of(role: string, metadata?: Readonly<Record<string, string>>): Use | undefined
 }

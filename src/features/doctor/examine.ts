@@ -49,8 +49,8 @@ export async function examine(options: ExamineOptions): Promise<Examination> {
 }
 
 /**
- * Like `examine`, but also returns the facts. They contain secret values, so they are returned separately from the
- * printable result.
+ * Like `examine`, but also returns the facts that doctor collected. The facts contain secret values, so they are
+ * returned separately from the printable result.
  * @throws {CommandError}
  */
 export async function examineWithFacts(options: ExamineOptions): Promise<{ examination: Examination; facts: Facts }> {

@@ -1,6 +1,6 @@
 /**
- * Lists a project's files and reads them on demand. Skips dependency and log folders, and symlinks that point to a
- * folder or outside the project. Unreadable files are recorded and do not stop the scan.
+ * Lists a project's files and reads them on demand. Skips dependency folders and log folders. Also skips a symlink if
+ * it points to a folder or to anything outside the project. Unreadable files are recorded and do not stop the scan.
  */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, posix, resolve } from 'node:path'

@@ -70,8 +70,8 @@ export async function runTool(
 const MAX_FILES_PER_RUN = 300
 
 /**
- * Runs ruff's Airflow rules. An API that Airflow 3 removed is a warning if the project uses Airflow 3, and a note
- * otherwise.
+ * Runs ruff's Airflow rules. Using an API that Airflow 3 removed causes a warning if the project uses Airflow 3, and a
+ * note otherwise.
  */
 async function ruff({ facts, run, place }: ToolContext): Promise<DoctorFinding[]> {
   const item = z.object({
@@ -154,12 +154,13 @@ async function hadolint({ files, run, settings, place }: ToolContext): Promise<D
     .filter((path) => kindOfFile(path) === 'dockerfile' && !files.unread.has(path))
     .map((path) => `./${path}`)
   if (paths.length === 0) return []
-  // Disable the checks for root users and unpinned images. Doctor has its own rules for them, which also cover compose
-  // files.
+  // Disable hadolint's checks for root users and unpinned images. Doctor has its own rules for both problems, and those
+  // rules also cover compose files.
   const config = settings('hadolint.yaml', 'ignored: [DL3002, DL3006, DL3007]\n')
   return (await run(['--config', config, '--no-fail', '--format', 'json', ...paths], item)).map(
     ({ code, message, file, line, level }) => {
-      // Messages from hadolint's parser and from ShellCheck quote the file and may contain a secret, so replace them.
+      // Messages from hadolint's parser and from ShellCheck quote the file and may contain a secret, so replace them
+      // with a generic message.
       const text = /^DL[34]/.test(code) ? message : 'hadolint found a problem on this line (run hadolint for details)'
       return findingOf(
         { code: `hadolint/${code}`, level: level === 'error' || level === 'warning' ? 'warning' : 'note' },

@@ -42,8 +42,9 @@ export interface NewEntry {
   /** The entry's id. For a service secret, either `NAME` or `PROJECT/NAME`. */
   readonly id: string
   /**
-   * The owning project. Defaults to the project that declares the entry, the hub's only project, or the project in the
-   * id's `project_<name>_` prefix. If the hub has no projects, one is created, by default with the hub's name.
+   * The owning project. The default is the first of these that exists: the project that declares the entry, the hub's
+   * only project, or the project in the id's `project_<name>_` prefix. If the hub has no projects, one is created, by
+   * default with the hub's name.
    */
   readonly project?: string | undefined
   /**
@@ -113,7 +114,7 @@ export function pathsOfNew(
 }
 
 /**
- * Checks that a new entry can be written at its path. If Vault has deleted versions at that path, the returned entry
+ * Checks that a new entry can be written at its path. If that path has deleted versions in Vault, the returned entry
  * includes them.
  * @throws {CommandError | VaultError}
  */

@@ -1,6 +1,6 @@
 /**
- * Reads a Vault path using one of Airflow's roles. If the user cannot log in with that role, falls back to evaluating
- * the role's policy locally and reading the field names with the user's own token.
+ * Reads a Vault path using one of Airflow's roles. If the user cannot log in with that role, Plenum evaluates the
+ * role's policy locally instead. It then reads the field names with the user's own token.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import type { HubAccess, HubRole } from '../../hub/index.ts'
@@ -51,8 +51,8 @@ export function isLoginError({ path }: VaultError): boolean {
 }
 
 /**
- * Logs in with the role's credentials on this machine, or else with a secret ID that expires after a minute. Returns
- * undefined if neither is possible.
+ * Logs in with the role's credentials on this machine. If there are none, logs in with a new secret ID that expires
+ * after a minute. Returns undefined if neither login is possible.
  */
 async function clientOf(session: Session, access: HubAccess, role: HubRole): Promise<VaultClient | undefined> {
   const { client, endpoint, signal } = session

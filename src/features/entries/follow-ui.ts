@@ -1,6 +1,6 @@
 /**
  * Updates plenum.yaml to match changes made in a local web UI, as `plenum add`, `remove` and `restore` would. The
- * browser writes the values to Vault itself before it requests this update.
+ * browser has already written the values to Vault when it requests this update.
  *
  * Invariant: only plain `external: true` declarations are added or removed. The token must be able to write the entry
  * and to see the entry's project. No values are read, written or deleted.

@@ -49,7 +49,9 @@ export interface HubHistory {
   readonly changes: readonly HubChange[]
   /** The number of matching changes, including those beyond the limit. */
   readonly total: number
-  /** The folders (ending in `/`) and entries that the token cannot read. Their changes may be missing. */
+  /**
+   * The folders (ending in `/`) and entries that the token cannot read. Changes to them may be missing from `changes`.
+   */
   readonly unreadable: readonly string[]
 }
 

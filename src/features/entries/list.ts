@@ -25,8 +25,8 @@ export interface ListFilter {
 }
 
 /**
- * The maximum number of entries whose field names are checked, because each check takes one request. The check covers
- * the entries that were most recently written outside Plenum.
+ * The maximum number of entries whose field names are checked. The limit exists because each check takes one request.
+ * Plenum checks the entries that were most recently written outside Plenum.
  */
 const MAX_CHECKED = 200
 

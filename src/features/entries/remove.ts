@@ -97,7 +97,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   )
 }
 
-/** Undeletes the entry's newest version. Does not require permission to read it. */
+/** Undeletes the entry's newest version. The token does not need permission to read that version. */
 export function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
   const edits = new FileEdits(session)
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
@@ -122,7 +122,10 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
   )
 }
 
-/** Restores the entry's declaration from the saved copy, or declares it as external. Returns notes for the review. */
+/**
+ * Restores the entry's declaration from the saved copy. If there is no saved copy, declares the entry as external.
+ * Returns notes for the review.
+ */
 function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
   const { hub } = session
   requireNotExcluded(session, entry)

@@ -1,7 +1,7 @@
 /**
- * Renames an entry within its project. Its readable versions and settings are moved to the new id, so no values are
- * regenerated, and references in plenum.yaml are updated. If plenum.yaml already has the new id, only Vault is changed,
- * which is how the rename is applied to other environments.
+ * Renames an entry within its project. The entry's readable versions and settings are moved to the new id, so no values
+ * are regenerated. References in plenum.yaml are updated. If plenum.yaml already has the new id, the command changes
+ * Vault and nothing else. Users apply the rename to their other environments this way.
  *
  * Invariant: the old path is deleted last, so running the same command again completes an interrupted rename.
  */
@@ -145,7 +145,8 @@ export function renameEntry(
 
 /**
  * Fails unless the token can write the entry's shared copies under the new id. A team's policies list each copy by id.
- * If the copies could not be written, other teams would find the entry under neither id until the whole hub is applied.
+ * If the copies could not be written, other teams could not find the entry under either id until someone applies the
+ * whole hub.
  */
 async function requireCopiesWritable(
   { client, mount, signal }: Session,
@@ -165,7 +166,8 @@ async function requireCopiesWritable(
 }
 
 /**
- * Fails if the entry or its project is revoked. A revocation denies access by path, so the new path would be readable.
+ * Fails if the entry or its project is revoked. A revocation denies access by path, so a rename would make the entry
+ * readable again at its new path.
  * @throws {CommandError | VaultError}
  */
 async function requireNotRevoked(session: Session, { kind, id, project }: Entry): Promise<void> {
@@ -184,7 +186,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
 
 interface Target {
   readonly target: Entry
-  /** The versions at the new path that already contain the first values of the history being copied. */
+  /** The versions that already exist at the new path and match the start of the history being copied. */
   readonly present: readonly number[]
 }
 
@@ -215,14 +217,17 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
 }
 
 /**
- * Checks whether an earlier run has already started to rename another entry to this one. A rename edits the files
- * first, and marks the target in its metadata before writing older versions.
+ * Checks whether an earlier run has already started to rename another entry to this id. A rename edits the files first.
+ * It then adds a mark to the target's metadata before it writes the older versions.
  */
 function isBegunByRename({ declared, stored }: Entry): boolean {
   return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
 }
 
-/** Returns the numbers of the last readable versions of `target` whose values match the start of the history. */
+/**
+ * Checks whether the last readable versions of `target` have the same values as the first versions of the history.
+ * Returns the numbers of the matching versions of `target`.
+ */
 async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
   const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)
   const start = found.findIndex((_, from) => found.slice(from).every(({ data }, at) => isSameData(data, versions[at])))

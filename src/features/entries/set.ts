@@ -16,7 +16,7 @@ import { fieldOfLabel, noField } from './show.ts'
 export interface FieldValue {
   /**
    * The field to set: `password`, `extra.sslmode`, or a form label such as `Database`. Setting `extra` or `uri`
-   * replaces all the fields that they cover. Optional for a variable.
+   * replaces every field that is part of the extra or the URI. Optional for a variable.
    */
   readonly field?: string | undefined
   /**
@@ -25,8 +25,8 @@ export interface FieldValue {
    */
   readonly value: Sensitive<string> | null | ((question: string, isSecret: boolean) => Promise<Sensitive<string>>)
   /**
-   * When setting a key of `extra`, whether to parse the new value as JSON. By default, it is parsed only if the key's
-   * existing value is not a string.
+   * Whether to parse the new value as JSON. Applies when setting a key of `extra`. By default, the new value is parsed
+   * only if the key's existing value is not a string.
    */
   readonly isJson?: boolean | undefined
 }
@@ -84,8 +84,8 @@ function fieldsOfUri(id: string, uri: Sensitive<string>): Values {
 }
 
 /**
- * Resolves the user's input to a field path. Dots in a key, as in `extra.bootstrap.servers`, need no escaping if the
- * entry or its type already has that key.
+ * Resolves the user's input to a field path. A key may contain dots, as in `extra.bootstrap.servers`. The dots need no
+ * escaping if the entry or its connection type already has that key.
  */
 function resolveFieldPath(entry: Entry, type: string, given: string | undefined, known: readonly string[]): string {
   const field = given ?? (entry.kind === 'variable' ? 'value' : '')

@@ -49,8 +49,8 @@ export function revealField(
   field: string,
   options: EntryOptions,
 ): Promise<Sensitive<string>> {
-  // Use a `change` session so that the read appears in the audit log. A read-only session may use a copy of the store
-  // instead.
+  // Use a `change` session so that the read appears in the audit log. A read-only session may read from a copy of the
+  // store instead of from the server.
   return inSession(hub, options, 'change', async (session) => {
     const entry = await findEntry(session, name, 'or-copy')
     const content = await readContent(session, entry)
@@ -93,8 +93,8 @@ export function fieldOfLabel(
 }
 
 /**
- * Creates the error for an unknown field. The message omits the name, because the user may have typed a secret in its
- * place.
+ * Creates the error for an unknown field. The message omits the field name that the user typed, because the user may
+ * have typed a secret there by mistake.
  */
 export function noField(entry: Entry, field: string, known: readonly string[]): CommandError {
   const nearest = nearestWord(field, known) ?? known.find((one) => one === `extra.${field}`)

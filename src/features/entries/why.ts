@@ -74,7 +74,7 @@ interface LookupRequest {
   readonly kind: ObjectKind
   readonly id: string
   readonly entry: Entry | undefined
-  /** The closest match, if the requested entry does not exist. */
+  /** The existing entry with the most similar id. Set if the requested entry does not exist. */
   readonly near: Entry | undefined
   readonly role: HubRole
 }

@@ -9,7 +9,7 @@ import { isUnignoredByGit, mayBeTracked } from '../../core/entries/env-files.ts'
 export interface Permissions {
   readonly overwrite?: boolean | undefined
   readonly allowTracked?: boolean | undefined
-  /** Checks a redirected file without changing its mode. Default: false. */
+  /** If the shell redirects the output to a file, checks that file without changing its mode. Default: false. */
   readonly dryRun?: boolean | undefined
   readonly processEnv: NodeJS.ProcessEnv
 }
@@ -38,7 +38,8 @@ export function writeExport(path: string, text: Sensitive<string>, { overwrite =
 }
 
 /**
- * Applies the protections of `--out` (the git check and mode 0600) to a file that the shell redirected the output to.
+ * Protects the output file when the shell has redirected the output. The file gets the same protections as with
+ * `--out`: the git check and mode 0600.
  * @throws {CommandError}
  */
 export function protectRedirection(descriptor: number, permissions: Permissions): void {

@@ -68,8 +68,8 @@ function collision(item: Item, twin: Item): Refusal {
 }
 
 /**
- * Formats one JSON member. A variable is always written as a string, because Airflow would reformat any other value and
- * Airflow 3 unwraps `{"value": …}`.
+ * Formats one member of the JSON object. A variable is always written as a string. Airflow would reformat a value of
+ * any other type, and Airflow 3 would unwrap `{"value": …}`.
  */
 function jsonMember({ kind, id, value }: Item): string | Refusal {
   const reason = kind === 'connection' ? skippedByImport(id) : undefined
@@ -123,8 +123,8 @@ function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
 }
 
 /**
- * Serializes a connection as JSON that `portableQuote` can always quote, by escaping every character that a dotenv
- * parser would interpret.
+ * Serializes a connection as JSON, and escapes every character that a dotenv parser would interpret. `portableQuote`
+ * can therefore always quote the result.
  */
 function connectionJson({ port, extra, ...texts }: ExportedConnection): string {
   return asciiJson(
@@ -139,9 +139,9 @@ function connectionJson({ port, extra, ...texts }: ExportedConnection): string {
 
 /**
  * Quotes a value so that python-dotenv, Compose and shells all parse it the same way. Returns undefined if that is
- * impossible. The differences are:
- * - In single quotes, python-dotenv and Compose treat `\'` as an escape, and python-dotenv also `\\`.
- * - In double quotes, only python-dotenv keeps the backslash of `\$`.
+ * impossible. The parsers differ in these ways:
+ * - In single quotes, python-dotenv and Compose treat `\'` as an escape. python-dotenv also treats `\\` as an escape.
+ * - In double quotes, python-dotenv keeps the backslash of `\$`, and the other parsers remove it.
  * - python-dotenv expands `${` in both kinds of quotes, and reads a carriage return as a line feed.
  */
 function portableQuote(text: string): string | undefined {

@@ -21,7 +21,9 @@ export interface Scope {
 
 export interface Selection {
   readonly entries: readonly Entry[]
-  /** Folders that may contain matching undeclared entries that the user's login cannot see. */
+  /**
+   * The folders that the user's login cannot fully see. They may contain undeclared entries that match the selection.
+   */
   readonly unseenFolders: readonly string[]
   /** The number of service secrets, which cannot be exported in Airflow's formats. */
   readonly serviceSecrets: number
@@ -93,7 +95,8 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
 }
 
 /**
- * With `teams: apart`, drops the entries outside the team folders with a warning, because Airflow does not read them.
+ * With `teams: apart`, Airflow reads only the team folders. This function then omits the entries outside those folders
+ * and warns about them.
  */
 function inAirflowFolders({ hub, observer }: Session, entries: readonly Entry[]): Entry[] {
   if (hub.teams !== 'apart') return [...entries]

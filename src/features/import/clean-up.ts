@@ -1,6 +1,7 @@
 /**
- * Cleans up after an import by removing values from their sources once they are verified to be in Vault. Everything
- * that is removed is first saved in an undo record in Vault. An interrupted clean-up resumes when it is run again.
+ * Cleans up after an import. It verifies that the values are in Vault, and then removes them from their sources.
+ * Everything that is removed is first saved in an undo record in Vault. An interrupted clean-up resumes when it is run
+ * again.
  */
 import { randomBytes } from 'node:crypto'
 import { type AirflowDatabase, emptiedColumns } from '../../airflow/db/index.ts'
@@ -39,7 +40,10 @@ import { databaseOfSource, openForWriting } from './sources.ts'
 import { verifyImport } from './plan-and-verify.ts'
 
 export type CleanUpEvent =
-  /** An earlier clean-up was interrupted. `isOwn` means that it had the same sources, so this run can resume it. */
+  /**
+   * An earlier clean-up was interrupted. `isOwn` is true if that clean-up had the same sources as this run, so this run
+   * can resume it.
+   */
   | { readonly kind: 'interrupted'; readonly index: UndoIndex; readonly isOwn: boolean }
   | { readonly kind: 'continued'; readonly outcome: FinishOutcome }
   | { readonly kind: 'planned'; readonly plan: FinishPlan; readonly services: readonly ServiceReader[] }
@@ -95,8 +99,8 @@ export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpO
 }
 
 /**
- * Returns the label that identifies the sources in undo records. It consists of the arguments that select those sources
- * in `plenum import`.
+ * Returns the label that identifies the sources in undo records. The label consists of the `plenum import` arguments
+ * that select those sources.
  */
 function labelOf({ source, paths }: CleanUpOptions): string {
   return [source, ...paths].join(' ')

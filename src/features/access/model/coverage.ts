@@ -1,7 +1,7 @@
 /**
- * Checks whether an audit log, or several combined, covers a period. A time without requests cannot be distinguished
- * from a lost log file, so a long silence counts as a gap. Records may arrive in any order, because only the first and
- * last timestamp of each hour are stored.
+ * Checks whether an audit log, or several combined, covers a period. A long interval without records counts as a gap,
+ * because Plenum cannot tell an idle server from a lost log file. The order of the records does not matter, because
+ * only the first and last timestamp of each hour are stored.
  */
 import { isoSecond } from '../../../base/text/time.ts'
 const HOUR = 3_600_000

@@ -42,7 +42,10 @@ export interface Surveyed {
   /** Why the logs do not cover the period. Empty if they do. */
   readonly gaps: readonly string[]
   readonly reads: readonly EntryReads[]
-  /** The number of reads omitted from `reads` because of its size limit. They still count as uses of a grant. */
+  /**
+   * The number of read requests that were omitted from `reads` because that list reached its size limit. These requests
+   * still count as uses of a grant.
+   */
   readonly readsLeftOut: number
 }
 

@@ -1,8 +1,8 @@
 /**
  * Finds the grants that the requests in an audit log depend on. To find which rules govern a path, each rule is
  * compiled as a separate policy with every capability. The ACL's decision for the path then identifies those rules.
- * Invariant: when in doubt, a grant counts as used. Each request is evaluated against the policies that its token had
- * at the time, and again against its holder's current policies.
+ * Invariant: when in doubt, a grant counts as used. Each request is evaluated twice: against the policies that its
+ * token had at the time, and against the policies that the token's holder has now.
  */
 import type { AuditCaller, AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Acl } from '../../../server/policy/acl.ts'
@@ -144,8 +144,8 @@ function advance(times: Map<string, number> | undefined, key: string, time: numb
 const policyPaths = (name: string) => [`sys/policies/acl/${name}`, `sys/policy/${name}`]
 const holderPaths = ({ path }: PolicyHolder) => [path, `${path}/policies`].map(writtenPath)
 /**
- * Normalizes a written path. A write to any group counts as a write to all groups, because the log does not always show
- * which group was written. A request can identify the group by ID, or by a name in the request body, which the log
- * hashes.
+ * Normalizes the path of a write request. A write to any group counts as a write to all groups, because the log does
+ * not always show which group was written. A request can identify the group by ID, or by a name in the request body,
+ * and the log hashes that name.
  */
 const writtenPath = (path: string) => path.toLowerCase().replace(/^(identity\/group)\/.*/, '$1')

@@ -6,8 +6,8 @@ const ON_READS = /^dag-(?:reads|replaces)-|^secret-read-from-environment$/
 
 export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): boolean {
   return silenced.some(({ code, at, id }) =>
-    // This finding has one location for all of a connection's fields. The finding's ID is the name of the password
-    // variable, and adopt creates no connection without that variable.
+    // This finding has one location for all of a connection's fields, and its ID is the name of the password variable.
+    // Protecting that variable is enough, because adopt creates no connection without it.
     code === 'connection-kept-as-loose-values'
       ? id === read.id
       : ON_READS.test(code) && at?.file === read.file && at.line === read.line,
@@ -15,8 +15,8 @@ export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): b
 }
 
 /**
- * Returns the connections and variables whose password is allowed to remain in one of `files`, each with its `--except`
- * pattern.
+ * Returns the connections and variables whose password may remain in one of `files`. Each result includes its
+ * `--except` pattern.
  */
 export function acceptedEntries(
   silenced: readonly DoctorFinding[],

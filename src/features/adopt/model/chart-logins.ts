@@ -1,4 +1,7 @@
-/** Adds a release's Vault, and the service accounts that its pods log in with, to plenum.yaml. Pure. */
+/**
+ * Adds two things to plenum.yaml: a release's Vault, and the service accounts that the release's pods use to log in.
+ * Pure.
+ */
 import { POD_FILES } from '../../../airflow/index.ts'
 import type { Json } from '../../../base/sensitive/index.ts'
 import type { Release } from '../../../core/kubernetes/chart.ts'
@@ -82,15 +85,15 @@ export function withLogins(original: string, { environment, release, namespace, 
   if (central === undefined) text = withBlock(text, [...keys, 'airflow_auth'], login(accounts))
   // A JWT from a non-Kubernetes issuer does not identify service accounts, so there is nothing to add.
   else if (serviceAccountsOf(central).length === 0) return text
-  // A different namespace may be a typo, so do not add it. The user is asked to resolve the difference when the chart
-  // is connected.
+  // If the release's namespace differs from the namespace in plenum.yaml, it may be a typo, so do not add it. The user
+  // is asked to resolve the difference when the chart is connected.
   else if (!serviceAccountsOf(central).some(({ name }) => admitsAccount(central, { namespace, name }))) return text
   else if (lacking.length > 0 && central.kind === 'jwt') add('subject', lacking.map(subject))
   else if (lacking.length > 0) add('service_accounts', lacking)
   for (const { project, queue } of teams.filter(({ isOpen }) => isOpen)) {
     const usual = teamAccount(queue, release)
-    // A service account must not match two roles. If the central role allows a pattern such as `airflow-*`, it would
-    // also match the team's default account name.
+    // A service account must not match two roles. If the central role allows a pattern such as `airflow-*`, that
+    // pattern also matches the team's default account name.
     const isTaken = central !== undefined && admitsAccount(central, { namespace, name: usual })
     text = withBlock(text, [...keys, 'team_auth', project], login([isTaken ? `team-${setNameOf(queue, {})}` : usual]))
   }

@@ -1,6 +1,7 @@
 /**
  * Finds the values files of a repository's Helm releases. The best evidence is a `helm upgrade` command in a script or
- * README. Without one, the order is assumed to be `values.yaml`, then the environment's file. Pure.
+ * README. If there is no such command, Plenum assumes that Helm applies `values.yaml` first and then the environment's
+ * file. Pure.
  */
 import { posix } from 'node:path'
 import type { Json } from '../../../base/sensitive/index.ts'
@@ -58,7 +59,7 @@ export function chartsIn(tree: Tree, environmentOf: EnvironmentOf): Deployment[]
   })
 }
 
-/** Filters applied in order to narrow down the candidates. A filter is skipped if it would remove all of them. */
+/** Filters applied in order to narrow down the candidates. A filter is skipped if it would remove every candidate. */
 const PREFERENCES: readonly ((one: {
   environment: string | undefined
   isNamed: boolean

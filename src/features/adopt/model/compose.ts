@@ -59,7 +59,8 @@ export function wireCompose(files: readonly ComposeFile[]): string[] {
     return wired(files, true)
   } catch (error) {
     if (!(error instanceof NotEditable)) throw error
-    // Other services may share the YAML anchor, so retry with separate settings for each Airflow service.
+    // Services other than Airflow's may share the YAML anchor, so retry with separate settings for each Airflow
+    // service.
     return wired(files, false)
   }
 }
@@ -140,7 +141,8 @@ function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): voi
 }
 
 /**
- * Removes settings that point to a dev server or another environment, and mounts written by earlier Plenum releases.
+ * Removes the settings that point to a dev server or to another environment. Also removes the mounts that earlier
+ * versions of Plenum wrote.
  */
 function dropOldWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
   const at = (...keys: string[]): string[] => ['services', name, ...keys]

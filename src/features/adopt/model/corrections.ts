@@ -10,7 +10,7 @@ import { onlyValue } from './fixes.ts'
 import { formatOf, setSetting } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
 
-/** Returns the intended backend option if `name` misspells it by an S or an underscore. */
+/** Returns the intended backend option if `name` differs from it by an S or an underscore. */
 export function intendedOption(name: string): string | undefined {
   const [all, kwargs] = /^AIRFLOW_+SECRETS?_+BACKENDS?(_*KWARGS?)?$/.exec(name) ?? []
   const meant = `AIRFLOW__SECRETS__BACKEND${kwargs === undefined ? '' : '_KWARGS'}`
@@ -33,7 +33,8 @@ export function respelt(text: string, line: number, name: string, meant: string)
 
 /**
  * Escapes `$` in a password so that it is not expanded.
- * @throws {NotEditable} if the `$` may be an intended variable, or the truncated password may be the one in use.
+ * @throws {NotEditable} if the `$` may be meant as a variable reference. Also throws if the password in use may be the
+ * truncated one that the expansion produces.
  */
 export function escapeDollar(
   draft: Draft,
@@ -51,8 +52,8 @@ export function escapeDollar(
   const isVariable = (word: string): boolean => /^\$[A-Z_][A-Z\d_]+$/.test(word) || draft.variable(word.slice(1)) !== ''
   if (hasBraces || /\$[{$]|(?:^|[:/@"=])\$/.test(value) || words.some(isVariable))
     throw new NotEditable(`a $ in ${id} may be an intentional variable reference`)
-  // A database keeps the password from its first start. If the database got the same truncated password as Airflow,
-  // fixing the value would break Airflow's login.
+  // A database keeps the password from its first start. If the unescaped `$` truncated the database's password in the
+  // same way as Airflow's, escaping the `$` would break Airflow's login.
   const sharing = linesOf(draft.read(file)).filter((line) => words.some((word) => line.includes(word)))
   const isShared = composeFiles.some((compose) => {
     const yaml = new SharedYaml(draft.read(compose))
@@ -66,8 +67,8 @@ export function escapeDollar(
 }
 
 /**
- * Declares the connection as `external`. An entry with only a type would be written to Vault and override the row in
- * Airflow's database.
+ * Declares the connection as `external`. Otherwise an entry that has only a type would be written to Vault, where it
+ * would override the row in Airflow's database.
  */
 export function declareConnection(draft: Draft, { file }: FilePosition, id: string, hubFile: string): void {
   const yaml = new SharedYaml(draft.read(hubFile))

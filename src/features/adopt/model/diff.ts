@@ -97,13 +97,13 @@ function nameAlone(line: string): string {
 }
 
 /**
- * Redacts added lines that may contain user values: lines that were only moved, that escape a `$`, or that repeat list
- * items from a removed line. Other added lines are Plenum's own.
+ * Redacts added lines that may contain the user's values. These are lines that were only moved, lines that escape a
+ * `$`, and lines that repeat list items from a removed line. Plenum generated all other added lines, so they are shown.
  */
 function hiddenSettings(path: string, after: string, hunks: readonly Hunk[]): string[] {
   const removed = hunks.flatMap(({ before }) => linesOf(before)).map((line) => line.trim())
-  // A line's previous version is almost always in the same hunk. In case it is not, also hide long words that appear in
-  // any removed line.
+  // The previous version of an edited line is almost always in the same hunk. To cover the remaining cases, also hide
+  // long words that appear in any removed line of the file.
   const longWords = new Set(removed.flatMap((line) => line.match(WORD) ?? []).filter((word) => word.length >= 8))
   const oldLines = new Set(removed)
   return linesOf(after).map((line, index) => {

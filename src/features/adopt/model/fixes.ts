@@ -45,7 +45,8 @@ type Fixer = (
 ) => void
 
 /**
- * The fixers, in the order they run. Fixers that rely on line numbers come first, since they do not shift any lines.
+ * The fixers, in the order they run. Fixers that rely on line numbers come first, before other fixers shift the lines.
+ * They do not shift any lines themselves.
  */
 const FIXERS: readonly (readonly [FindingCode, Fixer])[] = [
   ['database-open-with-default-password', closePort],
@@ -125,7 +126,7 @@ function generateFernetKey(
   options: FixOptions,
   all: readonly DoctorFinding[],
 ): void {
-  // A value such as `${X:-}` may get a key from the shell, which a new key must not replace.
+  // A value such as `${X:-}` may get its key from the shell. Do not replace that key with a new one.
   if ((file !== draft.dotenv && file !== options.compose) || onlyValue(draft, file, FERNET) !== '') return
   requireOneKey(draft, FERNET, [draft.variable(FERNET)], options)
   for (const { code, severity, at, where } of all) {
@@ -144,8 +145,8 @@ function generateFernetKey(
 }
 
 /**
- * Requires that no file sets a different key. A key in `.env` takes precedence over other files, so it would replace
- * the key that Airflow uses.
+ * Fails if any file sets a different key. A key in `.env` takes precedence over other files, so writing one there would
+ * replace the key that Airflow uses.
  */
 function requireOneKey(draft: Draft, name: string, own: readonly string[], { settings, whenUnset }: FixOptions): void {
   const same = ['', `\${${name}:?}`, `\${${name}:?${whenUnset}}`, ...own]

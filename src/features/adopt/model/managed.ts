@@ -22,8 +22,8 @@ type Environment = Facts['managed']['environments'][number]
 const WIRED = `${RERUN_ADOPT} --wired`
 
 /**
- * Returns the managed service's environment, unless the deployment is a separate Airflow from the managed one. The
- * vendor's local runner and a plain airflow.cfg do not count as a separate Airflow.
+ * Returns the managed service's environment. Returns undefined if the deployment starts a second Airflow that is
+ * separate from the managed one. The vendor's local runner and a plain airflow.cfg do not count as a second Airflow.
  */
 function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Environment | undefined {
   return managed.environments.find(
@@ -32,8 +32,8 @@ function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Envir
 }
 
 /**
- * Adds `-e` to a command. Managed services cannot reach the embedded server, so if the current environment is embedded,
- * `-e` gets a placeholder for another environment.
+ * Adds `-e` to a command. Managed services cannot reach the embedded server. If the current environment is embedded,
+ * the value of `-e` is therefore a placeholder for another environment.
  */
 function inRemoteEnvironment(command: string, { early }: Surveyed): string {
   return early.target.kind === 'embedded' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)
@@ -80,8 +80,8 @@ export function requireUnmanaged(deployment: Deployment, survey: Surveyed): void
 }
 
 /**
- * Rejects `--wired` if the managed service cannot reach the Vault, because that flag causes values to be removed from
- * their files.
+ * Rejects `--wired` if the managed service cannot reach the Vault. That flag removes values from their files, and
+ * Airflow would then have no way to get them.
  * @throws {CommandError}
  */
 export function requireReachableVault(deployment: Deployment, { facts, early }: Surveyed): void {

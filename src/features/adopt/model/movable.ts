@@ -41,8 +41,8 @@ export interface CurrentState {
 }
 
 /**
- * Splits the values into those that can be moved and those that are held back. If another value with the same ID
- * overrides a value, the overridden one is in neither group, because Airflow never sees it.
+ * Splits the values into those that can be moved and those that must stay. A value is in neither group if another value
+ * with the same ID overrides it, because Airflow never sees the overridden value.
  */
 export function movableOf(
   found: readonly FoundEntry[],
@@ -61,7 +61,9 @@ export function movableOf(
   return { movable, held: [...held.values()] }
 }
 
-/** Returns the file that sets each connection's or variable's environment variable, keyed by `caselessKey`. */
+/**
+ * Maps each connection or variable to the file that sets its environment variable. The keys come from `caselessKey`.
+ */
 function settersIn(scripts: readonly CodeFile[]): Map<string, string> {
   const pattern = /\bexport +["']?(AIRFLOW_\w+)=|environ\[["'](AIRFLOW_\w+)["']\] *=(?!=)/g
   return new Map(

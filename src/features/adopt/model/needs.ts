@@ -26,7 +26,7 @@ export class OldValues {
     }
   }
 
-  /** Returns the names that have exactly one, non-empty value. */
+  /** Returns the names that have exactly one value, unless that value is empty. */
   names(): Pick<EditOptions, 'environment' | 'variables'> {
     const usable = (from: ValueSource['from'], names: readonly string[]): Set<string> =>
       new Set(
@@ -51,7 +51,10 @@ export class OldValues {
     return new Set(this.#entries.filter(isTemplate).map(({ id }) => id))
   }
 
-  /** Builds the entry. It is assigned to the project that owns its source values, or otherwise to `project`. */
+  /**
+   * Builds the entry, and assigns it to the project that owns its source values. If there is no such project, the entry
+   * is assigned to `project`.
+   */
   entryFor(need: NeededEntry, project: string): ImportedEntry {
     const sources = sourcesOf(need)
     const origins = sources

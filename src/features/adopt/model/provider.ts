@@ -21,12 +21,13 @@ export interface Image {
 
 export interface ProviderOptions {
   /**
-   * The provider version to pin. Undefined if it is only a guess, because a wrong pin could make pip replace Airflow.
+   * The provider version to pin. Undefined if Plenum could only guess the version, because a wrong pin could make pip
+   * replace Airflow.
    */
   readonly version: string | undefined
   /** The project's requirements.txt. */
   readonly requirements: string | undefined
-  /** If true, the provider is not added to the requirements of an image that already includes it. */
+  /** If true, the provider is added to an image's requirements only if the image does not already include it. */
   readonly avoidsBuilds?: boolean
   readonly exists: (path: string) => boolean
   /** Returns the command that checks whether a service has the provider installed. */

@@ -64,7 +64,7 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Removes a value, along with any value in a merged mapping that it was overriding. */
+  /** Removes a value. If the value was overriding one in a merged mapping, that one is removed too. */
   remove(keys: Keys): void {
     while (this.at(keys) !== undefined) this.#become(setUnchecked(this.#parsed, this.#placeOf(keys), undefined))
   }

@@ -23,7 +23,10 @@ export interface Step {
 /** A step and its list. Steps in `left` block the adoption, while `notes` are informational. */
 export type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: string[]]
 
-/** The command that reruns adopt. The final output adds the current run's options to any command with this prefix. */
+/**
+ * The command that reruns adopt. If a suggested command starts with this text, the final output adds the current run's
+ * options to it.
+ */
 export const RERUN_ADOPT = 'plenum adopt --allow-dirty'
 
 /** Airflow cannot be connected to Vault until the user has run these commands. */

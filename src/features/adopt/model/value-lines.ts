@@ -1,6 +1,6 @@
 /**
- * Finds the lines of a settings file that are inside a value. Such a line can look like anything, including `NAME=`, so
- * only the file's syntax can identify it. Pure.
+ * Finds the lines of a settings file that are inside a value. Such a line can contain anything, even `NAME=`, so it can
+ * be identified only by parsing the file's syntax. Pure.
  */
 import { isScalar, parseAllDocuments, visit } from 'yaml'
 import { lineCounter } from '../../../sources/clean-up/compose-edit.ts'

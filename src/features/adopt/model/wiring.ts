@@ -1,9 +1,9 @@
 /**
- * Connects a project's Airflow to the hub's Vault by editing the files that start it, and removes the old backend's
- * settings from all other files. Pure.
+ * Connects a project's Airflow to the hub's Vault by editing the files that start Airflow. Also removes the old
+ * backend's settings from all other files. Pure.
  *
- * Invariant: an Airflow that uses another persistent secret store is left unchanged, because its secrets are not in the
- * project.
+ * Invariant: if Airflow uses another persistent secret store, it is left unchanged, because the secrets in that store
+ * are not in the project.
  */
 import { posix } from 'node:path'
 import { BACKEND, shellQuote } from '../../../airflow/settings.ts'
@@ -104,8 +104,8 @@ export interface HubVaultLocation {
 }
 
 /**
- * Checks whether a backend's keyword arguments, or the command that prints them, point to the hub's entries. A backend
- * that reads other folders in the same Vault counts as a different secret store.
+ * Checks whether a backend's keyword arguments point to the hub's entries. `text` may also be the command that prints
+ * those arguments. A backend that reads other folders in the same Vault counts as a different secret store.
  */
 export function leadsToHub(text: string, place: HubVaultLocation | undefined): boolean {
   if (refersToPlenumFile(text)) return true

@@ -15,8 +15,8 @@ export interface VaultResponse {
   readonly status: number
   readonly text: Sensitive<string>
   /**
-   * A hash that changes only when the content does. `text` cannot be compared, because it has a new request ID each
-   * time.
+   * A hash of the response's content, used to detect changes. Comparing `text` would not work, because every response
+   * has a new request ID.
    */
   readonly digest: string
 }
@@ -67,7 +67,7 @@ export type CacheResult =
 
 type CacheSlot = Omit<CachedResponse, 'wantedAt'> & { wantedAt: number; triedAt: number }
 
-/** How long a response stays cached without being requested. Long enough for a monthly DAG. */
+/** How long a response stays cached after a client last requested it. Long enough for a monthly DAG. */
 const MAX_IDLE_MS = 35 * 86_400_000
 const MAX_CACHED_RESPONSES = 10_000
 const MAX_STEP_MS = 30_000
@@ -173,8 +173,8 @@ export class ResponseCache {
   }
 
   /**
-   * Frees a slot if the cache is full. Evicts only error responses, so a flood of nonexistent names never displaces a
-   * value.
+   * Frees a slot if the cache is full. Only error responses are evicted, so a flood of requests for nonexistent names
+   * never displaces a value.
    */
   #makeRoom(): boolean {
     if (this.#held.size < MAX_CACHED_RESPONSES) return true

@@ -2,8 +2,8 @@
  * The on-disk format of the agent's cache: a format header, a nonce, a tag, and JSON encrypted with AES-256-GCM. Entry
  * names are encrypted too.
  *
- * Ages are measured in time since boot, which cannot be adjusted and keeps counting during sleep. The wall clock is
- * used only across a reboot.
+ * The age of a cached response is measured with the time since boot. That clock cannot be adjusted and keeps counting
+ * during sleep. The wall clock is used only if the machine has rebooted since the cache was saved.
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'

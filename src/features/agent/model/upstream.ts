@@ -75,7 +75,8 @@ async function readOnce(
 ): Promise<VaultResponse | UpstreamFailure> {
   const [path = '', version] = key.split('?version=')
   try {
-    // Mark idle refreshes as probes. Otherwise `plenum monitor` would count the same miss again at each refresh.
+    // If no client has requested this missing key since the last refresh, mark the request as a probe. Otherwise
+    // `plenum monitor` would count the same miss again at each refresh.
     const query = { ...(version === undefined ? {} : { version }), ...(isIdleMiss ? { [PROBE]: '1' } : {}) }
     const { status, body } = await client.request('GET', path, { query, exactNumbers: true })
     return responseOf(status, body)

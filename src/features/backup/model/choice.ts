@@ -11,8 +11,8 @@ export function originNoun({ server }: Pick<Backup, 'server'>): string {
 
 /**
  * Returns a reason to suspect that the running store replaced a lost store. The user would then want a backup of the
- * lost store, not of the running one. `all` is sorted newest first. An embedded store is created without confirmation,
- * so it is suspect whenever there are backups of an older store.
+ * lost store, not of the running one. `all` is sorted newest first. Plenum creates an embedded store without asking the
+ * user, so any backup of an older store is a reason for suspicion.
  */
 export function ambiguityReason(
   running: string,

@@ -1,7 +1,8 @@
 /**
  * Compares a restored mount with the running one, which may change during the comparison. A version is immutable, and
- * is identified by its number and creation time. So a version in both mounts must have the same value, and a version
- * created before the snapshot must be in the restored mount. Any other difference is a change made after the backup.
+ * is identified by its number and creation time. Two rules follow. A version that exists in both mounts must have the
+ * same value in both. A version created before the snapshot must exist in the restored mount. Any other difference is a
+ * change made after the backup.
  *
  * Invariant: values are compared by keyed digests, and the key is discarded after the comparison.
  */
@@ -42,7 +43,7 @@ export interface Comparison {
 }
 
 /**
- * Vault timestamps a write before committing it. A write that began less than this long before a snapshot may therefore
+ * Vault timestamps a write before committing it. If a write began within this time before a snapshot, it may therefore
  * be missing from the snapshot.
  */
 const IN_FLIGHT_WRITE_MS = 30_000

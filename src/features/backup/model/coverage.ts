@@ -18,7 +18,7 @@ interface Sources {
   readonly file: string
   readonly stored: StoredLog
   readonly backup: Pick<Backup, 'sequence' | 'markedAt'>
-  /** When the log in Vault was read, before this restore changed it. */
+  /** The time at which Plenum read the revocation log in Vault, before this restore changed that log. */
   readonly replacedAt: number | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * Decides which versions of a backed-up entry to write on top of the entry's versions in Vault. It compares only
- * values, so a second run finishes an interrupted restore, and further runs do nothing. Pure.
+ * Decides which versions of a backed-up entry to write on top of the entry's versions in Vault. The decision depends
+ * only on the values. A second run therefore finishes an interrupted restore, and further runs do nothing. Pure.
  */
 interface Digested {
   /** Undefined for a deleted version. */

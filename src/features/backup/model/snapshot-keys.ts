@@ -6,10 +6,10 @@ const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`
 const OMITTED_KEYS = [
   // Audit devices would write to the production logs. If they could not write, they would block every request.
   /^core\/(?:local-)?audit(?:\/|$)/,
-  // A standby would connect to the node that was leader when the snapshot was taken.
+  // With these keys, a standby would connect to the node that was the leader when the snapshot was taken.
   /^core\/(?:leader\/|lock$)/,
-  // The scratch server would revoke secret leases at their providers. Token leases are retained so that the tokens stay
-  // valid.
+  // With these keys, the scratch server would revoke secret leases at their providers. Token leases are retained so
+  // that the tokens stay valid.
   /^sys\/expire\/id\/(?!auth\/)/,
   // Auth methods keep their roles and users, but lose any configuration that points to an external provider.
   /^auth\/[^/]+\/(?!(?:role|role_id|secret_id|secret_id_local|accessor|accessor_local|user)\/|salt$)/,
@@ -36,9 +36,9 @@ export function serverOfSnapshot(keys: readonly string[]): 'vault' | 'openbao' {
 }
 
 /**
- * Describes each part of a snapshot that may act on other systems. `engines` lists the running Vault's engines by UUID,
- * which is reliable because a mount never changes its type. An engine is included unless its type or its keys show that
- * it is passive.
+ * Describes each part of a snapshot that may act on other systems. `engines` lists the running Vault's engines by UUID.
+ * That list also applies to the snapshot, because a mount never changes its type. An engine is included unless its type
+ * or its keys show that it is passive.
  */
 export function activeParts(keys: readonly string[], engines: ReadonlyMap<string, Engine>): string[] {
   const isPassive = new Map<string, boolean>()

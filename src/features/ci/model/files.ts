@@ -73,7 +73,7 @@ function commandsOf(one: PipelineDescription, base: string): { check: string[]; 
 
 function github(one: PipelineDescription): object {
   const { name, branch, approle, variables } = one
-  // A pull request is checked out as a merge, whose first parent is the target branch.
+  // CI checks out a pull request as a merge commit, whose first parent is the target branch.
   const commands = commandsOf(one, 'HEAD~1')
   const identity = approle ? {} : { 'id-token': 'write' }
   const secrets = variables.map((variable) => [variable, `\${{ secrets.${secretName('github', variable)} }}`])
@@ -117,7 +117,8 @@ function gitlab(one: PipelineDescription): object {
   const commands = commandsOf(one, '"$CI_MERGE_REQUEST_DIFF_BASE_SHA"')
   const identity = approle ? {} : { id_tokens: { PLENUM_ID_TOKEN: { aud: name } } }
   const request = `${MERGE_REQUEST} && $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == "${branch}"`
-  // Inherit no cache, artifact or script from the repository's other jobs, which could otherwise read the values.
+  // Do not inherit any cache, artifact or script from the repository's other jobs. Those jobs could use them to read
+  // the secret values.
   const common = { image: 'node:24-bookworm', inherit: { default: ['tags'] }, dependencies: [], before_script: INSTALL }
   const review = { stage: 'test', ...common, variables: { GIT_DEPTH: '0' } }
   return {
@@ -131,8 +132,8 @@ function gitlab(one: PipelineDescription): object {
     [`${name}:apply`]: {
       stage: 'deploy',
       ...common,
-      // Do not inherit default variables: any included file could set one, such as NODE_OPTIONS or a substitute for a
-      // missing password.
+      // Do not inherit default variables, because any included file could define them. Such a file could set
+      // NODE_OPTIONS, or supply a substitute for a missing password.
       inherit: { ...common.inherit, variables: false },
       rules: ['push', 'web'].map((by) => ({
         if: `$CI_PIPELINE_SOURCE == "${by}" && $CI_COMMIT_BRANCH == "${branch}"`,

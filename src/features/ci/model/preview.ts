@@ -1,9 +1,9 @@
 /**
  * Computes the plan for a branch without reading any secret values. Pure.
  *
- * It runs the normal planner on substitutes: each field's reference replaces its value, and the target branch's
- * declarations replace Vault's data, policies and roles. Vault's metadata shows which entries exist and who wrote them
- * last.
+ * It runs the normal planner with substitute inputs. Each field's reference is used in place of its value. The target
+ * branch's declarations are used in place of Vault's data, policies and roles. Vault's metadata shows which entries
+ * exist and who wrote them last.
  */
 import {
   accessOf,
@@ -148,7 +148,7 @@ const MAX_COMMENT_LENGTH = 60_000
 
 /**
  * Builds the pull request comment. The first line is the same in every run, so that a later run can find the comment.
- * The plan is an indented code block, so no name in the plan can break out of it.
+ * The plan is an indented code block, so no name in the plan can end the block early.
  */
 export function commentText(name: string, preview: string): string {
   const block = preview.replaceAll(/^/gm, '    ')

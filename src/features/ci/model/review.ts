@@ -31,7 +31,8 @@ export type ReferenceChange = {
   /** The reference as displayed, such as `$NAME`, `file keys/a.pem` or `password of company/proxy`. */
   readonly reference: string
   /**
-   * The field's reference in this project on the target branch. Null if it had no `env`, `file` or `vault` reference.
+   * The field's reference in this project on the target branch. Null if the field had no `env`, `file` or `vault`
+   * reference there.
    */
   readonly before: string | null
 }
@@ -49,8 +50,8 @@ export type SharingChange = {
 }
 
 /**
- * A project's reference to a variable or file that another project has stopped using. The other project still uses it
- * on the target branch.
+ * A project's reference to a variable or file that another project uses on the target branch, but no longer uses on
+ * this branch.
  */
 export type Takeover = Omit<ReferenceChange, 'before' | 'kind'> & { readonly from: string }
 
@@ -58,8 +59,8 @@ export interface Review {
   readonly references: ReferenceChange[]
   readonly takeovers: Takeover[]
   /**
-   * The entries that are newly declared as `external`. An import or sync will store the value that has the entry's id
-   * under the declaring project.
+   * The entries that are newly declared as `external`. If an import or sync finds a value with such an entry's id, it
+   * will store the value under the project that declares the entry.
    */
   readonly claims: { readonly address: Address; readonly project: string }[]
   readonly moves: Move[]
@@ -146,8 +147,8 @@ function nameOf(revision: ResolveOptions, { reference }: ReferenceUse): string {
 }
 
 /**
- * Returns the references that an apply would reject. `added` lists those caused by this branch. `existing` lists those
- * already on the target branch, which must not block other teams' pull requests.
+ * Returns the references that an apply would reject. `added` lists the rejections caused by this branch. `existing`
+ * lists the rejections that already occur on the target branch. Those must not block other teams' pull requests.
  */
 export function refusalsOf({ base, head, project }: Revisions): Record<'added' | 'existing', BrokenReference[]> {
   const keyOf = (revision: ResolveOptions, { entry, reference }: ReferenceUse): string => {

@@ -1,8 +1,8 @@
 /**
  * Transfers control of a cluster from its root token to an administrator.
  *
- * Invariant: the root token is revoked only after the administrator has logged in, and Vault has confirmed that the
- * session can write policies, enable auth methods and generate a new root token.
+ * Invariant: the root token is revoked only after the administrator has logged in. Vault must also have confirmed that
+ * the administrator's session can write policies, enable auth methods and generate a new root token.
  */
 import { ADMINISTRATORS, hasDenial, personPolicy, SESSION } from '../../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -53,8 +53,8 @@ export function administrator(name: string = DEFAULT_ADMIN): UserPlace {
 }
 
 /**
- * Returns the steps that set up the administrator. Changing an existing administrator requires a root token, and is the
- * way to reset a lost password. A revoked or removed administrator is restored only if the user specifies the name
+ * Returns the steps that set up the administrator. Changing an existing administrator requires a root token. A lost
+ * password is reset this way. A revoked or removed administrator is restored only if the user specifies the name
  * explicitly.
  */
 export async function administratorSteps(
@@ -88,7 +88,7 @@ export async function administratorSteps(
   const login = typeof tried === 'object' ? tried : undefined
   if (login === undefined) checkNewPassword(password)
   else await revokeToken(at, login.token)
-  // Issue the token with its maximum TTL, because it is also used by programs that do not renew it.
+  // Issue the token with its maximum TTL, because some of the programs that use it do not renew it.
   const settings = {
     ...SESSION,
     token_ttl: SESSION.token_max_ttl,

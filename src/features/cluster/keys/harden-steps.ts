@@ -125,8 +125,8 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
 
 /**
  * Disables lockout on the AppRole auth method. Secret IDs cannot be guessed, and failed logins with a retired secret ID
- * would lock out the clients that use the new one. The setting is left alone if the auth method also has roles that are
- * not Plenum's.
+ * would lock out the clients that use the new one. The setting is left unchanged if the auth method has any roles that
+ * Plenum does not manage.
  */
 export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const { client, methods, signal } = at

@@ -113,7 +113,10 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
   })
 }
 
-/** Checks that the cluster can be hardened. It must have key shares, or no new root token could be generated later. */
+/**
+ * Checks that the cluster can be hardened. The cluster must have key shares, because they are needed to generate a new
+ * root token later.
+ */
 async function requireReady(cluster: FoundCluster): Promise<void> {
   if (cluster.endpoint.namespace !== undefined)
     throw usageError(

@@ -130,9 +130,9 @@ export function memberProblems(nodes: readonly NodeState[], members: readonly Ra
 }
 
 /**
- * Reports standbys that have stopped storing raft log entries: they were behind the leader in `before`, and have made
- * no progress in `after`. This check is needed because a node with a full disk keeps responding, and the leader reports
- * the node as healthy until it is more than a few log entries behind.
+ * Reports standbys that have stopped storing raft log entries. Such a standby was behind the leader in `before`, and
+ * has made no progress in `after`. This check is needed because a node with a full disk keeps responding. The leader
+ * also reports that node as healthy until it is more than a few log entries behind.
  */
 export function stalledProblems(before: readonly NodeState[], after: readonly NodeState[]): Problem[] {
   const wanted = before.find(({ state }) => state === 'active')?.logIndex ?? 0
@@ -147,8 +147,8 @@ export function stalledProblems(before: readonly NodeState[], after: readonly No
 }
 
 /**
- * Reports nodes that still use the old CA. Reading the member list requires a token, and Plenum sends no token during a
- * CA change. A restarted standby is therefore considered to have rejoined only when it reports a leader.
+ * Reports nodes that still use the old CA. Plenum sends no token during a CA change, so it cannot read the cluster's
+ * member list. Instead, it considers a restarted standby to have rejoined once that standby reports a leader.
  */
 function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
   if (!nodes.some(({ hasOldCa }) => hasOldCa === true)) return []

@@ -1,8 +1,8 @@
 /**
  * Initialises a cluster and distributes its keys, encrypted.
  *
- * A cluster returns its keys only once. So all input is validated before the request is sent, the request cannot be
- * interrupted, and the keys are distributed before anything else can fail.
+ * A cluster returns its keys only once, so Plenum takes three precautions. It validates all input before it sends the
+ * request. It does not allow the request to be interrupted. It distributes the keys before anything else can fail.
  */
 import { encryptFor, readRecipients, type Recipient } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -41,8 +41,8 @@ import { withClient } from '../../../vault/with-client.ts'
 
 export interface InitOptions extends NodesOptions {
   /**
-   * The holders, who get one share each. A holder is `age1…` or a file of public keys, any of which can decrypt the
-   * share.
+   * The holders, who get one share each. A holder is `age1…` or a file of public keys. If a file lists several keys,
+   * the private key of any one of them can decrypt the share.
    */
   readonly holders: readonly string[]
   /** The number of shares required. Default: more than half of the holders. */
@@ -98,7 +98,7 @@ export async function previewInit(hub: OpenHub, options: InitInput): Promise<str
   const { split, holders, rootHolder, cluster, first } = await planInit(hub, options)
   checkKeyFolder(cluster.keys)
   const isNew = first.seal?.initialized !== true
-  // A cluster that initialised itself creates recovery keys only for a logged-in client, so fail if the user has no
+  // A cluster that initialised itself requires a login before it creates recovery keys, so fail if the user has no
   // login.
   if (!isNew) tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint })
   const shares = `${split.shares} ${shareKindOf(first)} key shares and a threshold of ${split.threshold}`
@@ -139,7 +139,7 @@ function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 
 
 async function readHolder(given: string): Promise<Recipient[]> {
   const recipients = await readRecipients(given)
-  // Test the public keys now, while a failure cannot lose any key shares.
+  // Test the public keys now, before any key shares exist that a failure could lose.
   await encryptFor(recipients, Buffer.alloc(1))
   return recipients
 }

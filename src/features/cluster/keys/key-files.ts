@@ -18,7 +18,10 @@ import { shown } from '../../../core/runtime/open-hub.ts'
 
 export interface KeyFile {
   readonly file: string
-  /** The public keys (or their fingerprints) that the file is encrypted for. Any one of them can decrypt it. */
+  /**
+   * The public keys (or their fingerprints) that the file is encrypted for. The private key of any one of them can
+   * decrypt the file.
+   */
   readonly holder: readonly string[]
   /** Set only if the file could not be written. `message` is the only copy of the encrypted key. */
   readonly unwritten?: { readonly why: string; readonly message: string }

@@ -38,7 +38,7 @@ export interface FoundCluster extends OperationOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   readonly addresses: readonly string[]
-  /** False if the addresses may be a load balancer's, or may cover only some of the nodes. */
+  /** False if the addresses may belong to a load balancer, or if some nodes may be missing from them. */
   readonly hasAllNodes: boolean
   /** Undefined for a cluster that Plenum did not configure. */
   readonly described: ClusterFolder | undefined
@@ -54,7 +54,10 @@ export interface NodeState {
   readonly leader?: string | undefined
   /** The index of the last raft log entry that this node has stored. */
   readonly logIndex?: number | undefined
-  /** True if the node's certificate is signed by a CA that has been replaced. Only `status` checks this. */
+  /**
+   * True if the node's certificate is signed by a CA that has been replaced. No command except `status` checks for
+   * this.
+   */
   readonly hasOldCa?: boolean | undefined
   readonly error?: VaultError
 }
@@ -63,8 +66,8 @@ export interface NodeState {
 export const NODE_TIMEOUT_MS = 10_000
 
 /**
- * Finds the cluster's nodes. If the cluster's folder describes the same cluster as plenum.yaml, the nodes are taken
- * from the folder, because plenum.yaml may list only a load balancer.
+ * Finds the cluster's nodes. plenum.yaml may list only a load balancer. The nodes are therefore taken from the
+ * cluster's folder, provided that it describes the same cluster as plenum.yaml.
  */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   if (hub.target.kind === 'embedded')
@@ -89,8 +92,8 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
 }
 
 /**
- * Like `findCluster`, but rejects an undeclared address, so that a leftover VAULT_ADDR cannot send key shares, a root
- * token or a password to another server.
+ * Like `findCluster`, but rejects an undeclared address. Otherwise a leftover VAULT_ADDR could make Plenum send key
+ * shares, a root token or a password to another server.
  */
 export async function findOwnCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   const cluster = await findCluster(hub, options)

@@ -1,8 +1,8 @@
 /**
- * Finds the nodes that still serve a certificate signed by a CA that `cluster config` has replaced.
+ * Finds the nodes that still serve a certificate from the old CA after `cluster config` has replaced that CA.
  *
- * Invariant: the old CA may be compromised, so it is trusted only for reading a node's state, without a token or client
- * certificate.
+ * Invariant: the old CA may be compromised, so Plenum trusts it only for reading a node's state. These requests include
+ * no token or client certificate.
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
@@ -32,8 +32,8 @@ export async function readStatesWithOldCa(cluster: FoundCluster): Promise<NodeSt
 
 /**
  * Checks whether a node serves a certificate from the old CA, by comparing the served certificate with the one in the
- * node's folder. The comparison is needed when the client trusts both CAs, because the client then accepts either
- * certificate.
+ * node's folder. The comparison is needed when the client trusts both the old and the new CA, because it then accepts
+ * either certificate.
  */
 export function isOfOldCa({ described }: FoundCluster, address: string, served: PeerCertificate): boolean {
   const node = described?.nodes.find((one) => one.address === address)

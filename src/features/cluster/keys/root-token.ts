@@ -81,7 +81,7 @@ async function withRootGeneration<T>(
   const { threshold } = node.seal
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
-  // Key shares may be enough without a token, so an expired session must not cause a failure.
+  // Vault may accept the key shares without a token, so an expired session must not cause a failure.
   const current = currentTokens(cluster)
   const isExpired =
     loginSource(hub, cluster.endpoint) === 'session' && (await lookupClusterToken(cluster, current)) === undefined
@@ -114,8 +114,8 @@ async function withRootGeneration<T>(
 }
 
 /**
- * Describes the setting that allows generating a root token with key shares and no token. Vault and OpenBao each ignore
- * the other's setting.
+ * Describes the setting that allows generating a root token with key shares and no token. Vault and OpenBao use
+ * different settings for this, and each server ignores the other server's setting.
  */
 function generateRootSetting({ described }: FoundCluster): string {
   const settings = {

@@ -1,6 +1,6 @@
 /**
- * Collects a cluster's status without changing anything. Status matters most when something is broken, so a part that
- * cannot be read becomes a finding, and the other parts are still shown.
+ * Collects a cluster's status without changing anything. Status matters most when something is broken. If one part of
+ * the status cannot be read, Plenum reports that as a finding and still shows the other parts.
  */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import { readBackupStatus } from '../../../core/backups/status.ts'
@@ -64,7 +64,8 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
   const isLed =
     nodes.some(({ leader }) => leader !== undefined) &&
     problemsOfNodes(nodes).every(({ code }) => code !== 'cluster-leader')
-  // Send a token only if the nodes can be trusted: a request may reach any node, and is forwarded to the leader.
+  // Send a token only if all nodes can be trusted, because a request may reach any node and is then forwarded to the
+  // leader.
   const isTrusted = !nodes.some(
     (node) =>
       node.hasOldCa === true || (hasBadCertificate(node) && nodes.some(({ leader }) => leader === node.address)),
@@ -73,7 +74,8 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
     isLed && isTrusted ? await readDetailsWithAnyLogin(cluster, nodes) : {}
   const { errors = [], warnings = [], ...inside } = seen
   const verdict = checkClusterHealth(nodes, inside, Date.now())
-  // Also check the marker file on this machine, which needs no token. After a restore, often no token works.
+  // Also check the restore's marker file on this machine. Reading it needs no token, which matters because a restore
+  // often invalidates every token.
   const isRestoreUnseen = inside.backup === undefined && hasUnfinishedRestore(cluster.hub)
   return {
     nodes: nodes.map(({ address, state, seal, leader, certificateEnds, hasOldCa }) => ({

@@ -53,7 +53,7 @@ export async function unsealCluster(hub: OpenHub, options: ShareOptions): Promis
 /**
  * Returns the changes that `unsealCluster` would make. The shares are read but not submitted, so wrong shares are not
  * detected.
- * @throws {ProblemsError} if a node is not serving and there is nothing to do about it
+ * @throws {ProblemsError} if a node is not serving and this command cannot fix that
  */
 export async function previewUnseal(hub: OpenHub, options: ShareOptions): Promise<string[]> {
   const cluster = await findOwnCluster(hub, options)
@@ -140,8 +140,8 @@ function sharesLacking({ state, seal }: NodeState): number {
 }
 
 /**
- * Runs `work` on one node. An error from Vault only causes a warning, so that the other nodes are still unsealed. The
- * final state check reports the node if it is still not serving.
+ * Runs `work` on one node. An error from Vault is reported as a warning, so that the other nodes are still unsealed.
+ * The final state check reports the node if it is still not serving.
  */
 async function tryAt(
   cluster: FoundCluster,
@@ -157,8 +157,8 @@ async function tryAt(
 }
 
 /**
- * Submits shares until the node's progress resets to 0. A joining node still reports "sealed" after the last share, so
- * the sealed flag cannot be used.
+ * Submits shares until the node's unseal progress resets to 0. The sealed flag cannot show when to stop, because a
+ * joining node still reports "sealed" after the last share.
  */
 export async function submitShares(
   client: VaultClient,

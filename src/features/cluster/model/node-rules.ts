@@ -1,7 +1,7 @@
 /**
- * Lint rules for one node's configuration. The server silently accepts most of these mistakes.
+ * Lint rules for one node's configuration. The server silently accepts most of the mistakes that these rules find.
  *
- * Invariant: a fault mentions keys but never their values, because the file may contain a seal's key or token.
+ * Invariant: a message names settings but never shows their values, because the file may contain a seal's key or token.
  */
 import type { FindingCode } from '../../../base/findings/index.ts'
 import type { Position } from '../../../server/hcl/index.ts'

@@ -27,8 +27,8 @@ export function backendsOf(settings: readonly Setting[]): Backend[] {
 }
 
 /**
- * Checks whether the project configures a secrets backend that may read Vault. A custom backend class, or one set
- * through a variable, is assumed to read Vault.
+ * Checks whether the project configures a secrets backend that may read Vault. A backend is assumed to read Vault if
+ * its class is a custom one or is set through a variable.
  */
 export function readsVault({ settings, services }: FileFacts): boolean {
   return (

@@ -1,6 +1,6 @@
 /**
- * A baseline lists known findings so that only new ones fail the run. It identifies a finding by code, file and id,
- * because line numbers change with every edit. Each baseline entry covers one finding.
+ * A baseline lists known findings, so that only new findings fail the run. It identifies a finding by code, file and
+ * id. It does not use line numbers, because they change with every edit. Each baseline entry covers one finding.
  */
 import { z } from 'zod'
 import type { DoctorFinding } from './rule.ts'

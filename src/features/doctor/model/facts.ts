@@ -35,7 +35,10 @@ export interface Setting {
   readonly value: string
   readonly at: FilePosition
   readonly source: 'compose' | 'env' | 'cfg' | 'dockerfile' | 'helm' | 'script' | 'yaml'
-  /** The compose service or chart component that the setting applies to, if it applies to only one. */
+  /**
+   * The compose service or chart component that the setting applies to. Undefined unless the setting is specific to one
+   * of them.
+   */
   readonly service?: string | undefined
   /** Whether `$NAME` in the value is expanded, for example by compose, before Airflow sees it. */
   readonly isFilledIn?: boolean
@@ -79,7 +82,10 @@ export interface Service {
   readonly healthCheck: string
   readonly environment: readonly Setting[]
   readonly envFiles: readonly string[]
-  /** The paths that must exist for compose to start the service. Paths that contain an unknown variable are omitted. */
+  /**
+   * The paths that must exist for compose to start the service. A path is omitted if it contains a variable whose value
+   * is unknown.
+   */
   readonly needs: readonly RequiredPath[]
   readonly extendsAnother: boolean
   readonly profiles: readonly string[]
@@ -94,7 +100,10 @@ export interface Service {
 /** A location that defines an Airflow connection or variable. */
 export interface Definition {
   readonly kind: 'connection' | 'variable'
-  /** Lowercased if it comes from an environment variable, because the variable name does not preserve case. */
+  /**
+   * The id is lowercased if it comes from an environment variable, because the variable's name does not preserve the
+   * id's case.
+   */
   readonly id: string
   /**
    * Where the definition is stored. `hub` means plenum.yaml. Export files, `airflow connections add` commands and
@@ -141,7 +150,7 @@ export interface ManagedSetting {
 }
 
 export interface ManagedFacts {
-  /** The files that indicate a managed service, each with the Airflow version that it specifies. */
+  /** The files that indicate a managed service. Each item includes the Airflow version that its file specifies. */
   readonly environments: { service: ManagedService; at: FilePosition; airflow: string | undefined }[]
   readonly settings: ManagedSetting[]
 }
@@ -188,7 +197,9 @@ export interface FileFacts {
   readonly devServers: FilePosition[]
   /** Locations where a Vault listener has TLS disabled. */
   readonly plainListeners: FilePosition[]
-  /** Names of Python dicts that contain secrets backend settings but are never passed to Airflow. */
+  /**
+   * The names of Python dicts that contain secrets backend settings, where the code never passes the dict to Airflow.
+   */
   readonly idleSettings: LocatedText[]
   /** Files that could not be parsed, each with the reason. */
   readonly unread: LocatedText[]

@@ -1,6 +1,6 @@
 /**
  * Groups findings that share a cause or a fix, for human-readable reports. The underlying data keeps one finding per
- * location, because edits, baselines, ignore comments and SARIF need each location.
+ * location, because edits, baselines, ignore comments and SARIF all refer to individual locations.
  */
 import type { DoctorFinding } from './rule.ts'
 import { append } from '../../../base/collections/groups.ts'
@@ -12,7 +12,10 @@ interface Grouping {
   readonly text?: (ids: string) => string
 }
 
-/** How to group findings, by code. Findings with other codes are grouped when their messages are identical. */
+/**
+ * How to group findings, by code. If a code is not listed here, its findings are grouped when their messages are
+ * identical.
+ */
 const GROUPINGS: ReadonlyMap<string, Grouping> = new Map<string, Grouping>([
   [
     'empty-entry-hides-variable',
@@ -45,7 +48,7 @@ export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding
   }
   return [...groups.values()].flatMap(([first, ...rest]) => {
     if (first === undefined || rest.length === 0) return first ?? []
-    // Keep a chart's passwords separate: they belong to different systems, and each has its own fix.
+    // Do not group the passwords in a chart: they belong to different systems, and each has its own fix.
     if (first.code === 'connection-password-in-repository' && first.hint !== undefined && rest.length < MAX_UNGROUPED)
       return [first, ...rest]
     const ids = [...new Set([first, ...rest].map(({ id }) => id))]

@@ -23,7 +23,10 @@ export function configHint(service: ManagedService): string {
   return `Run \`plenum airflow config ${service} -e ENVIRONMENT\` to write the settings for ${SERVICE_TITLES[service]} to a private file`
 }
 
-/** On a managed service, replaces hints that require access to Airflow's files, shell or database. */
+/**
+ * If Airflow runs on a managed service, replaces the hints that would require access to Airflow's files, shell or
+ * database.
+ */
 export function withManagedAdvice(found: DoctorFinding, facts: Facts): DoctorFinding {
   const service = soleService(facts)
   if (service === undefined) return found

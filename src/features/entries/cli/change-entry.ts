@@ -2,8 +2,9 @@
  * Implements `plenum set`, `add`, `edit`, `restore`, `remove` and `rename`. Each shows the change, asks for
  * confirmation and prints how to undo it.
  *
- * Invariant: in a terminal, the user's input is discarded only by Ctrl-C or an explicit answer, never by Enter or a
- * failure. The input is only ever kept in memory.
+ * Invariant: in a terminal, the user's input is discarded only if the user presses Ctrl-C or explicitly chooses to
+ * discard it. Pressing Enter never discards the input, and neither does a failure. The input is kept in memory and
+ * nowhere else.
  */
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
@@ -34,7 +35,7 @@ interface RetryState {
   once(enter: () => Promise<Sensitive<string>>): Promise<Sensitive<string>>
   /** Whether the user has been told that someone else saved a newer version. */
   hasLostRace?: boolean
-  /** The process environment, including any token that the user entered to replace a denied one. */
+  /** The process environment. If Vault denied a token and the user entered a new one, this contains the new token. */
   processEnv: NodeJS.ProcessEnv
 }
 
@@ -128,7 +129,10 @@ function change(
   })
 }
 
-/** Asks whether to save a typed value. The default is yes, unless the change overwrites a value and has warnings. */
+/**
+ * Asks whether to save a typed value. The default answer is no if the change overwrites a value and has warnings.
+ * Otherwise it is yes.
+ */
 async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolean> {
   const question = `${actionText(review).replace(/^./, (letter) => letter.toUpperCase())}?`
   if (review.action === 'add' || review.notes.length === 0) return askYesNo(question, true, io)
@@ -160,8 +164,8 @@ async function prepareRetry(
     return prepareRetry('entry-editor', memory, typed, screen)
   }
   if (code === 'entry-race') memory.hasLostRace = true
-  // A token file is read again on retry, but VAULT_TOKEN cannot be changed from outside this process, so prompt for a
-  // new token.
+  // Prompt for a new token, because the user cannot change VAULT_TOKEN from outside this process. A token file needs no
+  // prompt, because it is read again on retry.
   if (code.endsWith('-denied') && io.env['VAULT_TOKEN'] !== undefined) {
     const token = (await askSecret('New Vault token (leave empty to keep the current one)', io)).reveal()
     if (token !== '') memory.processEnv = { ...io.env, VAULT_TOKEN: token }

@@ -1,6 +1,7 @@
 /**
  * Reads the private key and passphrase of a Snowflake connection. The key is stored as base64-encoded PEM. The
- * Snowflake provider has accepted this format since 6.3.0, and several releases since then accept no other format.
+ * Snowflake provider has accepted this format since 6.3.0, and several of its releases since then accept only this
+ * format.
  */
 import { createPrivateKey } from 'node:crypto'
 import { join } from 'node:path'
@@ -64,7 +65,8 @@ async function keyPairOf(
   if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.reveal())) {
     if (!canLoadKey(pem, ''))
       throw badValue('not a private key in PEM format', 'use the private key file, such as rsa_key.p8')
-    // Airflow's Snowflake hook uses the password as the passphrase, and fails if the key is not encrypted.
+    // Airflow's Snowflake hook uses the connection's password as the key's passphrase. If a password is set and the key
+    // is not encrypted, the hook fails.
     if (given !== undefined)
       throw badValue('a password was provided, but the private key is not encrypted', 'omit --password-stdin')
     return { key, passphrase: NONE }

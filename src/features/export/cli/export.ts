@@ -75,8 +75,8 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
   }
   if (unseenFolders.length === 0) return leftOut.length === 0
   const message = `your login cannot see everything in ${unseenFolders.join(' and ')}, so entries that are not declared in plenum.yaml may be missing`
-  // When a single project is exported, an unlisted folder is only a warning, because project members can never list the
-  // folders that all projects share.
+  // When a single project is exported, a folder that cannot be listed causes a warning instead of an error. Project
+  // members can never list the folders that all projects share.
   if (isOneProject) screen.warn(message, 'to export an undeclared entry, specify its id', 'export-partial-view')
   else screen.fail(message, 'limit the export with --project, or specify the ids to export', 'export-incomplete')
   return isOneProject && leftOut.length === 0

@@ -26,8 +26,8 @@ export function readCommands(file: string, text: string, into: FileFacts): void 
     const at = { file, line: index + 1, column: 1 }
     let command = lines[index] ?? ''
     if (/^\s*(?:#|@?echo [^;&|]*$)/.test(command)) continue
-    // A command continues on the next line after a backslash, inside quoted JSON, or when that line starts with an
-    // option (as in folded YAML).
+    // A command continues on the next line in three cases: after a backslash, inside quoted JSON, or if the next line
+    // starts with an option. The last case occurs in folded YAML.
     while (
       command.length < MAX_LENGTH &&
       index + 1 < lines.length &&

@@ -5,7 +5,10 @@ import type { FileFacts, RequiredPath, Setting } from '../facts.ts'
 import { expandKnownVariables } from '../values.ts'
 import type { Tree } from './tree.ts'
 
-/** Adds the file's services to `into`. `known` contains the variables from the `.env` file next to it. */
+/**
+ * Adds the compose file's services to `into`. `known` contains the variables from the `.env` file in the same folder as
+ * the compose file.
+ */
 export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into: FileFacts): void {
   const filled = ({ text }: Tree): string => expandKnownVariables(text, known)
   for (const [name, service] of tree.get('services').entries) {

@@ -1,4 +1,7 @@
-/** Finds hard-coded secrets with well-known names such as `password`, in DAG code and in the YAML files next to it. */
+/**
+ * Finds hard-coded secrets with well-known names such as `password`, in DAG code and in the YAML files next to that
+ * code.
+ */
 import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { FileFacts } from '../facts.ts'
 import { type Tree, treesOf } from './tree.ts'

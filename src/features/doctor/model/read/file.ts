@@ -30,7 +30,7 @@ const KINDS: readonly (readonly [Kind, RegExp])[] = [
   ],
   ['terraform', /\.tf$/],
   ['listeners', /\.hcl$|(?:vault|bao)(?:[^/]*|\/(?:config\/)?[^/]*)\.json$/],
-  // Only JSON files with these paths are read, because other JSON files are mostly data.
+  // A JSON file is read only if its path matches this pattern, because other JSON files are mostly data.
   ['secrets', /secret[^/]*\.json$|(?:^|\/)(?:k8s|kubernetes|manifests|deploy)\/.*\.json$/i],
 ]
 

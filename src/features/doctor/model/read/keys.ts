@@ -21,8 +21,8 @@ export function hasRule(name: string): boolean {
 }
 
 /**
- * Extracts the secret from a value: the password in a URL or JSON object, or the whole value if its name or format
- * indicates a secret.
+ * Extracts the secret from a value. In a URL or JSON object, the secret is the password. Otherwise the whole value is
+ * the secret, if its name or format indicates that.
  */
 export function secretIn(name: string, text: string): { readonly text: string; readonly host?: string } | undefined {
   const { password, host } = loginOf(text)
@@ -78,8 +78,8 @@ export function holderOf(kind: 'Secret' | 'ConfigMap', name: string): string {
 }
 
 /**
- * Reads one `path=value` argument of `helm --set`. Having `secret` in the path does not make a value secret, because
- * most such values are the name of a Secret.
+ * Reads one `path=value` argument of `helm --set`. The word `secret` in the path does not mean that the value is
+ * confidential. Most such values are the name of a Kubernetes Secret.
  */
 export function readChartValue(path: string, value: string, at: FilePosition, into: FileFacts): void {
   const keys = path.split('.')

@@ -1,6 +1,6 @@
 /**
- * Detects the managed Airflow services that a project runs on, and the settings that its files pass to them. Terraform,
- * CloudFormation and CDK code is searched as text, so computed values are unknown.
+ * Detects the managed Airflow services that a project runs on, and the settings that the project's files pass to those
+ * services. Terraform, CloudFormation and CDK code is searched as text, so computed values are unknown.
  */
 import { environmentName, type ManagedService } from '../../../../airflow/index.ts'
 import type { FilePosition } from '../../../../base/findings/index.ts'
@@ -89,8 +89,8 @@ function* variablesIn(file: string, text: string): Generator<ManagedSetting> {
 const MAX_VALUE = 8000
 
 /**
- * Returns the rest of the line from `start`, plus its continuation lines: a heredoc, or lines that are indented
- * further.
+ * Returns the rest of the line from `start`, plus its continuation lines. Those are the lines of a heredoc, or lines
+ * that are indented further than the first line.
  */
 function valueAt(text: string, start: number): string {
   const indentOf = (line: string): number => line.search(/\S|$/)

@@ -25,7 +25,7 @@ export function readCfg(file: string, text: string, into: FileFacts): void {
 export function* cfgSettings(file: string, text: string): Generator<Setting> {
   for (const [section, options] of readSections(text)) {
     for (const [option, { value, line, isCutOff }] of options) {
-      // An invalid option name is really an unindented continuation line of the previous value.
+      // A line with an invalid option name is not an option. It is an unindented continuation of the previous value.
       if (!/^\w+$/.test(option)) continue
       const percent = value.replaceAll(/%%|%\(\w+\)s/g, '').includes('%') ? 'a % is not escaped as %%' : undefined
       yield {

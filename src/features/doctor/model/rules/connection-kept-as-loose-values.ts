@@ -1,6 +1,6 @@
 /**
- * Finds variables that should be one connection: names with a common prefix, such as `db_host` and `db_password`, and
- * JSON variables with such keys.
+ * Finds variables that should be one connection. These are variables with a common prefix, such as `db_host` and
+ * `db_password`, and JSON variables that have such keys.
  */
 import { type Use } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'
@@ -30,7 +30,8 @@ export const connectionKeptAsLooseValues: Rule = {
       const isJson = !PART.test(at.id)
       yield {
         at,
-        // Only a note, because `secret-read-from-environment` already reports the password.
+        // For environment variables this finding is a note, because `secret-read-from-environment` already reports the
+        // password.
         level: at.kind === 'environment' ? 'note' : undefined,
         id: isJson ? at.id : password,
         text: `${parts.join(', ')}${isJson ? ` in ${at.id}` : ''} appear to be fields of a single connection`,

@@ -90,8 +90,8 @@ const HINTS = {
 }
 
 /**
- * Returns `note` if the password is in a sample file, or is probably a dummy or the name of a secret. The latter is
- * assumed if all of these hold:
+ * Returns `note` if the password is in a sample file. Also returns `note` if the password is probably a dummy or the
+ * name of a secret, which is assumed if all of these hold:
  * - The password consists of plain lowercase words.
  * - It is for a local host.
  * - It includes a word such as `password`, or it is in a development file.

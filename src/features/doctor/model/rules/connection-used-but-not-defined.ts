@@ -1,7 +1,9 @@
 /**
  * Finds connections that are used by DAGs but never defined. Most projects define connections outside their files, so
- * the rule applies in only three cases: the project has a hub, Airflow's database was read, or the project's files
- * define nearly all connections.
+ * the rule applies in only three cases:
+ * - The project has a hub.
+ * - Airflow's database was read.
+ * - The project's files define nearly all connections.
  */
 import { connectionTypeOf, fallsBackToMachineIdentity, objectOfName } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'

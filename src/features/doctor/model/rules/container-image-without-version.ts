@@ -1,6 +1,6 @@
 /**
- * Finds images without a pinned version, except those that the project builds. Airflow and Vault images matter most,
- * because a new version migrates their data.
+ * Finds images without a pinned version, except the images that the project builds. Airflow and Vault images matter
+ * most, because a new version of either program migrates its stored data.
  */
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'

@@ -1,6 +1,6 @@
 /**
- * Airflow 2 cannot use its Fernet key with version 51 of the `cryptography` package, but does not set an upper limit on
- * the package's version.
+ * Airflow 2 cannot use its Fernet key with version 51 of the `cryptography` package. However, Airflow 2 sets no upper
+ * limit on that package's version.
  */
 import { imageVersion } from '../../../../sources/read/detected-version.ts'
 import { noteInSample } from '../places.ts'
@@ -11,7 +11,7 @@ export const cryptographyTooNewForAirflow2: Rule = {
   code: 'cryptography-too-new-for-airflow-2',
   level: 'error',
   *check(facts) {
-    // A managed service installs Airflow itself.
+    // Skip managed services, because the service installs Airflow and the project does not.
     if (soleService(facts) !== undefined) return
     const { packages, images } = facts
     if (packages.some(({ text }) => /--constraint|-c +\S*constraint/i.test(text) || capsCryptography(text))) return

@@ -15,7 +15,8 @@ export function dagReadsAtParseTime({ code, kind }: Pick<Rule, 'code'> & Pick<Us
       const reads = dags.uses.filter(
         (use) => use.kind === kind && use.atParseTime && (use.how === 'read' || use.isWrapped),
       )
-      // Report the calls to a wrapper function, which have the actual ids, and skip the read inside the wrapper.
+      // If a wrapper function does the read, report the calls to the wrapper, because they contain the actual ids. Skip
+      // the read inside the wrapper.
       for (const at of reads.some(({ isWrapped }) => isWrapped) ? reads.filter(({ isOpen }) => !isOpen) : reads) {
         const what = at.id === '*' ? `a ${kind}` : `the ${kind} ${at.id}`
         yield { at, id: at.id, level, text: `${at.by} reads ${what} every time the file is parsed` }

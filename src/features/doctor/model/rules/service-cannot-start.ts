@@ -49,7 +49,8 @@ export const serviceCannotStart: Rule = {
 }
 
 function missingPaths({ name, at, needs, extendsAnother }: Service, { services, exists }: Facts): RequiredPath[] {
-  // Compose merges `build` keys across files, but doctor reads each file separately, so it cannot check a merged build.
+  // Compose merges `build` keys across files, but doctor reads each file separately. Doctor therefore cannot check a
+  // build that is defined in several files.
   const isMerged =
     extendsAnother ||
     services.some(

@@ -16,7 +16,8 @@ export const serviceLosesCommonEnvironment: Rule = {
       [...environment, ...settings.filter(({ at }) => envFiles.includes(at.file))]
         .map(({ name }) => name.replace(/_(?:CMD|SECRET)$/, ''))
         .filter((name) => COMMON.test(name))
-    // Skip services without `image` or `build`, which only extend a service in another file.
+    // Skip a service that has neither `image` nor `build`. Such a definition is incomplete: it extends a service in
+    // another file.
     const whole = services.filter(
       (one) =>
         one.isAirflow && !isHelper(one, services) && !one.extendsAnother && (one.isBuilt || one.image !== undefined),

@@ -1,6 +1,6 @@
 /**
- * Finds Vault traffic over plain HTTP. It is reported only if it leaves the machine, the compose network or the
- * cluster.
+ * Finds Vault traffic over plain HTTP. Traffic is not reported if it stays within the machine, the compose network or
+ * the cluster.
  */
 import { isVault } from '../backends.ts'
 import { noteInSample, placeName } from '../places.ts'
