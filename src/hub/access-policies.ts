@@ -97,8 +97,8 @@ export function ciRules(hub: Hub, writable: readonly string[], roleSettings: rea
 
 /**
  * Returns the rules for `plenum sync`, which mirrors Airflow's database. Sync may write connections and variables, and
- * soft-delete the ones that it created. It has no access to service secrets, policies or roles. It may create the key
- * for its digests, but never replace that key.
+ * soft-delete the ones that it created. It has no access to service secrets, policies or roles. Sync may create the key
+ * that it uses to compute digests, but may never replace that key.
  */
 export function syncRules(hub: Hub): PolicyRule[] {
   const { mount, connections, variables } = hub.vault
@@ -163,7 +163,7 @@ export function operatorRules(hub: Hub): PolicyRule[] {
 
 /**
  * Returns the rules for accessing the roles of auth methods other than AppRole. CI may read these roles but not write
- * them, because anyone who can write such a role could allow themselves to log in with it.
+ * them, because anyone who can write such a role could give themselves permission to log in as that role.
  */
 export function platformRoleRules(hub: Hub, mounts: readonly string[], permissions: 'read' | 'write'): PolicyRule[] {
   return mounts.flatMap((mount): PolicyRule[] => [
@@ -257,7 +257,8 @@ export const CI_ON_ENTRIES: EntryPermissions = [
   {
     api: 'metadata',
     capabilities: ['create', 'read', 'update', 'list'],
-    // Writing `max_versions` or `delete_version_after` could make old versions vanish.
+    // Allow only `custom_metadata`, because writing `max_versions` or `delete_version_after` could make Vault delete
+    // old versions.
     parameters: { custom_metadata: 'any' },
     why: 'list entries and mark them as managed',
   },

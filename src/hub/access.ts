@@ -126,8 +126,8 @@ export function withoutCopies(hub: Hub, paths: readonly string[]): Hub {
 const NO_COPY = '# no copy, because another team has an entry there: '
 
 /**
- * Returns `access` without the permissions that team pipelines would have on the copies at `paths`. A pipeline cannot
- * read an excluded path to check it, so each excluded path is listed in a comment in the pipeline's policy.
+ * Returns `access` without the permissions that team pipelines would have on the copies at `paths`. Each excluded path
+ * is listed in a comment in the pipeline's policy, because the pipeline cannot read the path itself to check it.
  */
 export function withoutCopiesAt(hub: Hub, access: HubAccess, paths: readonly string[] = []): HubAccess {
   if (paths.length === 0) return access
@@ -150,7 +150,7 @@ export function excludedCopies(policy: string): string[] {
 
 /**
  * Returns the HCL text of the user policies for one project or all projects, keyed by policy name. `plan` compares
- * these policies with Vault only if the environment is confined.
+ * these policies with Vault in a confined environment, and not in other environments.
  */
 export function grantPolicies(
   hub: Hub,
@@ -246,8 +246,9 @@ export function folderOfPolicy(hub: Hub, name: string): string | undefined {
 }
 
 /**
- * Returns the two policies whose presence shows a Vault's progress towards team isolation. `common` exists until
- * `teams: apart` is applied, and `shared` exists from `teams: moving` onwards.
+ * Returns the names of two policies that show how far a Vault has progressed towards team isolation. The `common`
+ * policy exists until `teams: apart` is applied. The `shared` policy exists once `teams: moving` or `teams: apart` is
+ * applied.
  */
 export function layoutPolicies(hub: Hub): readonly [common: string, shared: string] {
   return [roleName(hub, { kind: 'airflow' }), roleName(hub, { kind: 'shared' })]

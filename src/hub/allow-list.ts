@@ -56,7 +56,7 @@ export function listsVaultPath({ allow }: Pick<Project, 'allow'>, path: string):
 
 /**
  * Checks whether the `allow` list covers a file. If a listed path is inside the repository, symbolic links in that path
- * are not followed, because the team may have committed the links.
+ * are not followed. Such links are untrusted because the team may have committed them.
  */
 export function listsFile({ hub, files }: Sources, { allow }: Pick<Project, 'allow'>, path: string): boolean {
   const real = realPath(path, files)

@@ -1,6 +1,6 @@
 /**
  * Decides which references a project may use. The decision depends on the files alone. References must be restricted
- * because a team writes its own project file, but the pipeline that applies the file has access to every team's values.
+ * because each team writes its own project file, and the pipeline that applies this file can read every team's values.
  */
 import {
   isBelow,
@@ -82,8 +82,8 @@ export class ReferenceGuard {
 }
 
 /**
- * Returns a check for whether a project may reference a Vault path under team isolation. A hub-wide apply can read
- * every entry, so without this check it could copy one team's value to another team.
+ * Returns a function that checks whether a project may reference a Vault path under team isolation. A hub-wide apply
+ * can read every entry, so without this check the apply could copy one team's value to another team.
  */
 function isolationTest(hub: Hub): (project: string, path: string) => boolean {
   if (hub.teams === undefined) return () => true

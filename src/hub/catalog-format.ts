@@ -17,8 +17,8 @@ export interface Catalog {
   readonly vault: Hub['vault']
   readonly teams: 'together' | 'moving' | 'apart'
   /**
-   * When the project's users add an entry, its id must start with this prefix. `''` allows any id, and `null` allows
-   * none.
+   * When the project's users add an entry, the entry's id must start with this prefix. `''` allows any id, and `null`
+   * means that users cannot add entries.
    */
   readonly newIds: string | null
   /**
@@ -49,8 +49,8 @@ export function catalogPath(hub: string, vaultName: string, part = 1): string {
 }
 
 /**
- * Returns the name of the applied catalog, a copy of the project's catalog that is written only when the whole hub is
- * applied. The name starts with `_`. Project names never do, so no team's policy covers this copy.
+ * Returns the name of the applied catalog. This is a copy of the project's catalog, and only an apply of the whole hub
+ * writes it. The name starts with `_`. No project name starts with `_`, so no team's policy covers the applied catalog.
  */
 export function appliedCatalogName(vaultName: string): string {
   return `_applied/${vaultName}`

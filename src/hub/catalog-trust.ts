@@ -1,11 +1,11 @@
 /**
  * Validates a stored catalog so that the web UI can safely act on it. Pure, and also runs in the browser.
  *
- * Validation is needed because with `teams: apart`, a team's pipeline writes the team's catalog, and users with more
- * permissions than that team read it.
+ * With `teams: apart`, a team's pipeline writes the team's catalog. The catalog must be validated because its readers
+ * include users who have more permissions than that team.
  *
  * Invariant: each catalog is stored under one project, and every original entry in the validated catalog is in that
- * project's folders. For the copies of an entry, this module does not check whether the project may write them.
+ * project's folders. This module does not check whether the project may write the copies of an entry.
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'

@@ -2,9 +2,9 @@
  * A change record says who wrote or deleted a version, with which command, and which fields changed. The writer stores
  * the record in the entry's custom metadata, so the record is self-reported and unverified. Pure.
  *
- * Invariant: each record contains a version number and that version's Vault timestamp, and applies only if both match.
- * A record may be lost or misplaced, because custom metadata has no check-and-set and other programs copy it. Even
- * then, the record is never attributed to a different write.
+ * Invariant: each record contains a version number and that version's Vault timestamp. The record applies to a version
+ * only if both the number and the timestamp match. A record may be lost or misplaced, because custom metadata has no
+ * check-and-set and other programs copy the metadata. Even then, the record is never attributed to a different write.
  */
 import { CHANGE_PREFIX, type CustomMetadata, isChangeRecord } from './marks.ts'
 import { MAX_METADATA_KEYS, MAX_METADATA_VALUE_BYTES } from './metadata-limits.ts'
@@ -18,8 +18,8 @@ const FORMAT = 1
 const SLOTS = 10
 
 /**
- * Records are dropped to keep an entry at or below this many metadata keys. The remaining keys are reserved for sync's
- * claims and for users.
+ * Records are dropped to keep an entry at or below this many metadata keys. The rest of Vault's key limit is reserved
+ * for sync's claims and for users.
  */
 const MAX_KEYS_WITH_RECORDS = MAX_METADATA_KEYS - 20
 
@@ -36,7 +36,10 @@ export interface ChangeRecord extends Author {
   readonly fields?: readonly string[]
   /** The number of changed fields whose names did not fit in the record. */
   readonly moreFields?: number
-  /** Set if the writer only copied this version from another path or environment. */
+  /**
+   * The original write. Set if the writer did not create this value, but copied the version from another path or
+   * environment.
+   */
   readonly origin?: Origin
 }
 
@@ -118,8 +121,8 @@ export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: 
   const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
   const { at, by } = origin
   if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)
-  // Limit the origin's time to the time of this event. The server that recorded the origin may have a clock that is
-  // ahead, and a record must not make a value look newer than it is.
+  // The origin's time must not be later than the time of this event. The clock of the server that recorded the origin
+  // may be ahead, and a record must not make a value look newer than it is.
   const first = { at: Math.min(at, event.at), ...(isName(by) ? { by: printable(by) } : {}) }
   return { ...recordIn(stored), origin: { ...recordIn(origin), ...first } }
 }
@@ -158,8 +161,8 @@ export function withoutRecords(marks: CustomMetadata): CustomMetadata {
 }
 
 /**
- * Replaces the change records in `marks` with the records in `source`. If they do not all fit, the newest ones are
- * kept.
+ * Replaces the change records in `marks` with the records in `source`. If the records from `source` do not all fit, the
+ * newest ones are kept.
  */
 export function withRecordsOf(marks: CustomMetadata, source: CustomMetadata): CustomMetadata {
   const others = Object.entries(withoutRecords(marks))

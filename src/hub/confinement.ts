@@ -43,7 +43,7 @@ export function pendingRevocationsRule(hub: Hub): PolicyRule {
 const COMPARE = 'compare it'
 
 /**
- * Drops every rule that is not known to be safe in a confined environment. `own` comes from `ownPaths`. If it is
+ * Drops every rule that is not known to be safe in a confined environment. `own` comes from `ownPaths`. If `own` is
  * undefined, the rules are returned unchanged.
  */
 export function confine(hub: Hub, own: readonly string[] | undefined, rules: readonly PolicyRule[]): PolicyRule[] {
@@ -66,8 +66,8 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
       return [rule]
     if (!capabilities.includes('read')) return []
     if (!('exact' in path)) for (const one of own) if (one.startsWith(start)) readable.add(one)
-    // A policy that belongs to a different `teams` setting is not in `own`. It must still be readable, so that Plenum
-    // can confirm that it was deleted.
+    // A policy that belongs to a different `teams` setting is not in `own`. Such a policy must still be readable, so
+    // that Plenum can confirm that the policy was deleted.
     if ('exact' in path && (known.has(start) || start.startsWith(`${POLICIES}/${namePrefix(hub)}`))) readable.add(start)
     return []
   })
@@ -75,9 +75,9 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
 }
 
 /**
- * Returns the operator's rules for the secret IDs of the hub's AppRole roles. For two roles, the operator can revoke
- * secret IDs but cannot issue them. The `backup` role reads other teams' secrets, and the `renew` role is meant for
- * Plenum's own clusters.
+ * Returns the operator's rules for the secret IDs of the hub's AppRole roles. For the `backup` and `renew` roles, the
+ * operator can revoke secret IDs but cannot issue them. The reason is that `backup` reads other teams' secrets, and
+ * `renew` is meant for Plenum's own clusters.
  */
 export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
   const notIssued = [TIMER.backup, TIMER.renew].map((timer) => `${ROLES}/${timerRoleName(hub, timer)}`)
@@ -104,8 +104,8 @@ export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
 }
 
 /**
- * Returns the names that a stored policy refers to by exact path directly under `folder`, for example under
- * `sys/policies/acl`.
+ * Returns the names directly under `folder` for which a stored policy has a rule with an exact path. An example of
+ * `folder` is `sys/policies/acl`.
  */
 export function namesIn(policy: string, folder: string): string[] {
   const paths = [...policy.matchAll(/^path "([\w./-]+)\/([\w.-]+)" \{$/gm)]

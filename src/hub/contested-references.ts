@@ -1,7 +1,7 @@
 /**
- * Finds contested references. A reference is contested if another project also uses its source (an environment
- * variable, file or Vault path), and the referring project has its own file but no `allow` list. The files alone do not
- * show which team owns the source, so Plenum decides ownership from earlier applies.
+ * Finds contested references. Only a project that has its own file but no `allow` list can have them. A reference of
+ * such a project is contested if another project uses the same source (an environment variable, file or Vault path).
+ * The files alone do not show which team owns the source, so Plenum decides ownership from earlier applies.
  */
 import {
   ALLOW_KEY,
@@ -72,7 +72,8 @@ export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[
   const keyOf = (one: SourceReference): string =>
     one.kind === 'file' ? fileKey(one.path) : `${one.kind}:${one.kind === 'env' ? variableKey(one.name) : one.path}`
   const byKey = new Map<string, ReferenceUse[]>()
-  // Skip references that are rejected anyway, so that they do not conflict with other projects.
+  // Skip references that are rejected for another reason, so that they do not make other projects' references
+  // contested.
   for (const use of referenceUses(hub.entries))
     if (guardOf(sources).refusal(use.entry.project, use.reference) === undefined)
       append(byKey, keyOf(use.reference), use)

@@ -50,8 +50,9 @@ export interface Declaration {
   /** The added entries, as `kind:id`. */
   readonly added: readonly string[]
   /**
-   * The skipped entries, as `kind:id`. An entry is skipped if its id differs only in case from the id of an entry that
-   * has a value in the file. It is also skipped if its path is above or below the path of another entry.
+   * The skipped entries, as `kind:id`. An entry is skipped if it collides with an entry that has a value in the file,
+   * because their ids differ only in case. An entry is also skipped if its path is above or below the path of another
+   * entry.
    */
   readonly left: readonly string[]
 }
@@ -184,8 +185,8 @@ function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value
 class Declarations {
   readonly #addresses = new Set<string>()
   /**
-   * The addresses of the non-external entries, in lower case. Ids that differ only in case are allowed for external
-   * entries, but not for these.
+   * The addresses of the non-external entries, in lower case. External entries may have ids that differ only in case,
+   * but non-external entries may not.
    */
   readonly #valued = new Set<string>()
   /** The folders that contain at least one entry. */

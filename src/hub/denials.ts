@@ -44,7 +44,7 @@ export function denialsIn(policy: string | undefined): Denial[] {
 
 /**
  * Appends a revocation block to a policy. If the policy already has a block for the same revocation, the new block
- * replaces it and includes its rules. `patterns` use Vault's path syntax.
+ * replaces the old block and keeps the old block's rules. `patterns` use Vault's path syntax.
  */
 export function withDenial(policy: string, denial: Denial, patterns: readonly string[]): string {
   const earlier = [...policy.matchAll(BLOCK)].flatMap(([block, head = '']) =>

@@ -66,7 +66,8 @@ export interface ParsedText {
 /** Parses YAML. This is the slow step of loading, so callers that read a text twice should reuse the result. */
 export function parseText(text: string): ParsedText {
   const lines = new LineCounter()
-  // `#map` detects duplicate keys instead, because the library's check compares every pair of keys in a mapping.
+  // Turn off the library's check for duplicate keys, because it compares every pair of keys in a mapping. `#map`
+  // detects duplicate keys instead.
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false })
   return { text, document, lines }
 }

@@ -199,8 +199,8 @@ interface WrittenReference {
 
 /**
  * Finds `${NAME}` and `${NAME:-fallback}` from left to right, caching the positions of the next brace and the next
- * colon. A regular expression would rescan the line from every `${`, which takes a minute on a line with thousands of
- * unclosed `${`.
+ * colon. A regular expression would rescan the line from every `${`. On a line with thousands of unclosed `${`, that
+ * rescanning takes a minute.
  */
 function* referencesIn(value: string): Generator<WrittenReference> {
   let [brace, colon, at] = [-1, -1, 0]

@@ -27,7 +27,7 @@ export interface EntryIndex {
   readonly project: string | null
   readonly owner: string | null
   readonly at: number
-  /** The version that the project's change list had just before the entries were read for this index. */
+  /** The version of the project's change list, as read just before the entries were read for this index. */
   readonly changesSeen: number
   /** When `uses` was collected from the DAG code. Null if no apply has found any DAG code. */
   readonly usesAt: number | null
@@ -67,8 +67,8 @@ export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' |
 }
 
 /**
- * The index row of a declared or undeclared entry. An entry has no row if the client that published the index could not
- * see it.
+ * The index row of a declared or undeclared entry. An entry has no row if it was hidden from the client that published
+ * the index.
  */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
   /** The newest version. Absent if the entry has never had a value in Vault. */
@@ -80,9 +80,15 @@ export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'
   readonly staleCopies?: readonly string[] | undefined
   readonly rotation?: IndexedRotation | undefined
   readonly uses?: readonly IndexedUse[] | undefined
-  /** The totals, set only if `uses` was truncated. `possibleDags` counts the DAGs whose uses all have `isPossible`. */
+  /**
+   * The totals, set only if `uses` was truncated. `possibleDags` counts the DAGs in which every use of the entry has
+   * `isPossible` set.
+   */
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
-  /** True if the entry is needed: without a value, `plenum uses` would report its id as missing. */
+  /**
+   * True if the entry is needed. This means that `plenum uses` would report the id as missing if the entry had no
+   * value.
+   */
   readonly isNeeded?: true | undefined
 }
 

@@ -1,8 +1,8 @@
 /**
  * Turns schema validation errors into readable messages. If a value can have several forms, the schema reports only
- * that none of them matched, so this module inspects the value to find the actual problem.
+ * that none of the forms matched. This module then inspects the value to find the actual problem.
  *
- * Invariant: messages never repeat a value from the file, because it may be a secret.
+ * Invariant: messages never repeat a value from the file, because the value may be a secret.
  */
 import type { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -47,8 +47,8 @@ function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findin
 type FieldKind = 'text' | 'port' | 'secret' | 'credential'
 
 /**
- * If the path leads to (or into) a value that may be a reference, returns the kind of field and the length of the path
- * to that whole value. Returns undefined for any other path.
+ * Checks whether the path leads to or into a value that may be a reference. If it does, returns the kind of field and
+ * the length of the path to that whole value. Otherwise returns undefined.
  */
 function valuePlaceAt(path: DocPath): { readonly place: FieldKind; readonly depth: number } | undefined {
   const [top, , section, , field, credential] = path
@@ -127,7 +127,8 @@ const TARGET_DEPTH = 3
 /** Reports errors in an environment's `vault` value, which can be a string or a mapping. */
 function explainTarget(raw: Json, path: DocPath, findings: Findings): void {
   if (isMapping(raw)) {
-    // `explainIssue` looks up values from the root of the file, so build a root that contains only this target.
+    // `explainIssue` looks up values from the root of the file, so build a root that contains only this environment's
+    // `vault` value.
     const plain = path.reduceRight<Json>((inner, part) => ({ [String(part)]: inner }), raw)
     for (const issue of VAULT_TARGET.safeParse(raw).error?.issues ?? []) {
       explainIssue(issue, [...path, ...docPath(issue.path)], plain, findings)

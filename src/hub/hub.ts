@@ -43,7 +43,10 @@ export interface DeclaredEntry {
   readonly project: string
   /** The path relative to the mount, without `data/`: `airflow/connections/project_trading_ibkr`. */
   readonly path: string
-  /** Additional paths that Plenum keeps in sync with `path`, for clients that cannot read `path`. Default: none. */
+  /**
+   * The paths of the entry's copies, for clients that cannot read `path`. Plenum keeps the copies in sync with `path`.
+   * Default: none.
+   */
   readonly copies?: readonly string[] | undefined
   /** The other projects whose tasks may read the entry under team isolation. Default: none. */
   readonly sharedWith?: SharedWith
@@ -179,8 +182,8 @@ export type VaultAuth =
 
 /**
  * Settings for a client that logs in with its platform identity, so that no credential needs to be issued or stored.
- * `mount` is the path of the auth method under `auth/`. `tokenFile` is the file on the client's machine in which the
- * platform keeps a fresh token.
+ * `mount` is the path of the auth method under `auth/`. `tokenFile` is a file on the client's machine. The platform
+ * keeps a fresh token in that file.
  */
 export type PlatformLogin =
   | {
@@ -212,7 +215,7 @@ export interface Hub {
     readonly provider: string
     /**
      * The Airflow configuration options that are read from Vault. Maps an option name (`core.fernet_key`) to the id of
-     * the service secret whose `value` field contains the option's value.
+     * a service secret. Airflow reads the option from that secret's `value` field.
      */
     readonly options: ReadonlyMap<string, string>
     /** Whether the hub has a role and settings for the Airflow plugin. Default: false. */
@@ -253,8 +256,8 @@ export interface Hub {
    */
   readonly onlyFor?: string | undefined
   /**
-   * The broken references of a hub loaded in `by-project` mode. A plan skips the projects that contain them. Default:
-   * none.
+   * The broken references of a hub loaded in `by-project` mode. A plan skips every project that has a broken reference.
+   * Default: none.
    */
   readonly broken?: readonly BrokenReference[]
 }

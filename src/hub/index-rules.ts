@@ -1,8 +1,8 @@
 /**
  * The policy rules needed to keep indexes and change lists up to date. Pure.
  *
- * Invariant: these rules grant no access to entries, and everything works without them. If these rules are the only
- * difference between a stored policy and the expected policy, that difference never blocks an apply.
+ * Invariant: these rules grant no access to entries, and everything works without them. An apply is never blocked by a
+ * stored policy that differs from the expected policy only in these rules.
  */
 import { changeListPath, indexPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'

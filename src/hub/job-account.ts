@@ -17,16 +17,16 @@ export function podLogins(target: VaultTarget): PlatformLogin[] {
 }
 
 /**
- * Returns the platform login of Airflow that a backup or rotation job is based on. The job reuses that login's auth
- * method and audience. Returns undefined for other jobs, because they store credentials in the hub's folder anyway.
+ * Returns the Airflow platform login from which a backup or rotation job takes its auth method and audience. Returns
+ * undefined for other jobs, because those jobs store credentials in the hub's folder anyway.
  */
 export function jobPlatform(target: VaultTarget, job: string | undefined): PlatformLogin | undefined {
   return job === TIMER.backup || job === TIMER.rotate ? podLogins(target)[0] : undefined
 }
 
 /**
- * Restricts a platform login to one service account. For a JWT login, the issuer claim is kept and the remaining claims
- * are dropped, because they describe Airflow's pods.
+ * Restricts a platform login to one service account. For a JWT login, the issuer claim is kept. The other claims are
+ * dropped, because they describe Airflow's pods.
  */
 export function loginOfAccount(platform: PlatformLogin, { namespace, name }: ServiceAccount): PlatformLogin {
   if (platform.kind === 'kubernetes') return { ...platform, serviceAccounts: [name], namespaces: [namespace] }

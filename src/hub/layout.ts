@@ -26,7 +26,7 @@ export type Layout = Pick<Hub, 'vault' | 'teams' | 'projects' | 'airflow'>
 export type EntryPaths = Pick<DeclaredEntry, 'path' | 'copies'>
 
 /**
- * Returns the folder for connections or variables. `team` is a project's Vault name or `shared`. If it is omitted,
+ * Returns the folder for connections or variables. `team` is a project's Vault name or `shared`. If `team` is omitted,
  * returns the common folder that contains the team folders.
  */
 export function objectFolder(vault: Hub['vault'], kind: ObjectKind, team?: string): string {
@@ -71,7 +71,7 @@ export function vaultNameOf(
   return projects.find(({ name }) => name === project)?.vaultName ?? project
 }
 
-/** Returns the name of the declared project whose name or Vault name is `known`. */
+/** Finds the declared project that has `known` as its name or its Vault name, and returns that project's name. */
 export function projectNamed({ projects }: Pick<Hub, 'projects'>, known: string | undefined): string | undefined {
   return projects.find(({ name, vaultName = name }) => known === name || known === vaultName)?.name
 }
@@ -107,8 +107,8 @@ export function revokedFolder(hub: Pick<Hub, 'name'>, kind: (typeof REVOKED_KIND
 }
 
 /**
- * Returns the path of a project's digests of revoked values. Entries without a project use `_`, which is not a valid
- * project name.
+ * Returns the path at which the digests of a project's revoked values are stored. Entries without a project use `_`,
+ * which is not a valid project name.
  */
 export function revokedPath(
   hub: Pick<Hub, 'name' | 'projects'>,

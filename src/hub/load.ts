@@ -104,8 +104,8 @@ function malformedReferences(
     return { entry: found.entry, field: message.path.slice(dottedPath(found.path).length + 1) || 'value', message }
   })
   if (malformed.length === 0) return []
-  // Treat the references as broken only if `readStructure` removed nothing from the projects that will still be
-  // applied.
+  // The malformed references count as broken references only if the other projects are intact. `readStructure` must
+  // have removed nothing from the projects that will still be applied.
   const rest = malformed.reduce((all, { entry }) => removed(all, ['projects', entry.project]), plain)
   return WRITTEN_HUB.safeParse(rest).success ? malformed : []
 }

@@ -21,8 +21,8 @@ export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'
 
 /**
- * The metadata key that is set if an entry's history has been copied but its `delete_version_after` has not been set
- * yet. It tells a rerun of the command to finish that step.
+ * The metadata key that is set after an entry's history has been copied, until the entry's `delete_version_after` is
+ * set. The key tells a rerun of the command that it must still set `delete_version_after`.
  */
 export const TIMER_DUE = 'plenum-timer-due'
 
@@ -35,8 +35,8 @@ export const PROMOTED = 'plenum-promoted'
 export const IMPORT_VERSIONS = 'plenum-import-versions'
 
 /**
- * The metadata key that is set while a command writes a history. `rename 3 7` means that a rename is writing older
- * versions after version 3, and that the current value will be version 7.
+ * The metadata key that is set while a command writes an entry's history. For example, `rename 3 7` means that a rename
+ * is appending the entry's older values after version 3. The entry's current value will become version 7.
  */
 export const HISTORY_OPEN = 'plenum-history-open'
 
@@ -95,7 +95,8 @@ export function isImportedOrSynced(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks whether an apply has taken over the entry. False if it was written as an external entry or by another program.
+ * Checks whether an apply has taken over the entry. False if the entry was written as an external entry or by another
+ * program.
  */
 export function wasApplied(metadata: CustomMetadata): boolean {
   return metadata[WRITTEN_VERSION] !== undefined && !isImportedOrSynced(metadata)
@@ -115,8 +116,9 @@ export function writtenVersion(metadata: CustomMetadata): number | undefined {
 }
 
 /**
- * Returns a warning if a command was interrupted while writing an entry's history. Histories are written oldest first,
- * so the newest version may then be an old value. A later `set` or rotation clears the warning.
+ * Returns a warning if a command was interrupted while writing an entry's history. A history is written oldest value
+ * first, so after an interruption the newest version in Vault may contain an old value. A later `set` or rotation
+ * clears the warning.
  */
 export function interruptedHistory(metadata: CustomMetadata, version: number): string | undefined {
   if (writtenVersion(metadata) === version) return undefined
@@ -139,7 +141,7 @@ export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, versi
 /** The metadata key in which a copy stores the path of its original. */
 const COPY_OF = 'plenum-copy-of'
 
-/** The metadata key that marks a copy as the former original, from before the entry was moved. */
+/** The metadata key that marks a copy that used to be the original, before the entry was moved to another path. */
 export const MOVED = 'plenum-moved'
 
 export function isCopy(metadata: CustomMetadata): boolean {

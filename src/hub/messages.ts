@@ -52,8 +52,8 @@ export class Findings {
   }
 
   /**
-   * Adds an error about a key that may be part of a secret value. Reports the key's position and its parent's path, but
-   * not its name.
+   * Adds an error about a key that may be part of a secret value. The error includes the key's position and its
+   * parent's path, but not the key's name.
    */
   errorAtKey(path: DocPath, complaint: Complaint): void {
     this.#report('error', this.#locate({ path, on: 'key' }), path.slice(0, -1), complaint)
@@ -93,8 +93,8 @@ export class Findings {
 }
 
 /**
- * Describes an unset environment variable for a message. Only upper-case names are shown, because anything else may be
- * a secret that was entered instead of a name.
+ * Describes an unset environment variable for a message. The variable's name is shown only if it is in upper case. Any
+ * other name may be a secret that the user entered by mistake.
  */
 export function unsetVariable(name: string): string {
   return isVariableName(name) ? `the environment variable ${name}` : 'the referenced environment variable'

@@ -117,8 +117,8 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
 }
 
 /**
- * Redirects `vault` references to the current path of the original entry. A reference may use any path that the entry
- * would have in any of the team layouts, so the reference keeps working when the layout changes.
+ * Redirects `vault` references to the current path of the original entry. A reference may use the entry's path from any
+ * of the team layouts, so the reference keeps working when the layout changes.
  */
 function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
   const originals = new Map(

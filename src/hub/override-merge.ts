@@ -2,9 +2,9 @@
  * Merges an entry's override into its declaration. Pure.
  *
  * Connections, their `extra` and service secrets are merged key by key, and `null` removes a key. Deeper levels are not
- * merged, so the keys of two references are never mixed. An override replaces a variable entirely. It also replaces any
- * entry entirely if it switches the entry between `external`, `uri` and individual fields. Sharing settings are kept
- * unless the override changes them.
+ * merged, so the keys of two references are never mixed. An override replaces a variable entirely. An override that
+ * switches an entry between `external`, `uri` and individual fields also replaces the whole entry. Sharing settings are
+ * kept unless the override changes them.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
@@ -24,8 +24,8 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
   const sharing = Object.fromEntries(sharesAnew ? [] : Object.entries(base).filter(isSharing))
   if (section === 'variables') {
     if (Object.keys(sharing).length === 0) return { value: over }
-    // If the declaration is `{ value: a, shared: true }`, the override `{ value: b }` sets the value to b. The override
-    // is not stored as a mapping.
+    // If the declaration is `{ value: a, shared: true }`, the override `{ value: b }` sets the variable to b, and not
+    // to the mapping `{ value: b }`.
     const isWrapped = isMapping(over) && Object.keys(over).join() === 'value'
     return { value: { ...(isWrapped ? over : { value: over }), ...sharing } }
   }

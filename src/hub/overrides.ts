@@ -1,6 +1,6 @@
 /**
  * Applies one environment's `overrides` and `env_files` to the hub. Later steps see a single merged document, so
- * overrides are validated like declarations, and their messages point at the override's line.
+ * overrides are validated like declarations. A message about an override points at the override's line.
  */
 import { dirname, resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'

@@ -61,16 +61,16 @@ export function personPolicyPrefix(hub: Pick<Hub, 'name'>): string {
 }
 
 /**
- * Returns the mount path, under `auth/`, of the hub's userpass method. Each hub has its own, so that its operator
- * cannot modify other hubs' users.
+ * Returns the mount path, under `auth/`, of the hub's userpass method. Each hub has its own mount, so that one hub's
+ * operator cannot modify another hub's users.
  */
 export function peopleMount({ name }: Pick<Hub, 'name'>): string {
   return `plenum-${name}`
 }
 
 /**
- * Returns the prefix that an id must have for a project's users to create it. If projects share a common folder, the
- * prefix is `project_<name>_`, and the result is null if that prefix could also match another project's ids. With
+ * Returns the prefix that a project's users must give to the ids that they create. If projects share a common folder,
+ * the prefix is `project_<name>_`. The result is null if that prefix could also match another project's ids. With
  * `teams: apart`, the prefix is empty.
  */
 export function newIdsOf(hub: PeopleHub, project: string): string | null {
@@ -169,8 +169,8 @@ export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entri
 /**
  * Returns the rules for shared entries. A user who can read a project's values can also read the entries shared with
  * the project, just as the project's DAGs can. Vault applies only the most specific pattern across all of a token's
- * policies. The roles that may write these paths must therefore repeat the same patterns, or these read rules would
- * take precedence.
+ * policies. A role that may write these paths must therefore repeat the same patterns. Otherwise these read-only rules
+ * would take precedence over the role's write rules.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const onOwn = ON_ENTRIES[right]
@@ -196,8 +196,8 @@ function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
 }
 
 /**
- * Returns a policy as it was written by releases before the `read` role existed. Pipelines keep working with that older
- * policy until it is replaced.
+ * Returns a policy's text as older releases wrote it, before the `read` role existed. Pipelines keep working with that
+ * older policy until it is replaced.
  */
 export function withoutReadRole(hub: Hub, text: string): string {
   const isNew = (block: string): boolean =>

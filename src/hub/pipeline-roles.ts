@@ -33,8 +33,8 @@ export function pipelineFile(system: Pipeline['system'], name: string): string {
 }
 
 /**
- * Token settings that stop a plan job from storing anything in Vault: batch tokens are not persisted, and the default
- * policy would allow writing to a cubbyhole.
+ * Token settings that stop a plan job from storing anything in Vault. The job gets a batch token, which Vault does not
+ * persist. The token lacks the default policy, because that policy would allow writing to a cubbyhole.
  */
 const PLAN_TOKEN = { token_type: 'batch', token_no_default_policy: true }
 
@@ -63,8 +63,9 @@ export function boundClaims(hub: Hub, pipeline: DeclaredPipeline, job: PipelineJ
 }
 
 /**
- * Returns the CI system's claims for a job. The claims include the event that triggered the job, because a job
- * triggered by an outsider's pull request or comment can have the protected branch as its `ref`.
+ * Returns the CI system's claims for a job. The claims include the event that triggered the job, because the branch
+ * alone is not enough. A job triggered by an outsider's pull request or comment can have the protected branch as its
+ * `ref`.
  */
 function claimsOf(pipeline: Pipeline, job: PipelineJob, name: string): Record<string, string | string[]> {
   const { system, repository, branch } = pipeline
@@ -90,8 +91,8 @@ const mountOf = ({ mount, system }: Pipeline): string => mount ?? system
 const HEADING = 'the plan of a pull request, which logs in at auth/'
 
 /**
- * Returns the heading of a `plan` role's policy. It includes the auth mount, so that the roles can still be found after
- * the pipeline is removed from plenum.yaml.
+ * Returns the heading of a `plan` role's policy. The heading includes the auth mount, so that the pipeline's roles can
+ * still be found after the pipeline is removed from plenum.yaml.
  */
 export function branchHeading(pipeline: Pipeline): string {
   return HEADING + mountOf(pipeline)

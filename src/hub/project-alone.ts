@@ -13,8 +13,9 @@ export function projectsNeeded(hub: Json, project: string): ReadonlySet<string> 
 
 /**
  * Checks whether the unread project files can be skipped. Returns false if a loaded project may copy a value from
- * another entry, or if an unread file may declare one of this project's ids. The unread files are only searched as
- * text, which can give false matches. A false match costs time but does not affect correctness.
+ * another entry. Also returns false if an unread file may declare one of this project's ids. The unread files are
+ * searched as text instead of being parsed, so the search can give false matches. A false match costs time but does not
+ * affect correctness.
  */
 export function canLoadAlone(read: Json, project: string, unread: readonly string[]): boolean {
   if (JSON.stringify(read).includes('"vault":')) return false

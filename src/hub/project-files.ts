@@ -52,8 +52,8 @@ export function withProjectFiles(document: HubDocument, sources: ProjectFileSour
 }
 
 /**
- * The project keys that must stay in plenum.yaml, because they control the project's Vault folders and what it may
- * read.
+ * The project keys that must stay in plenum.yaml, because they control the project's Vault folders and what the project
+ * may read.
  */
 const HUB_ONLY_KEYS: readonly string[] = ['vault_name', 'allow']
 

@@ -6,8 +6,8 @@ import type { HubFiles } from './env-layers.ts'
 const MAX_LINKS = 40
 
 /**
- * Links in these folders are not followed. Such a link refers directly to a process's open file, and not to the path
- * that it shows as its target.
+ * Links in these folders are not followed. Opening such a link gives direct access to a process's open file, regardless
+ * of the target path that the link shows.
  */
 const PROCESS_FOLDERS: ReadonlySet<string> = new Set(['/proc', '/dev/fd'])
 

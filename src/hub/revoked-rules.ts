@@ -23,8 +23,8 @@ export function revokedRulesOfProject(hub: Hub, project: string): PolicyRule[] {
 }
 
 /**
- * Returns a policy as it was written by releases before these rules existed. Pipelines keep working with that older
- * policy until the operator runs apply.
+ * Returns a policy's text as older releases wrote it, before these rules existed. Pipelines keep working with that
+ * older policy until the operator runs apply.
  */
 export function withoutRevokedRules(text: string): string {
   const blocks = text.trimEnd().split('\n\n')

@@ -35,11 +35,11 @@ type Lifetimes = Pick<RoleSettings, 'secret_id_ttl' | 'token_max_ttl' | 'token_t
 const BY_READER = {
   /**
    * Airflow logs in once per process (once per secret on Airflow 3.0 to 3.3.1). It never renews a token, and logs in
-   * again when one expires. Batch tokens are not stored, so the many logins leave nothing behind. They cannot be
-   * revoked, so their lifetime is limited to an hour, although policy changes take effect immediately.
+   * again when a token expires. Batch tokens are not stored, so the many logins leave nothing behind. Batch tokens
+   * cannot be revoked, so their lifetime is limited to an hour. Policy changes still affect them immediately.
    *
-   * The secret ID does not expire, because Airflow cannot fetch a new one and silently falls back to environment
-   * variables and its database when login fails. It is replaced manually or by `plenum up`.
+   * The secret ID does not expire, because Airflow cannot fetch a new one. When its login fails, Airflow silently falls
+   * back to environment variables and its database. The secret ID is replaced manually or by `plenum up`.
    */
   airflow: { token_type: 'batch', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
   /**
@@ -91,9 +91,9 @@ export function tokenSettings(kind: RolePurpose['kind'], policies: readonly stri
     token_explicit_max_ttl: 0,
     token_max_ttl,
     // Keep the default policy, which mainly lets a token look up, renew and revoke itself. Providers up to 4.8.0 look
-    // up their token at every login, and fail without this policy. Newer providers do not need the policy. Omitting it
-    // for them would still break every lookup after a downgrade, or if a version specified as just `4.8` turns out to
-    // be 4.8.0.
+    // up their token at every login, and fail without this policy. Newer providers do not need the policy, but they get
+    // it too. Without it, every lookup would fail after a downgrade, or if a version specified as just `4.8` turned out
+    // to be 4.8.0.
     token_no_default_policy: false,
     // Unlimited, because a token's self-lookups also count as uses, and batch tokens cannot be limited at all.
     token_num_uses: 0,

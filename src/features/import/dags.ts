@@ -1,7 +1,7 @@
 /**
  * Reads DAG files from `--dags`, or else from Airflow's usual folders. The DAGs show which environment variables the
- * code reads. They also show the correct letter case of an id, if the id's source does not preserve case. DAGs that are
- * passed with `--dags` are additionally used to assign entries to projects.
+ * code reads. If an id comes from a source that does not preserve letter case, the DAGs also show the id's correct
+ * case. DAGs that are passed with `--dags` are additionally used to assign entries to projects.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -56,8 +56,9 @@ export function lazyDagFiles(
 }
 
 /**
- * Reads the code folders that are next to the sources or mounted by Airflow's services, falling back to `dags` in the
- * Airflow home. An unreadable folder only causes a warning, because the user did not specify it.
+ * Reads the code folders that are next to the sources or are mounted by Airflow's services. Falls back to `dags` in the
+ * Airflow home. An unreadable folder causes a warning instead of an error, because the user did not specify that
+ * folder.
  */
 function filesNearby(
   { files, airflowHome }: Pick<ReadSources, 'files' | 'airflowHome'>,

@@ -1,6 +1,6 @@
 /**
- * Requires the user's consent before Plenum connects to a database server or runs a `_cmd` setting, if the server or
- * setting comes from the files in a folder.
+ * The files in a folder can specify a database server or a `_cmd` setting. This module requires the user's consent
+ * before Plenum connects to such a server or runs such a command.
  */
 import { readDsn } from '../../airflow/db/dsn.ts'
 import type { DatabaseTarget } from '../../airflow/db/index.ts'
@@ -39,13 +39,13 @@ function databaseRequest(folder: string, target: DatabaseTarget, env: NodeJS.Pro
   if (dsn.kind === 'sqlite') return undefined
   const variables = variablesWithin(target.dsn.reveal(), env)
   const sends = [
-    // If the URL has no password, the PostgreSQL driver uses these automatically.
+    // If the URL has no password, the PostgreSQL driver automatically uses the user's PGPASSWORD or ~/.pgpass.
     ...(dsn.kind === 'postgres' && !dsn.password ? ['your PGPASSWORD or ~/.pgpass'] : []),
     ...variables.map(([name]) => `the variable ${name}`),
     ...(dsn.tls.cert === undefined ? [] : [`the client certificate ${realPath(dsn.tls.cert)}`]),
   ]
-  // Mask the values of environment variables in the label. A file can insert a secret from the user's environment into
-  // the host or database name too.
+  // Mask the values of environment variables in the label. The label shows the host and database name, and a file can
+  // insert a secret from the user's environment into either of them.
   const label = variables.reduce((text, [name, value]) => text.replaceAll(value, () => `\${${name}}`), target.label)
   return { folder, kind: 'server', target: label, sends }
 }

@@ -118,9 +118,9 @@ function reachInConfig(text: string): Reach | undefined {
 }
 
 /**
- * Returns where the service's Vault backend points, or undefined if the service has no such backend. Containers reach
- * the hub's Vault at a different address, so addresses cannot be compared. Any Vault other than a dev server is
- * therefore assumed to be the hub's.
+ * Returns where the service's Vault backend points, or undefined if the service has no such backend. Addresses cannot
+ * be compared, because containers reach the hub's Vault at a different address than Plenum does. Any Vault other than a
+ * dev server is therefore assumed to be the hub's Vault.
  */
 function reachOfService(service: Container, all: readonly Container[], files: readonly string[]): Reach | undefined {
   const { environment, mounts, envFiles } = service
@@ -166,8 +166,8 @@ function releaseProcesses(
 }
 
 /**
- * Describes an Airflow that is not started by compose. Its backend is assumed to be configured in a shell, except in an
- * Astro CLI project, where the files can be checked.
+ * Describes an Airflow that is not started by compose. Its secrets backend is assumed to be configured in a shell. In
+ * an Astro CLI project, the project's files are checked for the backend instead.
  */
 function plainProcess(
   { hub }: OpenHub,

@@ -2,9 +2,9 @@
  * Imports entries' older versions and settings from another Vault. They are written before the newest version is
  * applied.
  *
- * Invariant: no version is written twice. The number of versions is saved in the entry's metadata before the first one
- * is written, so an interrupted import resumes after the last written version. An existing entry that did not come from
- * this import is not modified.
+ * Invariant: no version is written twice. Before writing the first version, the import saves the number of versions in
+ * the entry's metadata. An interrupted import can therefore resume after the last version that it wrote. An existing
+ * entry that did not come from this import is not modified.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type DeclaredEntry, type Hub, IMPORT_VERSIONS, mergeMarks, SOURCE, TIMER_DUE } from '../../hub/index.ts'
@@ -75,8 +75,8 @@ export async function finishHistory(
 }
 
 /**
- * Returns the entries whose versions an earlier run started to write. They belong to this import even though they are
- * not yet marked as written by Plenum.
+ * Returns the entries for which an earlier run started to write versions. These entries belong to this import even
+ * though they are not yet marked as written by Plenum.
  */
 export async function begunHistory(
   hub: Hub,

@@ -31,8 +31,8 @@ export interface ImportHub {
   /** Warnings about versions that had to be guessed for a new plenum.yaml. */
   readonly warnings: ChosenVersions['warnings']
   /**
-   * Returns the changed files and the resulting hub after declaring `additions`. With `trial`, no warnings are
-   * reported. `projects` are declared even if they have no entries.
+   * Declares `additions`, and returns the changed files and the resulting hub. With `trial`, no warnings are reported.
+   * Each project in `projects` is declared even if it has no entries.
    */
   declaring(additions: readonly DeclaredAddition[], how?: 'trial', projects?: readonly string[]): Declared
 }
@@ -146,8 +146,8 @@ function versionsOf(
 }
 
 /**
- * Derives a hub name from a folder name. It is used in policy and role names, so it contains only lowercase letters,
- * digits, `-` and `_`.
+ * Derives a hub name from a folder name. The hub name is used in policy and role names, so it may contain only
+ * lowercase letters, digits, `-` and `_`.
  */
 export function hubNameOf(folder: string): string {
   const name = folder

@@ -1,6 +1,6 @@
 /**
- * Runs an import after its sources have been read: builds the plan, asks for confirmation, writes values to Vault and
- * declarations to plenum.yaml, and verifies that every entry can be read back.
+ * Runs an import after its sources have been read. It builds the plan and asks for confirmation. It then writes values
+ * to Vault and declarations to plenum.yaml, and verifies that every entry can be read back.
  */
 import { existsSync } from 'node:fs'
 import { encodeLike, readBytes } from '../../base/text/index.ts'
@@ -72,7 +72,8 @@ export async function importEntries(
       const applied = await apply(hub, last, planning)
       const changes = last.plan.changes.map(({ address }) => address)
       const arrived = arrivedEntries(entries, { applied, leftAlone, planned: changes })
-      // Report the result now. If some changes were not applied, the next steps may fail before the result is shown.
+      // Report the result of the apply immediately. If some changes were not applied, a later step may fail, and the
+      // user would never see this result.
       observer.tell({ kind: 'applied', applied })
       const written = new Set(applied.done.map(({ address }) => address))
       await finishHistory(hub.hub, arrived, written, planning)
@@ -147,7 +148,7 @@ async function apply(
 const MAX_BOM_BYTES = 3
 
 /**
- * Writes the declarations. They include only entries that were written to Vault, so that plenum.yaml never declares a
+ * Writes the declarations. Only entries that were written to Vault are declared, so that plenum.yaml never declares a
  * missing entry.
  * @throws {CommandError} 'import-hub-changed'
  */

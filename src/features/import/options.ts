@@ -38,7 +38,9 @@ export interface ImportOptions extends HubOptions {
   readonly airflowVersion?: string
   /** The Airflow version detected in other project files. Used if no source specifies one. */
   readonly seenVersion?: string | undefined
-  /** The versions installed on this machine. They take precedence over versions detected in the sources. */
+  /**
+   * The versions of the software installed on this machine. They take precedence over versions detected in the sources.
+   */
   readonly installedVersions?: readonly DetectedVersion[]
   /** Transforms the contents of plenum.yaml before it is parsed. The change is saved along with the declarations. */
   readonly amend?: (text: string, isNew: boolean) => string

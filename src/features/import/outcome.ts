@@ -29,7 +29,10 @@ export function arrivedEntries(
   return entries.filter(({ kind, id }) => !waiting.has(`${kind}:${id}`) && !alone.has(`${kind}:${id}`))
 }
 
-/** Returns the roles that cannot log in from this machine. Their entries were read back with the user's own login. */
+/**
+ * Returns the roles that cannot log in from this machine. The entries that these roles normally read were verified with
+ * the user's own login instead.
+ */
 export function untriedReaders(proof: readonly ArrivalFinding[]): string[] {
   return [...new Set(proof.flatMap(({ untriedRole }) => untriedRole ?? []))]
 }

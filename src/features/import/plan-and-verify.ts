@@ -71,8 +71,8 @@ export async function planImport(
 }
 
 /**
- * Plans an update for entries whose older versions were partly written by an interrupted run. They would otherwise
- * count as drifted, and this run could not complete them.
+ * Plans an update for entries whose older versions were partly written by an interrupted run. These entries would
+ * otherwise count as drifted, and this run could not finish importing them.
  */
 function withResumedEntries(plan: Plan, begun: ReadonlySet<Address>): Plan {
   const ours = plan.drifted.filter(({ address, reason }) => reason === 'foreign' && begun.has(address))
@@ -91,8 +91,8 @@ export interface PlanImportOptions extends HistoryOptions {
 }
 
 /**
- * Merges in the fields that a service secret already has in Vault. Its fields may come from several sources, and
- * importing a second `.env` must not remove the fields of the first.
+ * Merges in the fields that a service secret already has in Vault. The secret's fields may come from several sources,
+ * so importing a second `.env` must not remove the fields that came from the first `.env`.
  */
 async function withOtherFields(
   entry: ImportedEntry,
@@ -117,8 +117,8 @@ interface SecretReadOptions {
 }
 
 /**
- * Prepares the entries for planning. Imported entries are declared as external, which Plenum normally never writes, so
- * they are treated as managed for this import only.
+ * Prepares the entries for planning. Imported entries are declared as external, and Plenum normally never writes an
+ * external entry. For the duration of this import, the entries are therefore treated as managed.
  */
 function resolvedEntries(
   declared: DeclaredEntries,
@@ -154,8 +154,8 @@ interface VerifyImportOptions extends OperationOptions {
   /** Used to get tokens for roles that log in with a service account. */
   readonly kubectl?: Kubectl | undefined
   /**
-   * If true, verification fails when a role logs in with a token from its platform and that token is unavailable. By
-   * default, the user's own login is used in that case.
+   * Some roles log in with a token from their platform. If this option is true, verification fails when such a token is
+   * unavailable. By default, verification falls back to the user's own login.
    */
   readonly requiresReaders?: boolean
 }

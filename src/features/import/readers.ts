@@ -100,7 +100,7 @@ function projectsAround(
   const folders = [...new Set(files.map((file) => dirname(resolve(file))))]
   const sameFolder = folders.map((folder) => filesOfFolder(folder, options))
   const edited = new Set(files.map((file) => resolve(file)))
-  // A compose project in another folder is relevant only if one of its services uses one of the edited files.
+  // A compose project in another folder is relevant only if it has a service that uses an edited file.
   const getsFile = (project: ComposeProject): boolean =>
     orNone(() => servicesOf(project, options)).some(({ variables }) =>
       variables.some(({ places }) => places.some(({ file }) => edited.has(file))),
@@ -137,8 +137,8 @@ function opened(paths: readonly string[]): TextFile[] {
 
 /**
  * Returns the folders whose compose files might refer to a file in `folders`, with a path such as `env/db.env` or
- * `../.env`. The result contains the parent folders up to the working directory, and the direct subfolders of each of
- * these folders.
+ * `../.env`. The search goes up from `folders` to the working directory, and includes the direct subfolders of every
+ * folder on the way.
  */
 function foldersNear(folders: readonly string[]): string[] {
   const upwards = (folder: string): string[] =>

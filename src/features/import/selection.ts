@@ -123,8 +123,8 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 /**
  * Returns the project for entries that belong to no team. `plenum adopt` stores such entries in the project `shared` or
  * in a project named after the hub. `import check` and `import finish` have a fallback: if exactly one project has an
- * `ENV_SECRET` secret, they use that project. A wrong guess is harmless, because values are compared before anything is
- * removed.
+ * `ENV_SECRET` secret, the two commands use that project. A wrong guess is harmless, because values are compared before
+ * anything is removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
@@ -184,8 +184,8 @@ export function projectRules(
   const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
   const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
   return {
-    // A rule without a pattern matches every entry. Because the user passed it explicitly, it takes precedence over
-    // assignment by name or by DAG. The project map still takes precedence over such a rule.
+    // A rule without a pattern matches every entry. The user passed such a rule explicitly, so the rule takes
+    // precedence over assignment by name or by DAG. However, the project map takes precedence over the rule.
     rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
     map: rest.length === 0 ? map : [],
     projects,

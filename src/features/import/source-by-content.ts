@@ -33,8 +33,8 @@ export function sourceByContent(path: string): TextSource | undefined {
 }
 
 /**
- * Returns the start of a file. Returns an empty string for an unreadable file, and for a pipe, because reading it would
- * block.
+ * Returns the start of a file, or an empty string if the file is unreadable. Also returns an empty string for a pipe,
+ * because reading a pipe would block.
  */
 function beginningOf(path: string): string {
   try {

@@ -77,8 +77,8 @@ export async function readLocalSources(
   const found =
     source === 'folder' ? filesOfFolder(paths[0] ?? '.', options, options.composeFiles) : filesGiven(source, paths)
   const { airflowHome } = found
-  // A clean-up requires every source to be readable, because it might otherwise remove something that an unread source
-  // still needs.
+  // A clean-up requires every source to be readable. Otherwise the clean-up might remove something that an unread
+  // source still needs.
   const missing = new UnreadableSources(source === 'folder' && options.finish === undefined)
   const unedited = source === 'folder' ? new Map<string, UneditedFile>() : await openUnedited(paths, options, signal)
   const more = { source: 'airflow-export', files: options.exports ?? [] } as const
@@ -102,8 +102,8 @@ export async function readLocalSources(
     const all = texts.flatMap(({ files }) =>
       files.map((path): [string, TextFile] => [resolve(path), unedited.get(resolve(path)) ?? openText(path)]),
     )
-    // A compose file may refer to a file that was also passed directly. Both readers must see the same file under the
-    // same name.
+    // A compose file may refer to a file that the user also passed directly. The compose reader and that file's own
+    // reader must see the same file under the same name.
     const given = new Map([...all, ...instead, ...unedited])
     const named = remembering(diskFilesWith(given), opened)
     return texts.map(({ source: kind, files }) => {
@@ -179,7 +179,7 @@ export type DatabaseOptions = Pick<
 >
 
 /**
- * Finds the database, and requires the user's consent if it is configured in a folder's files.
+ * Finds the database. Requires the user's consent if the database is configured in a folder's files.
  * @throws {ImportError | CommandError}
  */
 export async function databaseOf(options: DatabaseOptions, env?: EnvSource): Promise<DatabaseSource> {

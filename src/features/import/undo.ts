@@ -74,7 +74,9 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
   }
 }
 
-/** Deletes the undo record once everything is restored, because it is then just an extra copy of the secrets. */
+/**
+ * Deletes the undo record once everything is restored, because the record is then just an extra copy of the secrets.
+ */
 export async function removeRecord(
   hub: OpenHub,
   client: VaultClient,

@@ -9,7 +9,7 @@ import { allowStore, describeUntrusted, locateStores } from '../../core/runtime/
 import { moveStores } from './move-store.ts'
 
 export interface AttachOptions extends EnvironmentOptions {
-  /** Accept that the environment's store is missing, so that the next start creates an empty one. */
+  /** Confirms that the environment's store may be missing. The next start then creates an empty store. */
   readonly newStore?: boolean | undefined
   /** Returns the outcome without changing anything. Default: false. */
   readonly dryRun?: boolean | undefined

@@ -30,8 +30,8 @@ export interface HubDraft extends NewHub, FoundHub {
   /** The path of the plenum.yaml in a parent folder, if there is one. */
   readonly outerHub: string | undefined
   /**
-   * What the folder already contains. `configured` means that its files configure Airflow or define connections or
-   * variables, which `plenum adopt` would move.
+   * What the folder already contains. `configured` means that the folder's files configure Airflow, or define
+   * connections or variables. `plenum adopt` would move those definitions to Vault.
    */
   readonly existing: 'none' | 'dags' | 'configured'
 }

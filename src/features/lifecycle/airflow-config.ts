@@ -61,8 +61,8 @@ export interface AirflowConfig {
   readonly text: string
   readonly settings: readonly AirflowSetting[]
   /**
-   * Instructions for the user: how to start the process and what it can read (if teams have their own roles), and which
-   * files to copy (if Airflow runs on other machines).
+   * Instructions for the user. If teams have their own roles, the note says how to start the process and what the
+   * process can read. If Airflow runs on other machines, the note says which files to copy there.
    */
   readonly note: string | undefined
   /** For the Kubernetes formats: the roles that the pods log in with. */

@@ -42,8 +42,8 @@ export interface KubernetesConfig {
 }
 
 /**
- * Renders the settings in a Kubernetes format. `role` is the role selected by the flags, and `more` lists the settings
- * that its process needs in addition to the secrets backend.
+ * Renders the settings in a Kubernetes format. `role` is the role selected by the flags. `more` lists the settings that
+ * the Airflow process needs in addition to the secrets backend.
  */
 export function configureForKubernetes(
   hub: OpenHub,

@@ -159,8 +159,8 @@ function* warningsFor(
 const word = (path: string): string => shellQuote(shown(path))
 
 /**
- * A jq filter that merges the new options into the current ones. It fails if `get-environment` printed nothing, or if a
- * value is masked, because the mask would overwrite the real value.
+ * A jq filter that merges the new options into the current ones. The filter fails if `get-environment` printed nothing.
+ * It also fails if a value is masked, because the mask would overwrite the real value.
  */
 const MERGE = `input as $current | $current + input | if any(.[]; . == "***") then error("an option is hidden: use the console") else . end`
 

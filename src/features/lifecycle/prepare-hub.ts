@@ -37,7 +37,7 @@ export interface ReadyOptions extends OperationOptions {
   readonly client: VaultClient
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
-  /** Entries that plenum.yaml no longer declares are reported instead of deleted. Default false. */
+  /** If true, entries that plenum.yaml no longer declares are reported instead of deleted. Default false. */
   readonly keepsEntries?: boolean | undefined
   /** Omits the version warnings, which are the same on every start. Default false. */
   readonly skipsAdvice?: boolean | undefined

@@ -179,7 +179,7 @@ async function checkAirflow(
   const { airflow: version, provider } = found
   if (provider !== undefined) return found
   const text = `Airflow ${visible(version)} in ${visible(python)} is missing the HashiCorp provider, which it needs to read from Vault`
-  // Pinning Airflow's version stops the installer from upgrading it.
+  // Pin Airflow's version, so that installing the provider does not upgrade Airflow.
   const packages = `${shellQuote(`apache-airflow==${version}`)} ${PROVIDER_PACKAGE}`
   const hint = `install it:  ${shellQuote(python)} -m pip install ${packages}\nor with uv:  uv pip install --python ${shellQuote(python)} ${packages}`
   throw new CommandError('airflow-provider-missing', text, { hint })

@@ -32,8 +32,8 @@ export type UpPlace =
   | { readonly kind: 'here'; readonly port: number }
 
 /**
- * Determines which Vault `plenum up` will use, without starting anything. `port` applies to the embedded server; see
- * `core/runtime/ports.ts` for its default. With `dryRun`, nothing is recorded about the server.
+ * Determines which Vault `plenum up` will use, without starting anything. `port` is the embedded server's port, and
+ * `core/runtime/ports.ts` explains the default. With `dryRun`, nothing is recorded about the server.
  */
 export async function placeToBringUp(
   hub: OpenHub,
@@ -113,7 +113,7 @@ export async function previewUp(hub: OpenHub, place: UpPlace, options: UpOptions
   }
   const { requireFreePort } = await import('../../core/runtime/embedded.ts')
   await requireFreePort(place.port)
-  // Pass an empty environment, because `up` uses the embedded server even if VAULT_ADDR is set.
+  // Pass no environment variables, because `up` uses the embedded server even if VAULT_ADDR is set.
   return withVault({ hub, observer, signal, env: {}, readOnly: true, work })
 }
 

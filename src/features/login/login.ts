@@ -66,8 +66,8 @@ export async function tokenSession(at: LoginTarget, token: Sensitive<string>): P
 
 export type LoggedOut =
   /**
-   * `forgotten` means that the token was only removed from this machine. It remains valid, because the user provided
-   * it.
+   * `forgotten` means that the token was removed from this machine but not revoked. Plenum leaves the token valid
+   * because the user provided it.
    */
   | { readonly outcome: 'no-session' | 'revoked' | 'forgotten' }
   | { readonly outcome: 'not-revoked'; readonly reason: string }
@@ -140,7 +140,7 @@ function isOnlyOurs({ method, isPrinted }: SavedSession): boolean {
   return method !== undefined && method.kind !== 'token' && isPrinted !== true
 }
 
-/** Revokes the session's token. Returns the reason if that fails, or undefined on success. */
+/** Revokes the session's token. Returns undefined on success, or the reason why the token could not be revoked. */
 async function tryRevoke(at: LoginTarget, { token }: SavedSession): Promise<string | undefined> {
   try {
     const isOver = (await revokeToken(at, token)) || (await lookupTokenInfo(at, token)) === 'hidden'

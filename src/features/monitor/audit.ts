@@ -74,7 +74,8 @@ export function auditCheck({
     tally.absorb(pass)
     from = Object.fromEntries(readings.flatMap(({ position }) => Object.entries(position)))
     newest = last ?? newest
-    // Do not report missing rotated files: their dates are unknown, and they are most likely older than the window.
+    // Do not report missing rotated files. Their dates are unknown, and they are most likely older than the time window
+    // that the monitor reports on.
     if (damaged.length > 0) damage = { at: now, gaps: lossesOf([], damaged) }
     const gaps = damage.at >= since ? [...damage.gaps] : []
     if (writers.isActiveOnly) gaps.push(...timeline.gaps(writers, since).map(({ text }) => text))

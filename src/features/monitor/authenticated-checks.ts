@@ -50,8 +50,8 @@ export async function checkCredentials(session: Session): Promise<CheckedCredent
   }
   const ofRoles = named('secret-id').map(({ name, own }) => {
     const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
-    // Count replaced secret IDs too, because a pipeline may still use one. The renewal timer and the `operator` role
-    // are exceptions, because they switch to a new secret ID immediately.
+    // Count replaced secret IDs too, because a pipeline may still use one. Do not count the replaced secret IDs of the
+    // renewal timer and the `operator` role, because those two switch to a new secret ID immediately.
     const here = own.filter(
       ({ place, state }) => place !== undefined || (state === 'replaced' && ![TIMER.renew, 'operator'].includes(name)),
     )

@@ -33,7 +33,8 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
     return copy === undefined ? [] : [copy]
   })
   const entries = read.flat()
-  // Include the copies of external entries, because Plenum writes those too.
+  // Include the copies of external entries, because Plenum writes the copies even though it does not write the
+  // originals.
   const own = entries.filter(
     ({ path, declared, stored }) => (declared?.external === false || declared?.path !== path) && isLive(stored),
   )

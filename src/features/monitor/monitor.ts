@@ -132,7 +132,8 @@ export class Monitor {
     try {
       const endpoint = await endpointOf(hub)
       await withClient(connect(hub, { as: 'monitor', endpoint }), async (client) => {
-        // Test the login first, so that a rejected login is attempted once instead of once per check.
+        // Test the login before the checks. If Vault rejects the login, it is then attempted once instead of once per
+        // check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
         for (const [name, check] of AUTHENTICATED_CHECKS) await this.#runCheck(name, () => check(session))

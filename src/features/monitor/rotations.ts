@@ -26,7 +26,8 @@ function samplesOf(session: Session, rotation: Rotation): Sample[] {
     ...(dueAt === null ? [] : [sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), labels)]),
     sample('plenum_rotation_stopped', isStopped && isReplacing, { ...labels, phase: 'replace' }, resumeHint),
     sample('plenum_rotation_stopped', isStopped && !isReplacing, { ...labels, phase: 'retire' }, resumeHint),
-    // While a value is being replaced, the fix is to finish the rotation.
+    // Do not report a stale or untested login while the value is being replaced, because the fix in that case is to
+    // finish the rotation.
     sample('plenum_login_stale', login === 'stale' && !isReplacing, labels, [staleFix(name, { by, admin })]),
     sample('plenum_login_expiring', login === 'expiring', labels, [expiringFix(name)]),
     sample('plenum_login_untested', login === 'untested' && !isReplacing, labels, [untestedFix(name, rotation)]),

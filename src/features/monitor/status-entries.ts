@@ -28,8 +28,8 @@ const OVERWRITE = 'run `plenum plan` to see the difference, or `plenum apply --o
 const NONE_DECLARED = note('none declared')
 
 /**
- * Returns the `entries` section when there is no store, so every declared entry is missing. The values of external
- * entries can then exist only in another Vault or in a backup.
+ * Returns the `entries` section for a hub that has no store. Every declared entry is then missing, and the values of
+ * external entries can exist only in another Vault or in a backup.
  */
 export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSection {
   if (hub.entries.length === 0) return section('entries', null, [NONE_DECLARED])
@@ -90,8 +90,8 @@ export function driftOfVersions({ changed }: EntryStates): StatusSection {
 }
 
 /**
- * Lists the entries whose latest version was not written by Plenum. Their values were not compared and may match
- * plenum.yaml, so `hint` must not advise overwriting them.
+ * Lists the entries whose latest version was not written by Plenum. Their values were not compared with plenum.yaml and
+ * may in fact match it. `hint` must therefore not advise overwriting these entries.
  */
 function versionFindings(changed: readonly Entry[], hint: string): StatusFinding[] {
   const addresses = (isApplied: boolean) =>
@@ -101,7 +101,7 @@ function versionFindings(changed: readonly Entry[], hint: string): StatusFinding
 
 /**
  * Returns the `drift` section, using the same plan as `plenum plan`. If the values that plenum.yaml refers to are
- * unavailable, it compares only entry versions, as the monitor does.
+ * unavailable, only the entry versions are compared, as in the monitor.
  */
 export async function driftSection(
   session: Session,

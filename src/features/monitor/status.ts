@@ -81,8 +81,8 @@ export async function readStatus(
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
-    // Reading a stopped server needs no login, so a failure here is reported as a problem with the server's store. The
-    // exception is a web UI user, who always has a login.
+    // Reading a stopped server normally needs no login, so a failure here is reported as a problem with the server's
+    // store. A web UI user always has a login, so for that user a failure is reported as a login problem.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
     if (hasLogin) step = 'login'
     await withVault({
@@ -261,8 +261,8 @@ async function credentialsSection(
 async function rotationsSection(session: Session): Promise<StatusSection> {
   const { samples = [] } = await checkRotations(session)
   const found = findingsOf(session, samples)
-  // Finding an unfinished rotation whose rule was removed requires listing the rotation records. Report it if the login
-  // cannot list them, because the check would silently miss such rotations.
+  // An unfinished rotation whose rule was removed can be found only by listing the rotation records. If the login
+  // cannot list the records, report that limitation. Otherwise the check would silently miss such rotations.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
   if ((await capabilitiesOn(session.client, [records], session.signal))(records, 'list') === false)
     found.push(notChecked(DENIED))

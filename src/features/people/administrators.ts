@@ -143,8 +143,7 @@ async function revokeAdministrator(
   )
   const orphans = [...new Set([...powerful, ...theirs].map(({ accessor }) => accessor))].filter((one) => one !== own)
   await mapBounded(orphans, client.pace, (accessor) => revokeAccessor(client, accessor, signal))
-  // Lock the user again, because someone could have used an orphan token to reset the password before that token was
-  // revoked.
+  // Lock the user again. Someone could have used an orphan token to reset the password before that token was revoked.
   await lock()
 }
 

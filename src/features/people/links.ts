@@ -85,8 +85,8 @@ export async function planLinkRemoval(
     ],
     async take() {
       for (const name of unused) {
-        // Revoke sessions before the write, because a session could change the password back. Revoke them again
-        // afterwards, in case someone logged in between the two steps.
+        // Revoke the user's sessions before replacing the password, because a session could change the password back.
+        // Revoke sessions again after the write, in case someone logged in between the first revocation and the write.
         await revokeLogins(client, { mount, name }, signal)
         await writeUser(client, { mount, name }, sensitive({ password: randomBytes(32).toString('base64url') }), signal)
         await revokeLogins(client, { mount, name }, signal)
@@ -98,9 +98,9 @@ export async function planLinkRemoval(
 type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
 
 /**
- * Classifies a user's invite link from the password writes in the audit log. A link that was replaced is treated as
- * used, because a restore may have reactivated it. A link created by a token or a role is `unknown`, because `maker`
- * may control that token or role.
+ * Classifies a user's invite link from the password writes in the audit log. If the password was written again after
+ * `maker` created the link, the link is treated as used, because a restore may have reactivated it. A link created by a
+ * token or a role is `unknown`, because `maker` may control that token or role.
  */
 function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkCreator, isComplete: boolean): LinkState {
   const isBy = ({ who }: AuditRecord, one: LinkCreator): boolean =>

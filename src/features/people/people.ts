@@ -110,7 +110,9 @@ function requireProjects({ hub }: OpenHub, change: PersonChange): void {
     for (const project of change.projects) requireProject(hub, project)
 }
 
-/** Returns the steps that remove an administrator. The user is deleted last, so that a retry can still find it. */
+/**
+ * Returns the steps that remove an administrator. The user is deleted last, so that a retry can still find the user.
+ */
 async function administratorSteps(
   at: OpenHub & AtVault,
   all: readonly Administrator[],

@@ -45,7 +45,7 @@ export function promotedMarks(
   const marks = { ...own, ...Object.fromEntries(carried), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
-  // `WRITTEN_VERSION` allows an import or sync to overwrite the value, so it is not set for a value that a person
-  // wrote.
+  // Do not set `WRITTEN_VERSION` for a value that a person wrote, because this mark allows an import or sync to
+  // overwrite the value.
   return isInSync(source?.stored) ? { ...marks, [WRITTEN_VERSION]: String(version) } : marks
 }

@@ -43,8 +43,8 @@ export interface PromotionStep {
   /** The source versions that are skipped because they are deleted or destroyed. */
   readonly gone: readonly number[]
   /**
-   * Whether some older source versions are skipped. That happens if the target has its own history, or has already
-   * replaced a value that one of those versions contains.
+   * Whether some older source versions are skipped. They are skipped if the target has its own history. They are also
+   * skipped if one of them contains a value that the target has already replaced.
    */
   readonly leavesHistory: boolean
   /** The fields that will change in the target's existing value. */
@@ -117,8 +117,8 @@ function promotionSkipReason(
   }
   if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`
   if (!isLive(source.stored)) return `deleted in ${from.environment}`
-  // Never promote a shared copy. Teams write the copies of the entries that they share, so a team could disguise a copy
-  // as an original entry in another team's folder.
+  // Never promote a shared copy. A team writes the copies of the entries that it shares. It could therefore make a copy
+  // in another team's folder look like an original entry.
   if (from.copies.has(source.path)) return `only a copy of another entry in ${from.environment}`
   if (isOfOtherHub(source, from)) return 'belongs to another hub'
   return target.declared === undefined && needsDeclaration(from.hub, source) ? 'no longer declared' : undefined

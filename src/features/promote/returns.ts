@@ -16,8 +16,8 @@ interface VersionCheckContext {
   readonly from: Side
   readonly to: Side
   /**
-   * The revoked values of both Vaults. Those of the source Vault are included so that a value that was revoked there
-   * does not spread to the target.
+   * The revoked values of both Vaults. The source's revoked values are included so that a promotion does not spread
+   * them to the target.
    */
   readonly revoked: readonly RevokedValues[]
   readonly target: Entry
@@ -30,8 +30,8 @@ interface Checked extends Hold {
   /** The values from sample files that are allowed to be written. */
   readonly written: Hold['samples']
   /**
-   * The versions to write. If one of the older versions would revert a secret to an earlier value, the list contains
-   * only the latest version. Otherwise tasks would briefly read the earlier value.
+   * The versions to write. If an older version would revert a secret to an earlier value, this list contains only the
+   * latest version. Writing the older version would let tasks briefly read the earlier value.
    */
   readonly due: readonly Version[]
 }

@@ -1,9 +1,9 @@
 /**
  * Adapts an entry's versions to match its declaration for the target environment.
  *
- * Invariant: after the promotion, an apply in the target would not change the latest version. Every version therefore
- * gets the target's value for a field if either environment overrides that field, or if the target's files give the
- * field a different value.
+ * Invariant: after the promotion, an apply in the target would not change the latest version. To ensure this, every
+ * version gets the target's value for two kinds of field. The first kind is a field that either environment overrides.
+ * The second is a field to which the target's files give a different value.
  */
 import { randomBytes } from 'node:crypto'
 import { entryData, entryFoldersOf, sourceField } from '../../core/apply/index.ts'

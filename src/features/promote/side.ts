@@ -19,8 +19,8 @@ export interface Side extends Session {
   /** All entries that the token can see, by path. */
   readonly entries: ReadonlyMap<string, Entry>
   /**
-   * The visible entries by `kind:id`. One id can have several entries if an entry has not yet been moved to its
-   * declared path.
+   * The visible entries by `kind:id`. One id can have several entries if an entry has not yet been moved to the path
+   * that plenum.yaml declares.
    */
   readonly byAddress: ReadonlyMap<Address, readonly Entry[]>
   /** The paths of the declared copies. */

@@ -1,8 +1,9 @@
 /**
  * Decides which of several environments may use the `VAULT_*` variables and `~/.vault-token`. Pure.
  *
- * Invariant: the variables never change an environment's address, and these credentials are sent to at most one server.
- * That is the server in VAULT_ADDR or, without that variable, the only server that is not embedded.
+ * Invariant: the variables never change an environment's address, and their credentials and `~/.vault-token` are sent
+ * to at most one server. If VAULT_ADDR is set, it names that server. Otherwise, that server is the only one that is not
+ * embedded.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readVaultEnvironment } from '../../vault/index.ts'
@@ -32,14 +33,14 @@ export function variablesFor(
   const remote = all.filter((other) => other.target.kind === 'remote')
   const meant = remote.filter((other) => addressesIn(other).includes(given ?? target.address))
   if (meant.includes(one) && (given !== undefined || meant.length === remote.length))
-    // Environments that share a server keep their own namespaces and declared logins.
+    // If several environments share the server, each of them keeps its own namespace and its declared login.
     return meant.length === 1
       ? env
       : { ...env, VAULT_NAMESPACE: undefined, ...(takesAmbient ? {} : { VAULT_TOKEN: undefined }) }
   const tuning = { VAULT_CLIENT_TIMEOUT: env['VAULT_CLIENT_TIMEOUT'], VAULT_MAX_RETRIES: env['VAULT_MAX_RETRIES'] }
   if (!takesAmbient) return tuning
-  // Pass the session's token explicitly, so that a session that is about to expire does not fall back to
-  // ~/.vault-token.
+  // Pass the session's token explicitly. Otherwise the client could fall back to ~/.vault-token when the session is
+  // about to expire.
   const own = session?.(target)
   if (own !== undefined) return { ...tuning, VAULT_TOKEN: own.reveal() }
   const why =

@@ -47,8 +47,8 @@ function notYetWritten(source: readonly Version[], { version, data, record }: Pr
   const later = source.filter((one) => one.version > record.source)
   if (version === record.target) return later
   if (!record.isOpen) return undefined
-  // Match versions by value, which is the only way to distinguish a promoted version from one that someone else wrote.
-  // The source may have dropped versions since the promotion.
+  // Match versions by value, because only the value distinguishes a promoted version from a version that someone else
+  // wrote. The source may have dropped some of its versions since the promotion.
   const last = later.slice(0, version - record.target).findLastIndex((one) => isSame(one.data, data))
   return last === -1 ? undefined : later.slice(last + 1)
 }

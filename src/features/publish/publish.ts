@@ -3,7 +3,7 @@
  * not part of a plan.
  *
  * Invariant: a row without `newest` means that Vault has no value. An entry that the token cannot see therefore gets no
- * row, and a project whose folders the token cannot list keeps its previous index.
+ * row. If the token cannot list a project's folders, the project keeps its previous index.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -45,7 +45,8 @@ async function publish(session: Session, project: string | undefined, planned: P
   await noteWritten(hub, client, session.observer)
   const targets = await readTargets(session, project)
   if (targets.length === 0) return
-  // Require the declared layout to be applied, or every entry would appear to be missing.
+  // Fail unless the folder layout in plenum.yaml has been applied to Vault. Otherwise every entry would appear to be
+  // missing.
   if (planned === undefined) await requireLayoutApplied(hub, client, session.signal)
   const at = planned?.at ?? Date.now()
   const known = planned && reusableReads(hub, planned, targets)
@@ -102,8 +103,8 @@ async function readTargets(session: Session, project: string | undefined) {
 }
 
 /**
- * Groups entries and their shared copies by project. Those without a project have the key `undefined`. The project of
- * an undeclared entry is determined from its folder, the mark in its metadata or its id prefix.
+ * Groups entries and their shared copies by project. Entries without a project are grouped under the key `undefined`.
+ * The project of an undeclared entry is determined from its folder, the mark in its metadata or its id prefix.
  */
 function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
   const unseen = new Set(hidden)

@@ -42,7 +42,8 @@ export function reusableReads(
   // index row that differs from what the plan read.
   const news = earlier.map(({ index, changed }) => changed.filter(({ since }) => since > (index?.changesSeen ?? 0)))
   if (news.some(({ length }) => length >= MAX_CHANGES)) return new Map()
-  // The owning project's row takes precedence over the row of a team that the entry is shared with.
+  // A shared entry has a row in several indexes. The row in the owning project's index takes precedence over the rows
+  // of the other teams.
   const rows = new Map(
     (['shared', 'entries'] as const)
       .flatMap((key) => earlier.flatMap<Pick<IndexedEntry, 'path' | 'newest'>>(({ index }) => index?.[key] ?? []))

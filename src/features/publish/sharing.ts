@@ -16,8 +16,8 @@ import { isSameData } from '../../vault/kv-mount.ts'
 
 /**
  * Returns the paths of the entry's outdated copies, or undefined if the token cannot check a copy. If the metadata is
- * inconclusive, the values are compared. A copy can be older than the original and still be up to date, because an
- * apply does not rewrite a copy that already has the right value.
+ * inconclusive, the values are compared. A copy can be older than the original and still be up to date. This happens
+ * because an apply does not rewrite a copy that already has the right value.
  * @throws {VaultError}
  */
 export async function staleCopiesOf(

@@ -1,6 +1,6 @@
 /**
- * Generates the scripts that a Vault administrator runs to finish or lift a revocation started with a confined token.
- * Pure.
+ * Generates the scripts that a Vault administrator runs to finish or lift a revocation. The scripts are needed when the
+ * revocation was started with a confined token. Pure.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import {
@@ -32,8 +32,8 @@ export interface RevocationStart {
 
 /**
  * Returns shell code that exits unless the revocation is still pending. Lifting a revocation restores the policy's
- * original text, so the script cannot tell from the policy that it is outdated. It must check the record of the pending
- * revocation instead.
+ * original text, so the policy does not show whether the script is outdated. The script must check the record of the
+ * pending revocation instead.
  */
 function requirePending({ hub }: OpenHub, id: string): string {
   const path = `${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`
@@ -49,7 +49,8 @@ const HALFWAY =
   'trap \'[ $? = 0 ] || echo "STOPPED HALFWAY: the revocation is not complete. Ask the operator to run plenum revoke again immediately, then run the new script." >&2\' EXIT'
 
 /**
- * Printed instead of a script when the command fails, so that a file with the redirected output fails when it is run.
+ * Printed instead of a script when the command fails. If the user has redirected the output to a file, running that
+ * file then fails too.
  */
 export const NO_SCRIPT = "echo 'This is not a script: plenum revoke failed, and printed the reason.' >&2; exit 1"
 
@@ -100,7 +101,8 @@ export function revocationScript(
 
 /**
  * Returns shell code that replaces an AppRole's role ID and destroys its secret IDs. A failure of `vault list` is
- * ignored, because it also fails for an empty list. The next `plenum revoke` destroys any secret ID that was missed.
+ * ignored, because that command fails even when the list is merely empty. The next `plenum revoke` destroys any secret
+ * ID that was missed.
  */
 function endAppRole(role: string): string {
   return [
@@ -115,7 +117,7 @@ function endAppRole(role: string): string {
 
 /**
  * Returns the script that lifts a revocation. `signingIn` lists the policies of roles that could still log in through
- * their platform, whose tokens are revoked first.
+ * their platform. The script revokes the tokens of those roles first.
  */
 export function liftScript(open: OpenHub, of: string, denying: Policies, signingIn: readonly string[]): string {
   return script(open, [

@@ -1,6 +1,6 @@
 /**
- * Lists and lifts revocations. A policy change immediately affects every token with that policy, including stolen ones,
- * so a denial must stay until no stolen token can still be valid.
+ * Lists and lifts revocations. A policy change immediately affects every token with that policy, including stolen
+ * tokens. A denial must therefore stay in place until every stolen token has expired or been revoked.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { isConfined, withoutDenials } from '../../hub/index.ts'
@@ -43,8 +43,8 @@ export interface LiftOptions extends Omit<AccessOptions, 'url'>, PreviewOptions 
 
 export interface Lifted extends AccessChanged {
   /**
-   * Set if the revocation was still pending and no policy had a denial yet. In that case, lifting just removed the
-   * record of the pending revocation.
+   * Set if the revocation was still pending and no policy had a denial yet. In that case, lifting changed nothing
+   * except that it removed the record of the pending revocation.
    */
   readonly isWithdrawn?: true
   /** The commands that issue new credentials. */

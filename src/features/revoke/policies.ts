@@ -1,6 +1,6 @@
 /**
- * Reads the hub's current policies from Vault, to determine which revocations they contain and what they allowed before
- * those revocations.
+ * Reads the hub's current policies from Vault, to determine which revocations the policies contain and what the
+ * policies allowed before those revocations.
  */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -34,8 +34,8 @@ export function denialsOf(policies: Policies): (Denial & { readonly policy: stri
 }
 
 /**
- * Edits a policy. The text is read immediately before the write, because policies have no check-and-set and a
- * confirmation prompt may have been open for a long time. A missing policy is created only if `initial` is set.
+ * Edits a policy. Policies have no check-and-set, and the policy may have changed while a confirmation prompt was open.
+ * The text is therefore read immediately before the write. A missing policy is created only if `initial` is set.
  */
 export function editPolicy(
   { client, signal }: Session,

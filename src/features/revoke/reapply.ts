@@ -1,6 +1,6 @@
 /**
- * Reapplies a revocation in a restored Vault. It rotates nothing, because the credentials at the providers have changed
- * since the backup, and a restore into a test cluster must not change production passwords.
+ * Reapplies a revocation in a restored Vault. It rotates nothing, for two reasons. The credentials at the providers
+ * have changed since the backup, and a restore into a test cluster must not change production passwords.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'

@@ -185,8 +185,8 @@ export async function blockAccess(
 }
 
 /**
- * Revokes with a confined token: destroys the secret IDs and returns a script for the administrator, unless that script
- * has already been run.
+ * Performs a revocation with a confined token. Destroys the secret IDs, and returns a script for the Vault
+ * administrator if that script has not been run yet.
  */
 async function blockAccessConfined(
   session: Session,

@@ -171,8 +171,8 @@ async function combinedRightsOf(
       ? await readUserPolicies(client, login, signal)
       : policiesOfRole((await readRole(client, login.mount, login.name, signal)) ?? {})
     for (const name of held ?? []) if (name !== 'default') names.add(name)
-    // Always include the administrators' policy, so that a second run reports the same exposed entries after the first
-    // run has removed that policy.
+    // Always include the administrators' policy. The first run removes that policy from the user, and a second run must
+    // still report the same exposed entries.
     if (login.kind === 'administrator') names.add(ADMINISTRATORS.policy)
   }
   const texts = []

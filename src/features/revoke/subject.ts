@@ -23,8 +23,8 @@ import { requireAdministrator } from '../../core/people/for-administrator.ts'
 import type { Policies } from './policies.ts'
 
 /**
- * A role or user that can log in, and the policy in which its revocation is stored. All of the login's tokens have that
- * policy, except for an administrator's tokens.
+ * A role or user that can log in, and the policy in which its revocation is stored. For every login other than an
+ * administrator, all of the login's tokens have that policy.
  */
 export interface Login extends RoleLocation {
   readonly kind: 'approle' | 'platform' | 'person' | 'administrator'

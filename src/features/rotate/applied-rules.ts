@@ -43,8 +43,8 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
 }
 
 /**
- * Serializes each entry's rule for comparison. Omits the rule's command, which may contain a path specific to the
- * machine that applied it.
+ * Serializes each entry's rule for comparison. Omits the rule's command, because the command may contain a path that is
+ * specific to the machine that ran the apply.
  */
 function rulesOf(entries: readonly Ruled[]): Map<string, string> {
   return new Map(

@@ -53,7 +53,7 @@ export async function checkRotatedEntries(
     })
     checks.push({ kind, id, project, by: rule.by, ...result })
   }
-  // Skip publishing in a timer run, which publishes all entries when it finishes.
+  // Skip publishing in a timer run, because the timer publishes all entries at the end of its run.
   if (how.isRoutine !== true)
     await publishRotations(
       session,
@@ -120,7 +120,8 @@ async function checkOne(
     await recordLogin(session, entry, result.status)
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    // With `by: hand`, a check does nothing except record the result, so a failure to record the result is an error.
+    // With `by: hand`, recording the result is the only thing that a check does. A failure to record the result is
+    // therefore an error.
     if (by === 'hand' || !problem?.code.endsWith('-denied')) throw error
     warn(session.observer, `the result for ${name} was not recorded: ${problem.message}`)
   }
@@ -149,8 +150,8 @@ export function expiringFix(name: string): string {
 }
 
 /**
- * Returns instructions for fixing a stale login. A database user needs its current password in order to change it.
- * After a restore from backup, the current password may be missing from every version in Vault.
+ * Returns instructions for fixing a stale login. A database user cannot change its password without knowing the current
+ * password. After a restore from backup, the current password may be missing from every version in Vault.
  */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
   const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``

@@ -94,7 +94,7 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
 /**
  * Whether the entry or its rule changed after the rotation wrote the new value. Any later version of the entry is
  * treated as a change, because the metadata does not show whether that version restored the old value. The rotation's
- * next run reads the version to find out.
+ * next run reads that version to see which value it contains.
  */
 function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): boolean {
   const [written] = open?.written ?? []
@@ -109,8 +109,9 @@ function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): 
 const MAX_WAIT_MS = 8 * 86_400_000
 
 /**
- * Whether an unfinished rotation has stalled. Except in the `wait` stage, a process on another machine is not assumed
- * to be running. It may have crashed, and tasks may be failing as a result.
+ * Whether an unfinished rotation has stalled. A rotation held by a process on another machine counts as stalled,
+ * because that process may have crashed and tasks may be failing as a result. This rule does not apply in the `wait`
+ * stage.
  */
 function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
   if (open === null) return false

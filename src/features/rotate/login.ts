@@ -6,8 +6,8 @@ import { withStore } from '../../core/entries/write.ts'
 import { requireUnchanged, writeMarks } from '../../core/store/index.ts'
 
 /**
- * Returns an entry's recorded login state. Null if there is no provider or no value, or if the entry was never rotated
- * or tested.
+ * Returns an entry's recorded login state. Returns null if the entry has no provider or no value. Also returns null if
+ * the entry was never rotated or tested.
  */
 export function loginStateOf(entry: Entry, { by }: RotationRule, rotatedAt: number | null): LoginState | null {
   const { stored } = entry

@@ -46,7 +46,9 @@ export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | '
 export interface RotateOptions extends EntryOptions, PreviewOptions {
   /** Asks for approval before anything is changed. If omitted, the rotation is approved. */
   readonly approve?: ((rotation: Rotation, rule: RotationRule | undefined) => Promise<boolean>) | undefined
-  /** Retires the old value this long after the new value was written to Vault, even if it is still in use. */
+  /**
+   * Retires the old value this long after the new value was written to Vault, even if the old value is still in use.
+   */
   readonly afterMs?: number | undefined
   /**
    * `due` starts a rotation only if it is due. `anew` finishes any open rotation and then starts another, because the
@@ -54,8 +56,8 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
    */
   readonly begin?: 'due' | 'anew' | undefined
   /**
-   * With `teams: apart`, the project that was revoked. If it uses the same database user as another project's entry,
-   * that entry is still rotated.
+   * With `teams: apart`, the project that was revoked. Another project's entry is still rotated even if the revoked
+   * project uses the same database user.
    */
   readonly revokedProject?: string | undefined
   /** Waits until the old value can be retired. */

@@ -29,8 +29,8 @@ export async function indexedRotation(
 }
 
 /**
- * Derives the rotation state from the previous index, if that is still reliable. Used when the token cannot read the
- * rotation record, as in a team's pipeline.
+ * Derives the rotation state from the previous index, if the state in that index is still reliable. Used when the token
+ * cannot read the rotation record, as in a team's pipeline.
  */
 function carriedState(entry: Entry, rule: RotationRule, before: IndexedEntry | undefined): RotationState | undefined {
   const { by, field, state } = before?.rotation ?? {}

@@ -83,13 +83,16 @@ export interface RotatedDue {
    * rotation.
    */
   readonly checks: readonly LoginCheck[]
-  /** Whether a rotation failed, needs manual action, or has been waiting so long that it is due again. */
+  /**
+   * Whether a rotation failed, needs manual action, or has been waiting so long that the entry's next rotation is
+   * already due.
+   */
   readonly needsAttention: boolean
 }
 
 /**
- * Rotates all due entries, using the timer's own login if this machine has it. A failed rotation does not stop the
- * others.
+ * Rotates all due entries. Uses the timer's own login if this machine has the credentials for that login. A failed
+ * rotation does not stop the others.
  */
 export function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
   return inChangeSession(hub, options, (session) => rotateDueIn(session, options), 'rotate')

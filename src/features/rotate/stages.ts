@@ -1,8 +1,8 @@
 /**
  * Advances one rotation as far as currently possible through its stages: make > set > test > write > wait > retire.
  *
- * Invariant: the new value is stored in Vault before the provider sees it, and the old value is retired only while the
- * entry contains the new one.
+ * Invariant: the new value is stored in Vault before it is sent to the provider. The old value is retired only while
+ * the entry contains the new value.
  */
 import { randomBytes } from 'node:crypto'
 import { generateValue } from '../../core/apply/index.ts'
@@ -135,8 +135,8 @@ export class Stages {
     try {
       return await check(idle ?? old.login)
     } catch (error) {
-      // If the rule has an admin, the login that was rejected is the admin's and not the entry's. Mark the entry as
-      // stale only if the rule has no admin.
+      // Mark the entry as stale only if the rule has no admin. With an admin, the provider rejected the admin's login
+      // and not the entry's login.
       if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
@@ -166,8 +166,8 @@ export class Stages {
   }
 
   /**
-   * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored, because with a single database
-   * user, tasks fail until `write` completes.
+   * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored during these stages. With a single
+   * database user, tasks fail from the password change until `write` completes.
    */
   async #work(): Promise<void> {
     await withStep(this.#session.observer, 'rotate', async (onProgress) => {

@@ -107,7 +107,7 @@ export function changedMeanwhile(session: Session, entry: Entry, what: 'value' |
 }
 
 /**
- * Writes the new value to the entry and its copies, skipping any that already have it.
+ * Writes the new value to the entry and its copies. Skips every path that already has the new value.
  * @throws {CommandError | VaultError}
  */
 export async function writeNew(session: Session, subject: Subject, { next }: Change): Promise<Written[]> {

@@ -26,8 +26,8 @@ export function writeEnvFile(path: string, text: Sensitive<string>): void {
 }
 
 /**
- * Checks that an env file may be written. An existing file is overwritten only if it is empty or was written by
- * `plenum env`, because a user's own `.env` may contain the only copy of a value.
+ * Checks that an env file may be written. An existing file is overwritten only if it is empty or was written by `plenum
+ * env`. Other files are protected because a user's own `.env` may contain the only copy of a value.
  */
 export function checkEnvFile(path: string): void {
   const existing = lstatSync(path, { throwIfNoEntry: false })

@@ -40,8 +40,8 @@ export async function execService(
   let running: Program | undefined
   let next: PreparedProgramEnv | undefined
   let isEnding = false
-  // Secrets are read in parallel, so a single outage can produce several error messages in turn. Each message is shown
-  // only once.
+  // Secrets are read in parallel, so a single outage can produce several different error messages, one after another.
+  // Each distinct message is shown only once.
   const warned = new Set<string>()
   const secrets = await service.open({
     secrets: options.secret,

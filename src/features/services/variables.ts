@@ -8,7 +8,10 @@ import { CommandError } from '../../base/findings/failure.ts'
 
 export interface Variable extends ServiceField {
   readonly name: string
-  /** True if the variable contains the path of a file with the value, instead of the value itself. */
+  /**
+   * True if the variable contains the path of a file that holds the value. False if the variable contains the value
+   * itself.
+   */
   readonly isFile: boolean
 }
 

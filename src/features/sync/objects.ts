@@ -87,7 +87,7 @@ export class SyncedObjects {
     }
   }
 
-  /** Returns the evidence about which team owns a row, or undefined unless the hub has `teams: apart`. */
+  /** Returns the evidence about which team owns a row. Returns undefined if the hub does not have `teams: apart`. */
   ownershipOf(address: string): Ownership | undefined {
     if (this.#hub.teams !== 'apart') return undefined
     const declared = this.declared.get(address)
@@ -103,15 +103,16 @@ export class SyncedObjects {
     if (assignment === undefined || project === undefined) return 'silent'
     const isSame = projectNamed(this.#hub, assignment.project) === project
     if (!this.declared.has(address)) return isSame ? 'agree' : 'disagree'
-    // If the rules only guessed the row's project, the declared project wins. If an explicit rule assigns the project,
-    // the rule wins over a declaration in a team's own file, but not over one in plenum.yaml.
+    // If the rules only guessed the row's project, the declared project wins. An explicit rule wins over a declaration
+    // in a team's own file. A declaration in plenum.yaml wins over an explicit rule.
     if (!isExplicitRule(assignment)) return 'silent'
     const isTeams = this.#hub.projects.some(({ name, file }) => name === project && file !== undefined)
     return isSame ? 'agree' : isTeams ? 'disagree' : 'silent'
   }
 
   /**
-   * Records the project of a row, unless its entry already has a location. Returns whether the entry belongs to a team.
+   * Records the project of a row, unless the location of the row's entry is already known. Returns whether the entry
+   * belongs to a team.
    */
   assign(address: string, assignment: Assignment): boolean {
     this.#assignments.set(address, assignment)

@@ -248,8 +248,8 @@ export class Session {
       prefer: undefined,
       key,
       findDuplicates: false,
-      // Treat all declared entries as external. If plenum.yaml overrides the value of a row, sync then reports the row
-      // instead of skipping it.
+      // Treat all declared entries as external. Otherwise sync would skip a row whose value plenum.yaml overrides,
+      // instead of reporting that row.
       declared: new Map(
         [...this.#objects.declared].map(([address, { project }]) => [address, { external: true, project }]),
       ),

@@ -31,7 +31,7 @@ export interface UndeleteOptions extends OperationOptions {
   readonly since?: number | undefined
   readonly port?: number | undefined
   readonly isDryRun: boolean
-  /** Confirms the restore. Called even if no deleted entries were found. */
+  /** Asks the user to confirm the restore. Called even if no deleted entries were found. */
   readonly approve: (found: FoundDeleted) => Promise<boolean>
 }
 
@@ -101,13 +101,13 @@ async function undeleteAll(
   signal: AbortSignal,
 ): Promise<void> {
   const { mount } = hub.hub.vault
-  // Restoring an entry also updates its metadata. The `operator` role may lack permission to do that, but sync's role
-  // has it.
+  // Restoring an entry involves updating its metadata. The `operator` role may lack permission to update the metadata,
+  // but sync's role has that permission.
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
-    // A pass is named after the time of its first deletion. Undo that deletion last, so that the pass keeps its name
-    // until all of its entries are restored.
+    // A pass is named after the time of its first deletion. Undo the first deletion after all the others, so that the
+    // pass keeps its name until all of its entries are restored.
     await mapBounded(passes.flat().reverse(), client.pace, (one) =>
       restoreDeletedEntry(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
     )

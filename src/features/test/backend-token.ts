@@ -1,7 +1,7 @@
 /**
- * Airflow's secrets backend reads its token from a file, and the embedded server's root token must never be written to
- * that file. If the command started the embedded server itself, it therefore gives the backend a restricted token. This
- * token can read only the connections under test.
+ * Creates a restricted token for Airflow's secrets backend. The backend reads its token from a file, and the embedded
+ * server's root token must never be written to that file. A command that started the embedded server itself therefore
+ * gives the backend a token that can read only the connections under test.
  */
 import type { Session } from '../../core/entries/find.ts'
 import {

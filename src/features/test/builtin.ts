@@ -1,6 +1,6 @@
 /**
- * Tests a connection without Airflow. For PostgreSQL, MySQL and HTTP connections, the test logs in. For other types, it
- * only checks that the host is reachable.
+ * Tests a connection without Airflow. For PostgreSQL, MySQL and HTTP connections, the test logs in. For other types,
+ * the test does not log in and checks only that the host is reachable.
  */
 import { testLogin } from './database.ts'
 import { testRequest } from './http.ts'

@@ -1,6 +1,6 @@
 /**
- * Selects the connections to test and reads them from Vault. Values in plenum.yaml are only compared with Vault, and
- * are never used to connect.
+ * Selects the connections to test and reads them from Vault. The tests always connect with the values from Vault. The
+ * values in plenum.yaml are used only for comparison.
  */
 import { providerOf, readStoredConnection } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'

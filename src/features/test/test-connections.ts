@@ -110,8 +110,8 @@ function resultOf(lookup: Lookup, outcome: TestOutcome): ConnectionTest {
 }
 
 /**
- * Checks that the Python interpreter has Airflow and the HashiCorp provider installed. If either is missing, the
- * function throws if the user specified the interpreter, and returns null if the interpreter was auto-detected.
+ * Checks that the Python interpreter has Airflow and the HashiCorp provider installed. A missing package is an error if
+ * the user specified the interpreter. For an auto-detected interpreter, the function returns null instead.
  */
 async function usableAirflow(
   { hub, env, consent }: OpenHub,
@@ -182,7 +182,7 @@ async function runHookTests(
 
 /**
  * Asks for consent if the test could run a program or use local credentials. Anyone who can edit the connection
- * controls its `extra`, so a changed value requires new consent.
+ * controls its `extra`, so the user must consent again when a value in `extra` changes.
  */
 async function confirmLocalAccess(
   { hub, consent }: OpenHub,

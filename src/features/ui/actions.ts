@@ -1,6 +1,6 @@
 /**
- * Actions that a browser cannot perform, so a local `plenum ui` runs them on behalf of the web UI. `local.ts` decides
- * who may request them and which token they run with.
+ * Actions that a browser cannot perform. A local `plenum ui` runs them on behalf of the web UI. `local.ts` decides who
+ * may request an action and which token the action runs with.
  */
 import { z } from 'zod'
 import { silent } from '../../core/runtime/observer.ts'

@@ -1,6 +1,6 @@
 /**
- * Reads the entries that plenum.yaml currently declares. An environment's catalogs only contain what was declared at
- * its last apply.
+ * Reads the entries that plenum.yaml currently declares. An environment's catalogs cannot provide this list, because
+ * they contain the declarations as of that environment's last apply.
  */
 import { capabilitiesOn } from '../../core/apply/index.ts'
 import { inSession } from '../../core/entries/find.ts'

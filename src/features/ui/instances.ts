@@ -30,8 +30,8 @@ const INSTANCE = z.object({
   vaults: z.record(z.string(), z.string()),
   key: z.string(),
   /**
-   * The folder in which later `plenum ui` commands write their sign-in files. Those commands exit too early to remove
-   * the files themselves.
+   * The folder in which later `plenum ui` commands write their sign-in files. The running instance provides this folder
+   * because those commands exit too early to remove the files themselves.
    */
   folder: z.string(),
 })

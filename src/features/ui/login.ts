@@ -33,8 +33,9 @@ export async function withLogin<T>(
 ): Promise<T> {
   const endpoint = await endpointOf(hub)
   const login = await logIn(hub, endpoint, signal).catch(async (error: unknown): Promise<Login> => {
-    // The login can fail because the secret ID of the `operator` role expires, and only `up` and `run` issue a new one.
-    // In that case, use the store's key to get root access, as other commands do when the server is stopped.
+    // The login can fail because the secret ID of the `operator` role has expired. Only `up` and `run` issue a new
+    // secret ID. If the login fails, use the store's key to get root access, as other commands do when the server is
+    // stopped.
     const isRefused = error instanceof CommandError || isRefusal(error)
     if (server === undefined || !isRefused || loginSource(hub, endpoint) !== 'embedded') throw error
     const { name, policies } = roleOf(accessOf(hub.hub, hub.target), { kind: 'operator' })
@@ -64,7 +65,8 @@ async function logIn(hub: OpenHub, endpoint: Endpoint, signal: AbortSignal): Pro
 /** Creates a child token. Returns undefined if the token's policies or type do not allow child tokens. */
 async function childOf(client: VaultClient, signal: AbortSignal): Promise<Sensitive<string> | undefined> {
   const { displayName, metadata } = await lookupSelf(client, signal)
-  // The audit log identifies the caller by these keys, and `plenum revoke` uses that log to find a user's invite links.
+  // The audit log identifies the caller by these keys, and `plenum revoke` uses that log to find the invite links that
+  // a user created.
   const meta = Object.fromEntries(Object.entries(metadata).filter(([key]) => ['username', 'role_name'].includes(key)))
   try {
     return await createChildToken(client, { ...LIFE, display_name: displayName, meta }, signal)

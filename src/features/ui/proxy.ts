@@ -11,12 +11,15 @@ import type { EnvironmentVault } from './environment-vault.ts'
 import { refusal, type Reply } from './reply.ts'
 import { mayBeCertificateLogin, type ToVault } from './route.ts'
 
-/** Vault's Raft storage allows 1 MiB per entry. This limit is higher, to leave room for JSON escaping. */
+/**
+ * Vault's Raft storage allows 1 MiB per entry. The limit on a request body is higher than that, to leave room for JSON
+ * escaping.
+ */
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 
 /**
- * Maps error codes to HTTP statuses. An oversized response from Vault is not reported as an outage, because a single
- * team can cause such a response and the web UI keeps working without it.
+ * Maps error codes to HTTP statuses. An oversized response from Vault is not reported as an outage. A single team can
+ * cause an oversized response, and the web UI keeps working without that response.
  */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 

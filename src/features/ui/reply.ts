@@ -18,7 +18,10 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   'Cache-Control': 'no-store',
 }
 
-/** Builds an error reply in Vault's error format, so that the web UI can parse both the same way. */
+/**
+ * Builds an error reply in Vault's error format, so that the web UI can parse Plenum's errors and Vault's errors in the
+ * same way.
+ */
 export function refusal(status: number, why: string): Reply {
   return { status, body: JSON.stringify({ errors: [why] }) }
 }

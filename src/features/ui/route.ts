@@ -1,5 +1,5 @@
 /**
- * Routes a request to `plenum ui`, or decides why it is rejected. Pure.
+ * Routes a request that `plenum ui` receives, or gives the reason for rejecting it. Pure.
  *
  * An unknown `Host` is rejected, because another site can point its own domain name at this machine. Other sites may
  * link to the web UI, as an OIDC provider does, but their requests are never forwarded to Vault. Error responses never

@@ -44,8 +44,8 @@ export interface ServedUi {
   readonly port: number
   /**
    * Creates a link that signs in to the selected environment and all embedded environments with this process's
-   * credentials. Skips an environment with a warning if its Vault rejects the credentials. Returns undefined if every
-   * login fails, or if the web UI is served to other users.
+   * credentials. If an environment's Vault rejects the credentials, that environment is skipped with a warning. Returns
+   * undefined if every login fails, or if the web UI is served to other users.
    */
   handOver(): Promise<HandOver | undefined>
   close(): Promise<void>

@@ -54,8 +54,8 @@ export function vaultsToSignIn(vaults: Vaults, chosen: string): EnvironmentVault
 }
 
 /**
- * Creates the sign-in link. Skips an environment with a warning if its login fails, and returns undefined if all logins
- * fail.
+ * Creates the sign-in link. If the login to an environment fails, that environment is skipped with a warning. Returns
+ * undefined if all logins fail.
  */
 export async function handOver(
   vaults: Vaults,

@@ -20,7 +20,10 @@ export interface KnownDefinitions {
    * file defines it.
    */
   readonly hasHub: boolean
-  /** True if Vault should have been queried but was not, so it is unknown which entries have a value. Default false. */
+  /**
+   * True if Vault should have been queried but was not. In that case, it is unknown which entries have a value. Default
+   * false.
+   */
   readonly isUnchecked?: boolean
   /** The entries that are declared but have no value in Vault. */
   readonly valueless: readonly Pick<Defined, 'kind' | 'id'>[]

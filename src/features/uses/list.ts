@@ -115,7 +115,9 @@ async function sameValues(session: Session, entries: readonly Entry[]): Promise<
   return duplicatesOf(named.flat(), fingerprintKey()).map(({ names }) => names)
 }
 
-/** Filters the report to the specified entry and any ids built at run time that could match it. */
+/**
+ * Filters the report to the specified entry. Also keeps any id that is built at run time and could match that entry.
+ */
 function narrowed(report: UsesReport, name: string): UsesReport {
   const { kind, id } = parseName(name)
   const entries = report.entries.filter(

@@ -97,7 +97,7 @@ export const UNDO_OPTIONS = {
   ),
 } as const
 
-/** The previous way to run `import check`, `import finish` and `import undo`, which still works. */
+/** The older flags for running `import check`, `import finish` and `import undo`. These flags still work. */
 const SUBCOMMAND_FLAGS = withAll(
   { hidden: true },
   {

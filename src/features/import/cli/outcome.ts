@@ -1,4 +1,7 @@
-/** Formats the result of reading imported entries back with their clients' roles. Pure. */
+/**
+ * Formats the result of verifying an import. Verification reads each imported entry back with the role of the entry's
+ * client. Pure.
+ */
 import type { Paint } from '../../../core/plan/index.ts'
 import type { ArrivalFinding, ArrivalOutcome } from '../../../core/verify/index.ts'
 import { type AddressProblem, problemLines } from '../../../terminal/apply-output.ts'
@@ -17,8 +20,8 @@ export function readBackSummary(proof: readonly ArrivalFinding[]): string {
 const MAX_NAMED = 5
 
 /**
- * Warns about connection types that Airflow's Vault backend normalizes when it reads them. Tasks then get a different
- * type than they did from the source, and storing the type differently would not prevent that.
+ * Warns about connection types that Airflow's Vault backend normalizes when it reads a connection. Tasks then see a
+ * different type than they saw before the import. Storing the type differently would not prevent this change.
  */
 export function translationWarning(proof: readonly ArrivalFinding[]): string | undefined {
   const ids = proof.flatMap(({ id, outcome }) =>

@@ -102,7 +102,8 @@ async function mayShare(problem: string, { trust, dryRun }: Options, screen: Scr
 }
 
 /**
- * Returns whether to create the hub, asking for confirmation inside another hub or an existing Airflow project.
+ * Returns whether to create the hub. Asks for confirmation if the folder is inside another hub or an existing Airflow
+ * project.
  * @throws {CommandError} if confirmation is needed and there is no terminal
  */
 async function isWanted({ outerHub, existing }: HubDraft, { yes, dryRun }: Options, screen: Screen): Promise<boolean> {

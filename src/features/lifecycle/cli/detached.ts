@@ -1,6 +1,7 @@
 /**
  * `up --detach`: runs the same command again as a child process in its own session. The child sends its warnings to the
- * parent over IPC, followed by its report or its error. The parent waits for that result or for the child to exit.
+ * parent over IPC, followed by its report or its error. The parent waits until the report or error arrives, or until
+ * the child exits.
  */
 import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
@@ -73,7 +74,8 @@ export function withWarningsToParent(own: Observer): Observer {
   return {
     tell(event) {
       own.tell(event)
-      // The callback swallows the error if the parent has just exited. The warning is still in the log.
+      // If the parent has just exited, sending fails and the callback ignores the error. The warning is still written
+      // to the log.
       if (event.kind === 'warning' && process.connected)
         process.send?.({ plenum: 'warning', event } satisfies UpMessage, undefined, undefined, () => undefined)
     },

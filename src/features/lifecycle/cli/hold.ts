@@ -12,8 +12,8 @@ import { upProblems } from './up-output.ts'
 import { showPreparation } from './up-preview.ts'
 
 /**
- * Makes the embedded server available until it is released. Returns undefined if the hub has no `store`, uses an
- * external Vault, or is already served by `plenum up`.
+ * Makes the embedded server available until the caller releases it. Returns undefined if the hub has no `store`, uses
+ * an external Vault, or is already served by `plenum up`.
  */
 export async function holdOnDemand(
   options: HubOptions,

@@ -8,8 +8,8 @@ import { askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 /**
- * Returns a kubectl runner if the user agrees. Prompts only if a role cannot log in without kubectl, and kubectl has a
- * current context.
+ * Returns a kubectl runner if the user agrees. The prompt appears only when a role needs kubectl to log in. There is no
+ * prompt if kubectl has no current context.
  */
 export async function offerKubectl(hub: OpenHub, screen: Screen, signal: AbortSignal): Promise<Kubectl | undefined> {
   const isUseful = accessOf(hub.hub, hub.target).roles.some(

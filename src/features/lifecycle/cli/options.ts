@@ -33,7 +33,7 @@ export const UP_OPTIONS = {
   ...DRY_RUN,
   ...OVERWRITE,
   ...AT_ONCE,
-  // Internal: `--detach` passes this option to the child process, so that it sends its result to the parent.
+  // Internal: `--detach` passes this option to the child process, so that the child sends its result to the parent.
   '--report-to-parent': { help: '', hidden: true },
 } as const
 export type UpFlags = Flags<typeof UP_OPTIONS>

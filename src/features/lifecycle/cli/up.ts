@@ -71,7 +71,8 @@ async function upHere(
 ): Promise<number> {
   keepHeapModest()
   let started: StartedHub | undefined
-  // In a terminal, SIGHUP means that the terminal was closed. For a detached server, it signals log rotation.
+  // In a terminal, SIGHUP means that the terminal was closed. For a detached server, SIGHUP means that the log was
+  // rotated.
   const onHangup = options.reportToParent === true ? () => started?.reopenAudit() : undefined
   const interruption = watchInterruption(process, onHangup)
   const { overwrite, atOnce, port } = options

@@ -20,7 +20,10 @@ import type { LoginFlags } from './options.ts'
 import { describeExpiry, describeRoles } from './whoami.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 
-/** Runs `plenum login`. If the options select no method and `defaultAdmin` is set, logs in as that administrator. */
+/**
+ * Runs `plenum login`. If the options select no login method, logs in as the administrator `defaultAdmin` when that
+ * argument is set.
+ */
 export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
   const hub = openHub(given, screen, 'unchecked')
   const isChosen = given.invite ?? given.user ?? given.admin ?? given.oidc ?? given.token ?? given.mount
@@ -103,7 +106,7 @@ async function askUser({ hub }: LoginTarget, { mount }: LoginFlags, screen: Scre
 }
 
 /**
- * Logs in with an invite link. Piped input has the link on the first line, and the password on the second unless
+ * Logs in with an invite link. With piped input, the first line is the link. The second line is the password, unless
  * --password-file is used.
  */
 async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, screen: Screen): Promise<SavedSession> {
@@ -121,8 +124,8 @@ async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, s
 }
 
 /**
- * Reads a secret from a prompt, a file or stdin. Rejects empty input, because sending it would count towards the
- * lockout.
+ * Reads a secret from a prompt, a file or stdin. Rejects empty input, because sending it would count as a failed login
+ * towards Vault's lockout.
  */
 async function readSecret(
   noun: string,

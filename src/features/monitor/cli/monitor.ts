@@ -1,4 +1,7 @@
-/** `plenum monitor`: prints the alerts once, or serves metrics and logs when each alert fires and resolves. */
+/**
+ * `plenum monitor`: either prints the alerts once, or keeps running and serves metrics. While it runs, it logs a line
+ * when an alert fires or resolves.
+ */
 import { TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
@@ -41,8 +44,8 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
     if (once) return report(await watch.once(), screen)
-    // Restarting the monitor would not fix a problem in the hub, so /healthz reports nothing except that the process is
-    // alive.
+    // /healthz reports only that the process is alive, because restarting the monitor would not fix a problem in the
+    // hub.
     const status = { health: () => ({ status: 'ok' as const }), metrics: () => watch.metrics() }
     const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
     if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)

@@ -13,8 +13,8 @@ const GRACE_MS = 120_000
 export class ForwardedLogins {
   readonly #successes = new Map<string, number>()
   /**
-   * The failed logins that are not yet known to be rejected or forwarded. They are keyed by request, so that a retried
-   * pass adds no duplicates.
+   * The failed logins for which it is not yet known whether they were rejected or forwarded. They are keyed by request,
+   * so that a retried pass adds no duplicates.
    */
   readonly #held = new Map<string, AuditRecord>()
 
@@ -30,8 +30,8 @@ export class ForwardedLogins {
   }
 
   /**
-   * Returns the tracked failed logins for which no matching successful login was logged within the grace period. Each
-   * one is returned only once.
+   * Returns the tracked logins that Vault really rejected. A failed login counts as rejected if no matching success was
+   * logged within the grace period. Each login is returned only once.
    */
   refused(now: number): AuditRecord[] {
     const refused: AuditRecord[] = []

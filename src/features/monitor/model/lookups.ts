@@ -50,7 +50,8 @@ export function createLookupClassifier(hub: Hub, access: HubAccess): (record: Au
     const id = path.slice(start.length)
     if (id === NONEXISTENT_ENTRY) return []
     const entry = declared.get(`${kind}:${id}`)
-    // A miss for another team's entry means that team isolation works. `plenum verify` also makes such lookups.
+    // If a team looks up another team's entry and finds nothing, team isolation is working as intended. `plenum verify`
+    // also makes such lookups.
     if (outcome === 'empty' && entry !== undefined && !isMeantFor(purpose, entry)) return []
     const owner = entry?.project
     const project = team ?? owner ?? ''

@@ -92,8 +92,8 @@ function printLifted(lifted: Lifted, screen: Screen): number {
 }
 
 /**
- * Prints the administrator's script and reports that it must be run. Only the script goes to stdout, so that it can be
- * saved or piped.
+ * Prints the script for the Vault administrator and reports that it must be run. Nothing else goes to stdout, so that
+ * the script can be saved or piped.
  */
 function printPendingScript(commands: string, text: string, then: string, screen: Screen): number {
   screen.verbatim(commands)

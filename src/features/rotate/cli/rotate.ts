@@ -93,7 +93,10 @@ function requireCompatibleFlags(
   if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('missing entry id')
 }
 
-/** Explains why rotations would not continue and why entries would not be tested, then prints the changes. */
+/**
+ * Finishes a preview. Prints the reason for each rotation that would not continue and each entry that would not be
+ * tested, and then prints the changes.
+ */
 function concludePreview(
   rotations: readonly Rotated[],
   checks: readonly LoginCheck[],

@@ -41,8 +41,8 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
       isUntouched = false
     }
     const failure = await worksNow(next)
-    // A `busy` failure is inconclusive, because this session may be using the user's last allowed connection. The
-    // `test` stage checks again.
+    // A `busy` failure does not show whether the new password works, because this session may be using the user's last
+    // allowed connection. The `test` stage checks the password again.
     if (failure === undefined || failureIn(failure) === 'busy' || !oldWorked) return undefined
     const back = { login: old.login, password: old.value.reveal(), replaces: replacing(next), salt }
     for (const way of isIdle ? [] : await dialect.undo(session, user, back)) {

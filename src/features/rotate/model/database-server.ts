@@ -14,8 +14,8 @@ import type { Dialect } from './dialect.ts'
 import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
 /**
- * The maximum number of retries to get a newly opened server connection from a pooler. It is higher than the number of
- * idle server connections in a typical pool.
+ * The maximum number of retries to get a newly opened server connection from a pooler. The limit is higher than the
+ * number of idle server connections in a typical pool.
  */
 const MAX_POOLED = 200
 
@@ -39,7 +39,10 @@ export class DatabaseServer {
     return run(this.as(credential), async ({ scramSalt }) => scramSalt)
   }
 
-  /** Like `logIn`, but behind a pooler it gets a server connection that was opened after `since`. */
+  /**
+   * Like `logIn`, but if the database is behind a pooler, the login gets a server connection that was opened after
+   * `since`.
+   */
   async logInAnew(credential: Credential, since: string): Promise<void> {
     for (let left = MAX_POOLED; ; left -= 1) {
       try {
@@ -76,8 +79,8 @@ export class DatabaseServer {
   }
 
   /**
-   * Runs `work` in a session that can see the user's privileges. PostgreSQL stores them per database, and the admin may
-   * be unable to connect to the user's database. MySQL stores them globally.
+   * Runs `work` in a session that can see the user's privileges. PostgreSQL stores privileges per database, and the
+   * admin may be unable to connect to the user's database. MySQL stores privileges globally.
    */
   async inOwnDatabase<T>(old: Credential, work: (session: Session) => Promise<T>): Promise<T> {
     const { admin } = this

@@ -1,8 +1,8 @@
 /**
  * The database-specific operations that rotation needs.
  *
- * Invariant: passwords never reach a statement log. PostgreSQL and MariaDB log statements verbatim, so they are sent a
- * hash. MySQL redacts passwords itself, unless `log_raw` is on.
+ * Invariant: passwords never reach a statement log. PostgreSQL and MariaDB log statements verbatim, so Plenum sends
+ * these servers a hash instead of the password. MySQL redacts passwords itself, unless `log_raw` is on.
  */
 import type { ScramSalt, Session } from '../../../airflow/db/index.ts'
 import type { Expiry, PasswordPolicy } from './rotator.ts'
@@ -37,8 +37,8 @@ export interface Dialect {
   /** Checks whether the rotation can proceed, without changing anything. */
   inspect(session: Session, users: Users): Promise<Inspection>
   /**
-   * Returns when the session user's password expires. `changedAt` is used if the user cannot read when the password was
-   * set.
+   * Returns when the session user's password expires. If the user is not allowed to read the time at which the password
+   * was set, `changedAt` is used as that time.
    */
   expiry(session: Session, changedAt: number): Promise<Expiry | undefined>
   /**
@@ -49,8 +49,8 @@ export interface Dialect {
   /** The hint that explains how to give two users the same privileges. */
   readonly advice: string
   /**
-   * Returns the privileges that the current user has and the next user lacks. The session must be in the connection's
-   * database.
+   * Returns the privileges that the current user has and the next user lacks. The session must be connected to the
+   * database that the Airflow connection uses.
    */
   missingPrivileges(session: Session, users: Users): Promise<string[]>
   /**
@@ -73,10 +73,7 @@ export interface Dialect {
    */
   readonly pooling?: {
     now(session: Session): Promise<string>
-    /**
-     * Closes the session's server connection if it was opened before `since`. In that case, the returned promise
-     * rejects.
-     */
+    /** If the session's server connection was opened before `since`, closes that connection and rejects. */
     requireNewerThan(session: Session, since: string): Promise<void>
   }
 }

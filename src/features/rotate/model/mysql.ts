@@ -18,8 +18,8 @@ export const MYSQL: Dialect = {
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
   async sessions(session, user) {
-    // Query this table first because it fails without the PROCESS privilege, whereas the process list would just appear
-    // empty.
+    // Query this table first, because the query fails without the PROCESS privilege. Without that privilege, the
+    // process list would just appear empty.
     await session.query('SELECT COUNT(*) FROM information_schema.innodb_trx')
     return (await session.query('SELECT 1 FROM information_schema.processlist WHERE user = ?', [user])).length
   },
@@ -33,7 +33,7 @@ interface Server {
    * active.
    */
   readonly needsPlaintext: boolean
-  /** Set if the password would be written to a server log. Explains why. */
+  /** The reason why the password would be written to a server log. Undefined if the password would not be logged. */
   readonly refusal: string | undefined
 }
 
@@ -128,7 +128,8 @@ function valueOf({ isMariadb, needsPlaintext, variables }: Server, { password, r
     return `'*${hash.digest('hex').toUpperCase()}'`
   }
   if (isMariadb) return `PASSWORD(${quoted(password, "'")})`
-  // The `password_require_current` variable shows that REPLACE is supported: both were added in 8.0.13.
+  // If the `password_require_current` variable exists, the server supports REPLACE, because both were added in MySQL
+  // 8.0.13.
   const hasReplace = replaces !== undefined && variables.has('password_require_current')
   return `${quoted(password, "'")}${hasReplace ? ` REPLACE ${quoted(replaces, "'")}` : ''}`
 }

@@ -14,7 +14,8 @@ export class Readers {
   #sawWrite = false
 
   /**
-   * Only callers with one of `policies` are tracked, because a person who viewed the value once will not read it again.
+   * Tracks only the callers that have one of `policies`. Other callers are ignored, because a person who viewed the
+   * value once will not read it again.
    */
   constructor(mount: string, written: readonly Written[], policies: readonly string[]) {
     this.#written = new Map(written.map((one) => [`${mount}/data/${one.path}`, one]))
@@ -35,7 +36,7 @@ export class Readers {
 
   /**
    * Returns the clients that have not read the new value. Returns undefined if the audit records do not include the
-   * rotation's own write, because the records are then outdated or from another Vault.
+   * rotation's own write. In that case, the records are outdated or come from another Vault.
    */
   behind(): string[] | undefined {
     return this.#sawWrite ? [...this.#hasNew].flatMap(([reader, hasNew]) => (hasNew ? [] : reader)) : undefined

@@ -46,7 +46,10 @@ export interface Expiry {
 export interface Verification {
   /** When the value was written to Vault, in Unix ms. */
   readonly storedAt: number
-  /** Also checks that the provider rejects a wrong value, unless that could lock the account. */
+  /**
+   * If true, the test also checks that the provider rejects a wrong value. That check is skipped if it could lock the
+   * account.
+   */
   readonly isThorough: boolean
 }
 
@@ -60,7 +63,7 @@ export interface Rotator {
   readonly verify?: (credential: Credential, how: Verification) => Promise<Expiry | undefined>
   readonly sessions?: (old: Credential) => Promise<number>
   readonly retire?: (change: Change) => Promise<void>
-  /** Throws if the old value still works. Returns a note if that cannot be tested safely. */
+  /** Throws if the old value still works. Returns a note if the old value cannot be tested safely. */
   readonly confirmRetired?: (change: Change) => Promise<readonly string[]>
 }
 

@@ -46,7 +46,7 @@ export const GENERATE_ROOT_OPTIONS = {
   '--out <file>': 'write the token to this new file (0600) instead of printing it',
   ...DRY_RUN,
 } as const
-/** Includes `dev` because Commander also passes the options of `plenum server` to its subcommands. */
+/** This type includes `dev`, because Commander passes the options of `plenum server` on to its subcommands. */
 export type GenerateRootFlags = Flags<typeof GENERATE_ROOT_OPTIONS> & Pick<ServerFlags, 'dev'>
 
 export const STATUS_OPTIONS = { '--address <url>': 'server address; overrides VAULT_ADDR' } as const

@@ -23,7 +23,7 @@ export interface PidFile {
 
 /**
  * Writes the PID file with mode 0644, subject to the umask. Call this only after the server has opened its store and
- * bound its addresses, so that a second server that fails to start does not overwrite the first server's file.
+ * bound its addresses. Otherwise a second server that fails to start would overwrite the first server's file.
  * @throws {CommandError} 'server-pid-file' if the folder does not exist, or 'file-unwritable'
  */
 export function writePidFile(path: string, pid: number): PidFile {

@@ -1,7 +1,8 @@
 /**
- * `plenum server generate-root`: creates a new root token for an operator who has lost the last one but still has the
- * unseal shares or the key file from `plenum up`. Doing this through the API requires a token with sudo (S16). This
- * command needs no token because it opens the store directly with the key while the server is stopped.
+ * `plenum server generate-root`: creates a new root token for an operator who has lost the last one. The operator needs
+ * the unseal shares or the key file from `plenum up`. Generating a root token through the API requires a token with
+ * sudo (S16). This command needs no token, because it opens the store directly with the key while the server is
+ * stopped.
  *
  * Invariant: the store's audit devices record the token before it is output. The token is written either to stdout or
  * to a new file with mode 0600, never both. The key is zeroed in memory afterwards.
@@ -177,7 +178,10 @@ function noStore(message: string): CommandError {
   })
 }
 
-/** A new file with mode 0600. It is created first, so that no token is generated if the file is not writable. */
+/**
+ * A new file with mode 0600. The file is created before the token, so that no token is generated if the file is not
+ * writable.
+ */
 class PrivateFile {
   readonly path: string
   readonly #file: number

@@ -155,8 +155,8 @@ function resolveListeners(
 ): readonly Listener[] {
   const refuse = (message: string, hint: string): CommandError =>
     new CommandError('server-listeners', message, { hint, status: 2 })
-  // As in Vault, `--dev-listen-address` is ignored without --dev, because its environment variable may be set for both
-  // dev and regular servers.
+  // As in Vault, `--dev-listen-address` is ignored without --dev. The option can come from an environment variable,
+  // which may also be set when a regular server starts.
   const wanted = dev && devListenAddress !== '' ? devListenAddress : undefined
   const place = wanted === undefined ? undefined : parseAddress(wanted)
   if (wanted !== undefined && place === undefined)

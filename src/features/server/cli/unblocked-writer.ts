@@ -1,9 +1,10 @@
 /**
- * Writes lines without blocking to a stream that may have no active reader. For example, a pipe accepts only 64 KiB
- * while its reader is idle.
+ * Writes lines to a stream without blocking, even if the stream has no active reader. For example, a pipe accepts only
+ * 64 KiB while its reader is idle.
  *
- * Invariant: writing a line never blocks. Pending lines are buffered up to a limit and then dropped. Once the stream
- * drains, a line reports how many were dropped. Pending lines never prevent the process from exiting.
+ * Invariant: writing a line never blocks. Pending lines are buffered up to a limit, and further lines are dropped. Once
+ * the stream drains, an extra line reports how many lines were dropped. Pending lines never prevent the process from
+ * exiting.
  */
 
 export interface LineStream {

@@ -52,8 +52,8 @@ async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
     names === undefined ? `the variables of project ${await projectOf(options)}` : names.join(', ') || 'no variables'
   if (out === undefined) return concludeDryRun(screen, startup)
   checkEnvFile(out)
-  // Check the path in advance only if there are no startup changes, because starting the server may create the file's
-  // folder, for example `.plenum`.
+  // Skip the advance check of the path if starting the server would make changes, because the startup may create the
+  // file's folder, for example `.plenum`.
   if (startup.length === 0) requireWritable(out)
   return concludeDryRun(screen, [...startup, `write ${what} to ${out} in ${format} format`], { file: out })
 }

@@ -18,7 +18,7 @@ export const UNDELETE_OPTIONS = {
 } as const
 export type UndeleteFlags = Flags<typeof UNDELETE_OPTIONS>
 
-/** The previous way to run the subcommands, which still works. */
+/** The older flags for running the subcommands. These flags still work. */
 const SUBCOMMAND_FLAGS = withAll(
   { hidden: true },
   {
@@ -40,8 +40,8 @@ export const SYNC_OPTIONS = {
     parse: parseDuration,
   },
   '--listen <place>': { ...LISTEN, help: 'HOST:PORT to serve /healthz and /metrics on, or none' },
-  // The choices are repeated here because importing `CONFLICT_RULES` would load sync, the hub and both clients on every
-  // command's startup.
+  // The choices are repeated here instead of imported. Importing `CONFLICT_RULES` would make every command load the
+  // code for sync, the hub and both clients at startup.
   '--on-conflict <rule>': {
     help: 'what to do if an entry changed in both Airflow and Vault',
     choices: ['report', 'airflow-wins', 'vault-wins'],

@@ -12,15 +12,15 @@ import { createHash } from 'node:crypto'
 import type { Step } from './follow.ts'
 
 /**
- * The number of entries that can be deleted at once without confirmation, provided that enough others remain. Users
- * plausibly delete this many by hand.
+ * The number of entries that can be deleted at once without confirmation, provided that enough other entries remain. A
+ * user might plausibly delete this many by hand.
  */
 export const MAX_UNCONFIRMED_DELETIONS = 5
 
 /**
- * Returns whether the deletions need confirmation. They do if there are more than `MAX_UNCONFIRMED_DELETIONS`, or if
- * there are at least two and they affect over three quarters of all entries. `inSync` is the number of rows that match
- * Vault. Matching rows are evidence that the database has not been swapped.
+ * Returns whether the deletions need confirmation. More than `MAX_UNCONFIRMED_DELETIONS` deletions always need
+ * confirmation. Two or more deletions also need it if they affect over three quarters of all entries. `inSync` is the
+ * number of rows that match Vault. Matching rows are evidence that the database has not been swapped.
  */
 export function isBulkDeletion(gone: number, inSync: number): boolean {
   return gone > MAX_UNCONFIRMED_DELETIONS || (gone > 1 && gone > 3 * inSync)
@@ -64,7 +64,7 @@ function isInSync({ subject, decision: { kind } }: Step): boolean {
 
 /**
  * Returns whether an earlier pass already blocked this entry's deletion. The deletion stays blocked even if other rows
- * reappear, because only the user can confirm it.
+ * reappear, because only the user can confirm a blocked deletion.
  */
 export function isHeld({ subject: { object } }: Step): boolean {
   return object.kind === 'present' && object.record.held === object.version

@@ -25,8 +25,8 @@ export type RowState =
     }
   | { readonly kind: 'absent' }
   /**
-   * The row exists but sync ignores it, because `import finish` emptied it, it is unreadable, it was not selected, or its ID
-   * collides with another row's.
+   * The row exists but sync ignores it. The possible reasons are that `import finish` emptied the row, the row is
+   * unreadable or was not selected, or its ID collides with another row's ID.
    */
   | { readonly kind: 'unusable' }
 
@@ -47,7 +47,7 @@ export type SkipReason =
   | 'vault-ahead'
   /** The entry was deleted only in Vault. */
   | 'deleted-in-vault'
-  /** The entry was deleted in Airflow, but is kept because it existed in Vault before sync. */
+  /** The entry was deleted in Airflow, but is kept because it existed in Vault before it was first synced. */
   | 'kept'
   /** plenum.yaml declares a different source for the entry's value. */
   | 'declared'
@@ -73,7 +73,10 @@ export type Decision =
   | { readonly kind: 'create' }
   | { readonly kind: 'write'; readonly over: number; readonly conflict: SyncConflictKind | undefined }
   | { readonly kind: 'delete'; readonly version: number; readonly conflict: SyncConflictKind | undefined }
-  /** Only sync's record is updated, because Airflow and Vault already match or `vault-wins` leaves both unchanged. */
+  /**
+   * Sync updates its own record and nothing else. Either Airflow and Vault already match, or `vault-wins` leaves both
+   * unchanged.
+   */
   | {
       readonly kind: 'record'
       readonly digest: Digest
@@ -182,8 +185,8 @@ function baseOf(object: Present, situation: Situation): Base {
   const { record, version, isDeleted, custom } = object
   const { synced, claims } = record
   const mine = claims.filter((claim) => claim.version === version)
-  // If sync claimed this deletion and the version is deleted, sync counts as having deleted it, whether or not it
-  // finished recording the deletion.
+  // If sync claimed the deletion of this version and the version is now deleted, treat sync as having deleted it. This
+  // applies even if sync did not finish recording the deletion.
   if (isDeleted && mine.some(({ digest }) => digest === GONE)) {
     return { kind: 'known', digest: GONE, version, isSettled: false }
   }

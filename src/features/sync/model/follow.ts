@@ -49,8 +49,8 @@ export interface EntrySyncContext {
   readonly rule: ConflictRule
   readonly key: FingerprintKey
   /**
-   * Checks whether writing the row to Vault would reinstate an earlier secret, and returns the reasons if so. If this
-   * function is omitted, the check is skipped.
+   * Checks whether writing the row to Vault would reinstate an earlier secret. Returns the reasons for that conclusion,
+   * if any. If this function is omitted, the check is skipped.
    */
   readonly readReturns?: (write: RowWrite) => Promise<readonly ('replaced' | 'revoked' | 'set')[]>
 }

@@ -35,7 +35,7 @@ const MAX_MS = 60_000
 
 /**
  * Returns the retry delay in ms. The upper bound doubles with each failure, and the delay is a random 50 to 100% of
- * that bound, so that instances that failed together do not retry together. `random` is in [0, 1).
+ * that bound. The randomness keeps instances that failed together from retrying together. `random` is in [0, 1).
  */
 export function backoff(failures: number, intervalMs: number, random: number): number {
   const longest = Math.min(MAX_MS, Math.max(intervalMs, 250) * 2 ** Math.min(failures, 16))

@@ -10,13 +10,14 @@ import type { EntrySyncContext, Subject } from './follow.ts'
 import { type Digest, digestOf, GONE } from './record.ts'
 
 /**
- * Evidence about which team owns a row. It comes from sources other than the entry that the row would be written to.
+ * Evidence about which team owns a row. None of this evidence comes from the Vault entry that the row would be written
+ * to.
  */
 export interface Ownership {
   readonly isDeclared: boolean
   /**
-   * Whether the command's project rules assign the row to the entry's project (`agree`), assign it to another project
-   * (`disagree`), or do not apply (`silent`).
+   * How the command's project rules relate to the entry's project. `agree` means that they assign the row to that
+   * project. `disagree` means that they assign it to another project. `silent` means that no rule applies.
    */
   readonly rules: 'agree' | 'disagree' | 'silent'
   /** The paths that the same ID would have in other teams' folders. */

@@ -46,7 +46,7 @@ export interface SyncSides {
   readonly refreshCopies?: ((address: string) => Promise<readonly string[]>) | undefined
   /** Whether plenum.yaml names a source for the value, other than Airflow. */
   isDeclaredElsewhere(address: string): boolean
-  /** Returns the evidence about which team owns a row, or undefined unless the hub has `teams: apart`. */
+  /** Returns the evidence about which team owns a row. Returns undefined if the hub does not have `teams: apart`. */
   readonly ownershipOf?: ((address: string) => Ownership | undefined) | undefined
   /** For `--both-ways`: copies a change from Vault to Airflow's row. A dry run only returns the outcome. */
   readonly copyBack?: ((subject: Subject, version: number, content: AirflowContent) => Promise<Outcome>) | undefined
@@ -239,7 +239,7 @@ export class Passes {
     return (await findOwnershipProblem(subject, ownership, following)) ?? { subject, decision }
   }
 
-  /** Returns the steps to execute, unless they include an unconfirmed bulk deletion. @throws {RowsGoneError} */
+  /** Returns the steps to execute. Throws if the steps include an unconfirmed bulk deletion. @throws {RowsGoneError} */
   async #guarded(steps: readonly Step[], content: AirflowContent): Promise<readonly Step[]> {
     const { sides, answer } = this.#options
     const check = checkBulkDeletion(steps, this.#countUntouched(steps, content), answer)
@@ -249,7 +249,7 @@ export class Passes {
   }
 
   /**
-   * Counts the rows that this pass does not check because an earlier pass synced them and they have not changed since.
+   * Counts the rows that this pass skips. A row is skipped if an earlier pass synced it and it has not changed since.
    */
   #countUntouched(steps: readonly Step[], { digests }: AirflowContent): number {
     const touched = new Set(steps.map(({ subject }) => subject.address))
@@ -288,8 +288,8 @@ export class Passes {
       }
       if (isDryRun) return dryRunOutcome(step)
       const outcome = await executeDecision(decision, subject, following)
-      // Refresh the entry's copies whatever the outcome, because an earlier sync process may have been killed after
-      // updating the original but before updating the copies.
+      // Refresh the entry's copies whatever the outcome. An earlier sync process may have been killed after updating
+      // the original but before updating the copies.
       const left = subject.isDeclaredElsewhere ? [] : ((await sides.refreshCopies?.(subject.address)) ?? [])
       if (left.length === 0) return outcome
       return {
@@ -322,7 +322,9 @@ export class Passes {
 const NOTHING_NEW: PassResult = { kind: 'changes', looked: 0, findings: undefined }
 
 interface VaultEntryStates {
-  /** The entries in Vault, by address. An entry is missing if it did not exist when the folder was listed. */
+  /**
+   * The entries in Vault, by address. An entry is absent from this map if it did not exist when its folder was listed.
+   */
   readonly objects: ReadonlyMap<string, VaultObject>
   /** The addresses of entries whose metadata Vault refused to return. */
   readonly refused: ReadonlySet<string>

@@ -79,8 +79,8 @@ function parseDigest(text: string | undefined): Digest | undefined {
  * for superseded versions.
  *
  * Failed writes leave claims for versions that were never written. Vault allows at most 64 metadata keys, so these
- * claims are removed once there are too many. If such a write still succeeds after its claim was removed, sync reports
- * the new version as a change made outside sync.
+ * claims are removed once there are too many. A write that seemed to fail may still succeed after its claim was
+ * removed. Sync then reports the new version as a change made outside sync.
  */
 export function claimChanges(present: CustomMetadata, current: number, { version, digest }: Claim): MetadataChanges {
   const claims = Object.keys(present).flatMap((name) => {

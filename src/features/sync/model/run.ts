@@ -28,8 +28,8 @@ export interface RunOptions {
   /** Time between two passes, in ms. */
   readonly intervalMs: number
   /**
-   * Time between full passes, in ms. If an entry changes in Vault but its row does not change, only a full pass detects
-   * it.
+   * Time between full passes, in ms. Only a full pass detects an entry that changed in Vault while its row stayed the
+   * same.
    */
   readonly fullEveryMs: number
   /** Waits for `ms`, or until the database reports a change. Never rejects. */

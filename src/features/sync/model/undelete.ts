@@ -65,8 +65,8 @@ export function groupByPass(deleted: readonly DeletedObject[]): readonly Deleted
 }
 
 /**
- * Returns the most recent pass that deleted more than `MAX_UNCONFIRMED_DELETIONS` entries. If there is none, returns
- * the most recent pass that deleted several entries. If there is none of those either, returns the most recent pass.
+ * Returns the most recent pass that deleted more than `MAX_UNCONFIRMED_DELETIONS` entries. Falls back to the most
+ * recent pass that deleted several entries, and finally to the most recent pass.
  */
 export function lastBulkDeletion(passes: readonly DeletedTogether[]): DeletedTogether | undefined {
   return (

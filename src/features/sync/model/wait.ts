@@ -15,7 +15,8 @@ export class Alarm {
   }
 
   /**
-   * Discards earlier `ring` calls. Use this when the next pass will check everything anyway and should not start early.
+   * Discards earlier `ring` calls. Use this when the next pass should not start early, because that pass will check
+   * everything anyway.
    */
   reset(): void {
     this.#rung = false

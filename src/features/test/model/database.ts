@@ -8,8 +8,8 @@ import { fieldOf, type Subject } from './subject.ts'
 
 export type DatabasePlan =
   /**
-   * If `caveat` is set, it is reported instead of a successful login, because Airflow's driver would connect
-   * differently than the built-in test does.
+   * If `caveat` is set, a successful login is reported with that verdict instead. A caveat means that Airflow's driver
+   * would connect differently than the built-in test does.
    */
   | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly caveat: Verdict | undefined }
   | { readonly kind: 'invalid'; readonly verdict: Verdict }
@@ -21,8 +21,8 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
 /**
- * Lists the accepted values for each key of `extra`. A value is accepted if the built-in test applies it or if it is
- * known to work. Any other value prevents an `ok` result.
+ * Lists the accepted values for each key of `extra`. A value is accepted if the built-in test applies the value, or if
+ * the value is known to work. Any other value prevents an `ok` result.
  */
 type Checked = Readonly<Record<string, RegExp>>
 
@@ -30,7 +30,7 @@ const each = (keys: string, values: RegExp): Checked => Object.fromEntries([...w
 
 const POSTGRES_CHECKED: Checked = {
   ...each('host port user password dbname options sslmode sslrootcert sslcert sslkey', /^/),
-  // These keys are only labels, or only matter when `iam` is set.
+  // These keys are either labels that do not affect the connection, or settings that matter only when `iam` is set.
   ...each('application_name fallback_application_name iam aws_conn_id azure_conn_id', /^/),
   ...each('redshift redshift-serverless cluster-identifier workgroup-name', /^/),
   ...each('connect_timeout tcp_user_timeout', /^\d{1,9}$/),
@@ -114,8 +114,8 @@ function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
     .filter(
       ([key, value]) => typeof value === 'object' || !Object.hasOwn(checked, key) || !checked[key]?.test(`${value}`),
     )
-    // The hook drops null values from `extra`, but by then a null value has already overridden the corresponding field
-    // of the connection.
+    // The hook drops null values from `extra`. Before it does so, a null value has already overridden the corresponding
+    // field of the connection.
     .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
   return keys.length === 0

@@ -67,8 +67,8 @@ const LOCAL_KEY =
 
 /**
  * Returns the keys of `extra` that could make a test run a program, or authenticate with this machine's files or
- * identity. Hooks pass `extra` to their libraries, so when a hook runs the test, the result includes every unknown key.
- * HttpHook is the exception, because it only sends unknown keys as headers.
+ * identity. When a hook runs the test, every unknown key is returned too, because hooks pass `extra` to their
+ * libraries. This rule does not apply to HttpHook, which merely sends unknown keys as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
   const known = new Set(formOf(type).extra.map(({ name }) => name))
@@ -101,7 +101,7 @@ export function verdictOfPassedHook(
 
 /**
  * Combines the results of the built-in HTTP test and the hook's test. Both must pass, because neither is sufficient
- * alone: the hook's test also passes on a page that needs no login, and the built-in test does not exercise the hook.
+ * alone. The hook's test passes even on a page that needs no login, and the built-in test does not exercise the hook.
  */
 export function combineHttpOutcomes(builtin: TestOutcome, hook: TestOutcome, answer: HookResult): TestOutcome {
   if (builtin.status === 'ok') return hook.status === 'ok' ? { ...hook, message: builtin.message } : hook

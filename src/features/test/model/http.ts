@@ -20,7 +20,10 @@ export interface HttpRequest {
   readonly credentials: Sensitive<Headers>
   /** True if the connection has a password but no login. HttpHook does not send such a password, but a DAG may. */
   readonly hasUnsentPassword: boolean
-  /** Whether to verify the server's certificate, or the path of a CA file to verify it with. */
+  /**
+   * A boolean says whether to verify the server's certificate. A string is the path of the CA file to verify the
+   * certificate with.
+   */
   readonly verify: boolean | string
   /** The paths of a client certificate and its key. */
   readonly clientFiles: readonly string[]
