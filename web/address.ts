@@ -14,7 +14,7 @@ if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', h
 
 /**
  * Returns the link's wrapping token for `env`. Each token is returned only once. If `env` is omitted, returns the token
- * for the environment in the URL.
+ * for the environment that the URL specifies.
  */
 export function takeWrapped(env?: string): string | null {
   const name = env === undefined ? 'wrap' : `wrap.${env}`
@@ -56,8 +56,8 @@ export function setParameter(name: string, value: string): void {
 }
 
 /**
- * Each browser history entry stores its position in the history as its state. This makes it possible to undo Back or
- * Forward if the user chooses to stay on the screen.
+ * The state of each browser history entry is that entry's position in the history. The position makes it possible to
+ * undo Back or Forward if the user chooses to stay on the screen.
  */
 let position: number = history.state ?? 0
 history.replaceState(position, '')

@@ -66,8 +66,8 @@ function Page() {
   const main = useRef<HTMLElement>(null)
   const wasHome = useRef(false)
   useLayoutEffect(() => {
-    // The home screen redirects after a delay. By then the user may already be tabbing through the header, so do not
-    // move the focus in that case.
+    // The home screen redirects after a delay. By then the user may already be tabbing through the header. If so, leave
+    // the focus where it is.
     const keepsFocus = wasHome.current && document.activeElement?.matches('header :not([aria-current=true])')
     wasHome.current = parts[0] === ''
     if (keepsFocus) return

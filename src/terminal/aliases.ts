@@ -4,9 +4,9 @@
  */
 
 /**
- * Lists the aliases for the fields of `T`. It has the same shape as `T`, except that an array is replaced by its item
- * type. Each string is the alias of the field at that position. Only the listed fields are visited, because documents
- * also contain field names that users chose.
+ * Lists the aliases for the fields of `T`. This type has the same shape as `T`, except that an array is replaced by its
+ * item type. Each string is the alias of the field at that position. Fields that are not listed are never visited,
+ * because a document may contain field names that users chose, and those must not get aliases.
  */
 export type Aliases<T> = T extends readonly (infer Item)[]
   ? Aliases<Item>
@@ -15,8 +15,8 @@ export type Aliases<T> = T extends readonly (infer Item)[]
     : never
 
 /**
- * Returns a copy of `value` in which each listed field is followed by its alias. If an alias ends in `At` and the field
- * is a time in milliseconds, the alias gets that time as an ISO string.
+ * Returns a copy of `value` in which each listed field is followed by its alias. An alias that ends in `At` is a
+ * special case: a time in milliseconds is converted to an ISO string for that alias.
  */
 export function withAliases<T extends object>(value: T, aliases: NoInfer<Aliases<T>>): object {
   return copy(value, aliases)

@@ -14,11 +14,11 @@ export interface ConsentSituation {
 
 export interface ConsentRule {
   /**
-   * `accept` records consent, and `ask` records it if the user answers yes. `announce` prints the address and records
-   * nothing.
+   * `accept` records consent without a prompt. `ask` prompts, and records consent if the user answers yes. `announce`
+   * prints the address and records nothing.
    */
   readonly action: 'accept' | 'ask' | 'announce' | 'refuse'
-  /** True if the command is also used to inspect repositories that the user may not trust. */
+  /** True if the command is one that users run to inspect a repository that they may not trust. */
   readonly isInspecting: boolean
 }
 
@@ -30,7 +30,10 @@ const INSPECTING: ReadonlySet<string> = new Set(['adopt', 'doctor', 'test', 'use
  */
 const NEVER_A_PIPELINE_STEP: ReadonlySet<string> = new Set(['adopt', 'doctor', 'import'])
 
-/** Most CI systems set CI. Jenkins, Azure Pipelines, TeamCity and CodeBuild may set only their own variable. */
+/**
+ * Most CI systems set the `CI` variable. Jenkins, Azure Pipelines, TeamCity and CodeBuild may not set it, but each of
+ * them sets a variable of its own.
+ */
 const CI_VARIABLES = [
   'CI',
   'GITHUB_ACTIONS',
@@ -52,7 +55,8 @@ export function consentRule(situation: ConsentSituation): ConsentRule {
 }
 
 function isSet(name: string, env: NodeJS.ProcessEnv): boolean {
-  // Users also set JENKINS_URL in their own shell, for the Jenkins CLI. Only a Jenkins job has a build number.
+  // JENKINS_URL alone does not prove a Jenkins job, because users set it in their own shell for the Jenkins CLI. A real
+  // job also has a build number.
   if (name === 'JENKINS_URL' && !isSet('BUILD_NUMBER', env)) return false
   return !/^(?:|0|false)$/i.test(env[name] ?? '')
 }

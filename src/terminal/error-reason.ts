@@ -2,8 +2,9 @@
  * Decides how much of an unexpected server error may be logged. Pure.
  *
  * Invariant (S10): request data is never logged. Plenum's own messages and system messages about files and sockets are
- * shown, because they contain no request data. For any other error, only the type and the code location are shown,
- * because JavaScript's messages quote the input that they could not parse (`"hunter2" is not valid JSON`).
+ * shown, because they contain no request data. For any other error, only the type and the code location are shown. Its
+ * message is omitted, because JavaScript's error messages quote the input that could not be parsed (`"hunter2" is not
+ * valid JSON`).
  */
 
 /**

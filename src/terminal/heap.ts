@@ -1,9 +1,10 @@
 /**
  * Limits how much garbage V8 accumulates in a process that runs for weeks on a shared machine. By default, garbage can
- * grow to several times the live memory, which only suits a short-lived command.
+ * grow to several times the live memory. That is acceptable for a short-lived command, but not for a long-running
+ * process.
  *
- * V8 reads these flags whenever it decides how far to grow the heap, and ignores unknown flags. The savings and costs
- * are measured in docs/decisions/0010-small-heaps.md.
+ * V8 reads the flags that this module sets whenever it decides how far to grow the heap. It ignores unknown flags. The
+ * savings and costs are measured in docs/decisions/0010-small-heaps.md.
  */
 import { setFlagsFromString } from 'node:v8'
 

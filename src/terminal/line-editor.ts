@@ -1,8 +1,9 @@
 /**
  * Turns raw-mode terminal input into an answer, which may be a multi-line paste. Pure.
  *
- * Most terminals mark the start and end of a paste (bracketed paste). Without these markers, only timing distinguishes
- * a pasted line break from the Enter key, so the answer is not submitted until `pause` reports that input has stopped.
+ * Most terminals mark the start and end of a paste (bracketed paste). Without these markers, timing is the only way to
+ * distinguish a pasted line break from the Enter key. In that case, the answer is not submitted until `pause` reports
+ * that input has stopped.
  */
 
 export interface Line {

@@ -1,7 +1,7 @@
 /**
- * Keeps the process running if stdout or stderr becomes unwritable, for example because a program such as `head` closed
- * the pipe or because a log's disk is full. Output that cannot be written must not stop an apply halfway or shut down a
- * server.
+ * Keeps the process running if stdout or stderr becomes unwritable. This happens, for example, when a program such as
+ * `head` closes the pipe, or when the disk that holds a log is full. Output that cannot be written must not stop an
+ * apply halfway or shut down a server.
  *
  * If data on stdout is lost because of an error, the command fails. If messages on stderr are lost, the command does
  * not fail, because there is nowhere left to report the failure.

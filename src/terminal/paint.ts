@@ -9,7 +9,10 @@ import { printable } from '../base/text/printable.ts'
 import type { Paint } from '../core/plan/index.ts'
 
 const START = '\u001b['
-/** The random marker. It has only digits, so that tables still recognise the colour code and treat it as zero-width. */
+/**
+ * The random marker. It consists entirely of digits, so that the table layout still recognises a marked colour code and
+ * treats that code as zero-width.
+ */
 const KEY = String(randomInt(10 ** 13, 10 ** 14))
 const ESCAPED_OWN_START = `${printable(START)}${KEY}`
 

@@ -1,7 +1,7 @@
 /**
  * Shows an operation's events on the command line: warnings with their hints, a progress bar for long-running work, and
- * errors from an embedded server in this process. The same server error is shown at most once a minute, because every
- * request may fail for the same reason, such as a full disk.
+ * errors from an embedded server in this process. A repeated server error is shown at most once a minute. One cause,
+ * such as a full disk, could otherwise produce the same error for every request.
  */
 import type { FilePosition } from '../base/findings/index.ts'
 import type { OperationEvent } from '../core/runtime/observer.ts'

@@ -1,6 +1,6 @@
 /**
- * Implements `--schedule`. With this option, a command does not run. Instead it writes either a timer that runs the
- * command line periodically, or a service that runs the command line.
+ * Implements `--schedule`. With this option, a command does not do its usual work. Instead it writes the files for a
+ * timer or a service. A timer runs the command periodically, and a service keeps the command running.
  */
 import type { PodNeeds } from '../core/schedule/kubernetes.ts'
 import type { TimerLogin } from '../core/schedule/login.ts'
@@ -24,7 +24,7 @@ export interface ScheduledJob {
   readonly variables?: readonly string[]
   /** How the job logs in. Default: with the `operator` role. */
   readonly login?: TimerLogin
-  /** What the pod of a CronJob needs. Default: only plenum.yaml. */
+  /** What the pod of a CronJob needs. By default, it needs plenum.yaml and nothing else. */
   readonly pod?: PodNeeds
 }
 

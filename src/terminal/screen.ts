@@ -108,7 +108,8 @@ export function createScreen(options: ScreenOptions): Screen {
     document(value) {
       if (!json || documented) return
       documented = true
-      // `airflow config` prints an array, which has no place for a version and which released programs rely on.
+      // `airflow config` prints an array. An array has no place for a version field, and it cannot be wrapped in an
+      // object because released programs expect the array.
       const versioned = Array.isArray(value) ? value : { formatVersion: FORMAT_VERSION, ...value }
       io.stdout.write(`${printableJson(JSON.stringify(versioned, replacer, 2))}\n`)
     },

@@ -141,8 +141,8 @@ export function logEventOf(event: ServingEvent): LogEvent {
 }
 
 /**
- * Returns a filter that lets the same error through at most once a minute, because one cause, such as a full disk, may
- * produce many events.
+ * Returns a filter that passes a repeated error at most once a minute. One cause, such as a full disk, may produce many
+ * events.
  */
 export function onceAMinute(now: () => number): (news: LogEvent) => boolean {
   const told = new Map<string, number>()

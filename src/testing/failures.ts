@@ -27,8 +27,8 @@ export type FailureKind =
       /** The HTTP status, from 400 to 599. */
       readonly status: number
       /**
-       * The messages for the response body `{"errors": […]}`. Default: no messages, as in a response from a load
-       * balancer or a sealed standby.
+       * The messages for the response body `{"errors": […]}`. By default there are no messages, as in a response from a
+       * load balancer or a sealed standby.
        */
       readonly errors?: readonly string[] | undefined
       /** The delay before the response, in real-time milliseconds. Default 0. */

@@ -1,9 +1,10 @@
 /**
  * Reads plenum.yaml for a test, and substitutes a placeholder for every value that the test does not provide.
  *
- * Invariant: only plenum.yaml and the projects' own configuration files are read, never the process environment,
- * env_files or other files. A test therefore behaves the same on every machine, and a developer's password never ends
- * up in a test server. Each placeholder contains the name of the variable or file that the value would come from.
+ * Invariant: this module reads plenum.yaml and the projects' own configuration files. It never reads the process
+ * environment, env_files or any other file. A test therefore behaves the same on every machine, and a developer's
+ * password never ends up in a test server. Each placeholder contains the name of the variable or file that the value
+ * would come from.
  */
 import { statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'

@@ -2,7 +2,7 @@
  * The hub's roles in a test server, by short name (`airflow`, `project-trading`, `ci`, `sync`, `operator`). Each role
  * provides credentials, a client that logs in with them, and environment variables for a program.
  *
- * Credentials are issued on first use. Those requests are not affected by `failNext` and do not appear in
+ * Credentials are issued on first use. The requests that issue them are not affected by `failNext` and do not appear in
  * `auditEntries`.
  */
 import { BACKEND, backendKwargs } from '../airflow/index.ts'

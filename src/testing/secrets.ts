@@ -34,7 +34,7 @@ export interface TestSecrets {
   readonly variables?: TestSecretRecord | undefined
   /**
    * Configuration options, keyed by the name that Airflow's `*_secret` options refer to (such as
-   * `sql_alchemy_conn_value`). If any are set, Airflow's role may also read `airflow/config`.
+   * `sql_alchemy_conn_value`). If any are set, Airflow's role is given permission to read `airflow/config`.
    */
   readonly configs?: Readonly<Record<string, string | Sensitive<string>>> | undefined
   /** The complete data of any other entry, keyed by path under the mount, such as `projects/trading/exchange`. */

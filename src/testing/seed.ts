@@ -57,7 +57,10 @@ export async function seedServer(
 
 const SEED_CONCURRENCY = 32
 
-/** Writes secrets to a server that is already seeded. Also writes the copies that other teams read. */
+/**
+ * Writes secrets to a server that is already seeded. If a secret is shared with other teams, this function also writes
+ * the copies that those teams read.
+ */
 export async function putSecrets(client: VaultClient, hub: Hub, secrets: Seed['secrets']): Promise<void> {
   for (const [original, data] of secrets) {
     for (const path of [original, ...(hub.entries.find((one) => one.path === original)?.copies ?? [])]) {
@@ -118,8 +121,8 @@ function withSecret(one: ResolvedEntry, secrets: ReadonlyMap<string, EntryData>)
 }
 
 /**
- * Adds placeholders for external entries and for the sources of `vault` references, unless the test provides their
- * values.
+ * Adds placeholders for external entries and for the sources of `vault` references. No placeholder is added where the
+ * test provides a value.
  */
 function addPlaceholders(
   others: Map<string, EntryData>,

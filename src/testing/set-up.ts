@@ -1,6 +1,7 @@
 /**
  * Sets up a hub, secrets and their roles in a test server, and verifies the hub. This file is loaded only if a test
- * provides a hub or secrets. Other test servers start faster, because they do not load the plenum.yaml parser.
+ * provides a hub or secrets. A test server that has neither therefore starts faster, because it does not load the
+ * plenum.yaml parser.
  */
 import { accessOf } from '../hub/index.ts'
 import { enableSecretsEngine, type VaultClient } from '../vault/index.ts'

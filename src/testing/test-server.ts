@@ -17,13 +17,13 @@ export interface TestServerOptions extends HubFixtureOptions {
    */
   readonly hub?: HubFixtureOptions['hub']
   /**
-   * Secrets to store in addition to the hub's secrets, or in place of them. If there is no hub, Airflow's role is still
-   * created, so that Airflow can read these secrets.
+   * Secrets to store. Each one is either added to the hub's secrets or replaces one of them. If there is no hub,
+   * Airflow's role is still created, so that Airflow can read these secrets.
    */
   readonly secrets?: HubFixtureOptions['secrets']
   /**
-   * The KV version 2 mount to create, or `null` for none. By default, `secret` is created if there is no hub. If there
-   * is a hub, only the hub's own mount is created by default.
+   * The KV version 2 mount to create, or `null` for none. The default depends on whether there is a hub. Without a hub,
+   * the mount `secret` is created. With a hub, the hub's own mount is created and no other.
    */
   readonly mount?: string | null | undefined
   /** Whether to record the audit log for `auditEntries`. Default true. */

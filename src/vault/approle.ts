@@ -86,8 +86,9 @@ export async function writeRoleId(
 }
 
 /**
- * Generates a secret ID. The request is not retried after a lost response (unless the cluster had no active node),
- * because a retry could leave an unused secret ID behind. Throws 'vault-not-found' if the role does not exist.
+ * Generates a secret ID. After a lost response the request is normally not retried, because a retry could leave an
+ * unused secret ID behind. It is retried if the cluster had no active node. Throws 'vault-not-found' if the role does
+ * not exist.
  */
 export async function generateSecretId(
   client: VaultRequester,
@@ -122,7 +123,8 @@ export async function generateSecretId(
 }
 
 /**
- * Returns information about a secret ID, or undefined if the role does not have it. Throws if the role does not exist.
+ * Returns information about a secret ID, or undefined if the role has no such secret ID. Throws if the role does not
+ * exist.
  */
 export async function lookupSecretId(
   client: VaultRequester,

@@ -1,6 +1,7 @@
 /**
  * Reads the PEM files specified by VAULT_CACERT, VAULT_CAPATH, VAULT_CLIENT_CERT and VAULT_CLIENT_KEY, for use in
- * `VaultClientOptions`. Only checks that they look like PEM; full validation happens when the TLS connection is opened.
+ * `VaultClientOptions`. This module checks that the files look like PEM, but does not validate them further. Full
+ * validation happens when the TLS connection is opened.
  */
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'

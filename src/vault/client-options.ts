@@ -50,8 +50,8 @@ export interface VaultClientOptions {
   /** The timeout for one call in ms, including retries and the delays between them. 0 disables it. Default 60,000. */
   readonly timeoutMs?: number | undefined
   /**
-   * The maximum number of retries. Default 2. Unless this is 0, the client also waits up to 30 s if the cluster has no
-   * active node.
+   * The maximum number of retries. Default 2. If the cluster has no active node, the client also waits up to 30 s for
+   * one. Setting this option to 0 disables that wait.
    */
   readonly maxRetries?: number | undefined
   /** The maximum size of a response in bytes. Default 32 MiB. */
@@ -105,10 +105,11 @@ export interface VaultRequestOptions {
   /** Requests a wrapping token with this TTL, in seconds, instead of the actual response. */
   readonly wrapSeconds?: number | undefined
   /**
-   * Whether to retry a write after a 5xx response, which leaves it unknown whether the write was applied. Default true.
+   * Whether to retry a write after a 5xx response. After such a response, it is unknown whether the write was applied.
+   * Default true.
    * - false: never retry. The error's `effect` shows whether the write may have been applied.
    * - 'checked': retry only if the cluster had no active node. Use this for writes that the server rejects when
-   *   repeated, such as check-and-set. Such a rejection has the effect 'unknown'.
+   *   repeated, such as check-and-set. If the server rejects the retry, the error's `effect` is 'unknown'.
    */
   readonly retry?: boolean | 'checked' | undefined
   /**

@@ -82,8 +82,8 @@ export class VaultClient implements LoginTransport {
   readonly #throttle: Throttle | undefined
 
   /**
-   * Whether `writeSecret` retries a write when the response was lost and the secret turns out to be unchanged. If
-   * false, the error is thrown to the caller.
+   * Whether `writeSecret` retries a write after a lost response, provided that a read shows the secret to be unchanged.
+   * If false, the error is thrown to the caller.
    */
   get repeatsCheckedWrites(): boolean {
     return this.#sharesCluster
@@ -315,8 +315,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Waits for the rate limit to reset. If the wait would exceed the deadline, the request is sent immediately, so that
-   * it fails with a rate limit error instead of a timeout.
+   * Waits for the rate limit to reset. If the wait would exceed the deadline, the request is sent immediately. The
+   * request then fails with a rate limit error instead of a timeout.
    */
   async #waitForQuota(call: VaultCall, deadline: Deadline, effect: VaultEffect): Promise<void> {
     const pause = this.#throttle?.remaining(this.#now()) ?? 0

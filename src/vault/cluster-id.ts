@@ -1,6 +1,6 @@
 /**
- * Identifies a Vault by its cluster ID, which every unsealed node reports without requiring a token. The ID is public,
- * so it can detect a wrong address but not a malicious server.
+ * Identifies a Vault by its cluster ID, which every unsealed node reports without requiring a token. Comparing IDs can
+ * detect a wrong address. It cannot detect a malicious server, because the ID is public and any server could report it.
  */
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'
@@ -11,8 +11,8 @@ import { noToken } from './token-providers.ts'
 type Connection = Omit<VaultClientOptions, 'tokens'>
 
 /**
- * The probe timeout is short, because the configured address is often unreachable. Users typically override that
- * address because a firewall drops the packets sent to it.
+ * The probe timeout is short, because the configured address is often unreachable. When users override that address,
+ * the reason is typically a firewall that drops the packets sent to it.
  */
 const PROBE_TIMEOUT_MS = 3000
 

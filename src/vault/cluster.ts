@@ -1,13 +1,13 @@
 /**
  * State shared by the clients of one cluster. The cluster's address may be a single node or a load balancer.
  *
- * A standby serves reads from its own data, which lags about 80 ms behind the active node, so a client could fail to
- * see its own write. To prevent this, each request includes the newest `X-Vault-Index` seen in any response, and a node
- * that has not caught up forwards the request to the active node. These headers are not sent to servers that return no
- * index; `own-writes.ts` handles lagging standbys on those servers.
+ * A standby serves reads from its own data, which lags about 80 ms behind the active node. A client could therefore
+ * fail to see its own write. To prevent this, each request includes the newest `X-Vault-Index` seen in any response. A
+ * node that has not caught up with that index forwards the request to the active node. Some servers return no index, so
+ * the client sends them none. `own-writes.ts` handles lagging standbys on those servers.
  *
  * During a leader election, the cluster serves only reads. All requests share one wait for the election, of up to
- * `TIMEOUT_MS`. If no node is active by then, they fail, and later requests fail without waiting.
+ * `TIMEOUT_MS`. If no node is active by then, the waiting requests fail, and later requests fail without waiting.
  */
 import { Nodes } from './nodes.ts'
 import { type OwnRequest, OwnWrites, standbysLag } from './own-writes.ts'
@@ -27,8 +27,8 @@ export class Cluster {
   #troubledSince: number | undefined
 
   /**
-   * Headers for the next request. They ensure that the response is based on data at least as recent as the data behind
-   * every earlier response.
+   * Headers for the next request. They ensure that the server does not respond with older data than this cluster's
+   * clients have already seen.
    */
   get headers(): Readonly<Record<string, string>> {
     if (this.#index === undefined) return {}
@@ -69,8 +69,8 @@ export class Cluster {
   }
 
   /**
-   * Returns whether to keep waiting when no node responds. False if the server has never responded, because it is then
-   * probably not running and waiting for an election would not help.
+   * Returns whether to keep waiting when no node responds. Returns false if the server has never responded. Such a
+   * server is probably not running, so waiting for an election would not help.
    */
   isPatientWithSilence(now: number): boolean {
     return this.#answered && this.isPatient(now)

@@ -1,9 +1,9 @@
 /**
  * The errors thrown by the Vault client. All request failures use one class with stable codes.
  *
- * Invariant: an error contains the method, the path under `/v1/`, the status and the server's error messages, with the
- * current token and secret request values redacted. It never contains a query, a request body or response data. Callers
- * must switch on `code`, never on the message.
+ * Invariant: an error contains the method, the path under `/v1/`, the status and the server's error messages. The
+ * current token and any secret values from the request are redacted. An error never contains a query, a request body or
+ * response data. Callers must switch on `code`, never on the message.
  *
  * An aborted call does not throw one of these errors. It rejects with the reason of the caller's `AbortSignal`.
  */

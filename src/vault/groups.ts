@@ -1,6 +1,7 @@
 /**
  * Manages external groups in Vault's identity store. An alias links a group to a name that an auth method reports at
- * login. Vault resolves a group's policies on every request, so changes also apply to existing tokens.
+ * login. Vault resolves a group's policies on every request, so a change to those policies applies to existing tokens
+ * as well as new ones.
  */
 import { requestVault } from './typed-request.ts'
 import type { JsonRecord } from './decode.ts'

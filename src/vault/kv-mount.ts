@@ -85,11 +85,14 @@ export interface KvMount {
   /** Returns details about the author of writes through this mount. If omitted, no change records are written. */
   readonly author?: (() => Promise<Readonly<Record<string, string | undefined>>>) | undefined
   /**
-   * Checks whether a path contains a connection. For a connection, the type, host and port are also recorded. By
-   * default, no path counts as a connection.
+   * Checks whether a path contains a connection. When a connection is written, its type, host and port are recorded
+   * along with the change. By default, no path counts as a connection.
    */
   readonly isConnection?: ((path: string) => boolean) | undefined
-  /** Which writes to retry when the response is lost and a read shows that the write was not applied. */
+  /**
+   * Which writes to retry after a lost response. A write is retried only after a read has shown that it was not
+   * applied.
+   */
   readonly resends: 'everything' | 'metadata' | 'nothing'
 }
 

@@ -34,9 +34,9 @@ export async function readMountExpiry(
 }
 
 /**
- * Checks whether the latest version has expired and can be undeleted. Sometimes neither the timestamps nor the server
- * show why the version was deleted. In that case, the version counts as expired if the secret or its mount is known to
- * set `delete_version_after`.
+ * Checks whether the latest version has expired and can be undeleted. Sometimes neither the timestamps nor the server's
+ * response shows why the version was deleted. In that case, the version counts as expired if `delete_version_after` is
+ * known to be set on the secret or on its mount.
  */
 export async function hasExpired(
   client: VaultClient,

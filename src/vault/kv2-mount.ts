@@ -103,8 +103,8 @@ export function kvState(path: string, stored: SecretVersions | undefined): KvSta
  * Writes the version after `cas`; pass 0 if the secret must not exist yet. Throws 'vault-cas-mismatch' if the current
  * version differs from `cas`. For any other VaultError, `effect` shows whether the write may have been applied.
  *
- * After a lost response, it reads the secret. If the next version contains exactly this data, the write succeeded. If
- * the secret is unchanged, a client with the `cluster` option retries the write.
+ * After a lost response, this function reads the secret. If the version after `cas` contains exactly this data, the
+ * write succeeded. If the secret is unchanged, a client with the `cluster` option retries the write.
  */
 export async function writeSecret(
   client: VaultRequester,

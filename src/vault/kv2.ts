@@ -38,8 +38,8 @@ export type SecretRead =
        */
       readonly changedAt: number
       /**
-       * Set if the timestamps show that `delete_version_after` deleted the version. If the version was ever undeleted,
-       * the timestamps cannot show this.
+       * Set if the timestamps show that the version was deleted by `delete_version_after`. If the version was ever
+       * undeleted, its timestamps no longer show the cause of the deletion.
        */
       readonly isExpired?: true
       readonly customMetadata: Readonly<Record<string, string>>
@@ -71,7 +71,8 @@ export interface SecretVersion {
   /** The writer's entity ID, if the server records it and the token had one. */
   readonly createdByEntity?: string
   /**
-   * Whether the version was deleted explicitly instead of expiring. Only HashiCorp Vault 1.21 and later record this.
+   * Whether the version was deleted explicitly instead of expiring. HashiCorp Vault 1.21 and later record this, and
+   * other servers do not.
    */
   readonly isDeletedByRequest?: boolean
   /** Who deleted the version. `deletedByEntity` is the entity ID of their token. */
@@ -161,7 +162,10 @@ export async function deleteSecret(
   await requestVault(client, 'DELETE', inMount(mount, 'data', path), { signal, retry: false })
 }
 
-/** Soft-deletes only the specified versions, so a newer version written in the meantime is not affected. */
+/**
+ * Soft-deletes the specified versions and no others. If a newer version was written in the meantime, it is not
+ * affected.
+ */
 export async function deleteSecretVersion(
   client: VaultRequester,
   mount: string,
@@ -378,9 +382,9 @@ function decodeDeleted(metadata: Field): SecretRead {
 }
 
 /**
- * Checks whether the timestamps indicate a scheduled deletion. If the timestamps have only millisecond precision, as on
- * the embedded server, they could differ by a whole number of seconds by coincidence. In that case, they must differ by
- * a whole number of minutes.
+ * Checks whether the creation and deletion timestamps indicate a scheduled deletion. Normally they do if they differ by
+ * a whole number of seconds. Timestamps with millisecond precision, as on the embedded server, could do so by
+ * coincidence. Such timestamps must therefore differ by a whole number of minutes.
  */
 function isScheduledDeletion(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()

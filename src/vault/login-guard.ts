@@ -29,8 +29,8 @@ export class LoginGuard {
   #last: { readonly digest: string; readonly at: number; readonly error: VaultError } | undefined
 
   /**
-   * If `folder` is set, a rejected login is recorded there as an empty file, so that the user's other processes also
-   * wait.
+   * If `folder` is set, a rejected login is recorded there as an empty file. The user's other processes see that file
+   * and do not retry the same credentials either.
    */
   constructor(now: () => number, folder: string | undefined) {
     this.#now = now
@@ -50,8 +50,8 @@ export class LoginGuard {
     try {
       return await loginAppRole(transport, { mount, roleId, secretId })
     } catch (error) {
-      // Record only a 400. A role that is already locked gets a 403 instead, and Vault does not count that as a failed
-      // login.
+      // Record a 400 response, but not a 403. A role that is already locked gets a 403, and Vault does not count that
+      // as a failed login.
       if (error instanceof VaultError && error.code === 'vault-bad-request') {
         const at = this.#now()
         if (file === undefined || !record(file, at)) this.#last = { digest, at, error }

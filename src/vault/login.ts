@@ -1,7 +1,7 @@
 /**
  * Logs in to Vault by exchanging credentials for a token. This file is separate from `approle.ts`, which manages roles
- * through a `VaultClient`. A client requires a token provider, so token providers cannot depend on the client and use
- * only this file.
+ * through a `VaultClient`. A client requires a token provider, so token providers cannot depend on the client. They use
+ * this file instead.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { Field } from './decode.ts'

@@ -1,11 +1,11 @@
 /**
- * Selects the active node when a cluster has several addresses. It is found with `sys/health`, which every node serves
- * without a token. The search is repeated if the selected node does not respond, is sealed, or reports that there is no
- * active node.
+ * Selects the active node when a cluster has several addresses. The active node is found with `sys/health`, which every
+ * node serves without a token. The search is repeated if the selected node does not respond, is sealed, or reports that
+ * there is no active node.
  *
- * If no node is active, a standby is selected, which forwards the requests that it cannot serve. If there is no standby
- * either, the addresses are tried in turn. This way, a node that was removed from its cluster and has stale data is
- * used only as a last resort.
+ * If no node is active, a standby is selected. The standby forwards the requests that it cannot serve. If there is no
+ * standby either, the addresses are tried in turn. A node that was removed from its cluster has stale data, and this
+ * order makes such a node the last resort.
  */
 
 /** Returns the HTTP status of `sys/health`, or undefined if the node does not respond. */

@@ -2,9 +2,9 @@
  * Provides read-your-writes consistency on OpenBao 2.5 and 2.6. Their standbys serve reads locally, lag about 80 ms
  * behind the active node, and do not report their replication index. (Later versions do; see `cluster.ts`.)
  *
- * On these servers, a request waits until LAG_MS has passed since the write that it depends on. Retrying after a stale
- * response would not work: an old version cannot be recognised as stale, and deleting a secret that has not been
- * replicated yet succeeds without deleting anything.
+ * On these servers, a request that depends on a write waits until LAG_MS has passed since that write. Retrying after a
+ * stale response would not work, for two reasons. The client cannot recognise an old version as stale. Also, deleting a
+ * secret that has not been replicated yet succeeds without deleting anything.
  */
 
 /** The time to allow for replication. The highest standby lag measured on a busy machine was half a second. */

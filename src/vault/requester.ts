@@ -11,7 +11,9 @@ export interface VaultRequester {
   readonly address: string
   /** The maximum number of concurrent requests. */
   readonly pace: ConcurrencyLimit
-  /** Whether `writeSecret` retries a write when the response was lost and the secret turns out to be unchanged. */
+  /**
+   * Whether `writeSecret` retries a write after a lost response, provided that a read shows the secret to be unchanged.
+   */
   readonly repeatsCheckedWrites: boolean
   /**
    * Sends a request. `path` is percent-encoded and relative to `/v1/`. Resolves for a 2xx, and for a 404 without error

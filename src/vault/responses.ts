@@ -31,7 +31,7 @@ const MAX_MESSAGE_LENGTH = 1000
 /** Removes secret values from a server message, then truncates it to `longest` characters. */
 export type Redact = (text: string, longest?: number) => string
 
-/** A call and its request body. Errors mention only the size of the body. */
+/** A call and its request body. An error may mention the size of the body, but never its content. */
 export type SentCall = VaultCall & { readonly body?: string | undefined }
 
 /**

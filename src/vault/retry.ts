@@ -2,8 +2,8 @@
  * Decides whether to retry a request and how long to wait first. The rules follow Vault's Go client, so that Plenum
  * behaves like the `vault` CLI.
  *
- * There is one deliberate difference: the Go client also retries a write after a broken connection, while Plenum does
- * so only if the write cannot have reached the server.
+ * There is one deliberate difference. After a broken connection, the Go client retries a write in any case. Plenum
+ * retries the write only if it cannot have reached the server.
  */
 import { TIMEOUT_MS } from './cluster.ts'
 

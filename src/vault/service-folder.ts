@@ -111,10 +111,10 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
 }
 
 /**
- * Throws if VAULT_ADDR points to a Vault other than the one that issued the folder's credentials, by comparing cluster
- * IDs. Folders written by older releases store no cluster ID, so the ID is requested from the addresses in the folder.
- * If those addresses are unreachable, the check is skipped, so that upgrading Plenum cannot break a container that
- * relies on VAULT_ADDR.
+ * Throws if VAULT_ADDR points to a Vault other than the one that issued the folder's credentials. The check compares
+ * cluster IDs. Folders written by older releases store no cluster ID, so the ID is requested from the addresses that
+ * the folder lists. If those addresses are unreachable, the check is skipped. Otherwise, upgrading Plenum could break a
+ * container that relies on VAULT_ADDR.
  */
 async function assertIssuingVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
   const { addresses, clusterId } = readServiceFile(folder)

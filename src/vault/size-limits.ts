@@ -1,7 +1,7 @@
 /**
- * Checks whether a server would reject data as too large, without writing it. A token cannot read the server's limits,
- * so large data is tested by sending filler with the same structure to an endpoint that changes nothing. This does not
- * test the storage limit (`max_entry_size`), which only a real write can hit.
+ * Checks whether a server would reject data as too large, without writing the data. A token cannot read the server's
+ * limits. To test large data, this module therefore builds filler with the same structure and sends it to an endpoint
+ * that changes nothing. This does not test the storage limit (`max_entry_size`), which only a real write can hit.
  */
 import { exactJsonText, type Json } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
@@ -10,8 +10,8 @@ import type { SecretData } from './kv-mount.ts'
 import { describeSizeLimit } from './responses.ts'
 
 /**
- * JSON that is shorter than this is not tested. Apart from the depth limit, no default limit can be exceeded by
- * anything smaller than a list of 10,000 single digits.
+ * JSON that is shorter than this is not tested. The smallest JSON that can exceed a default size limit is a list of
+ * 10,000 single digits. The depth limit is the one default limit that shorter JSON can exceed.
  */
 const MIN_TESTED_LENGTH = 20_000
 

@@ -1,8 +1,8 @@
 /**
  * Token providers, which supply a client with its Vault token.
  *
- * Invariant: a provider runs only one login at a time, regardless of the number of concurrent requests, and a 403
- * triggers at most one new login per token. This prevents a policy denial from causing a login for every request.
+ * Invariant: a provider runs one login at a time, regardless of the number of concurrent requests. A 403 triggers at
+ * most one new login per token. This prevents a policy denial from causing a login for every request.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readBytes, decodeLossy } from '../base/text/index.ts'
@@ -99,8 +99,9 @@ export function issuedPlatformToken(credentials: PlatformCredentials, now: () =>
 }
 
 /**
- * Wraps a provider so that it returns no token until `check` has passed. After a token is denied, `check` runs again
- * before the provider replaces the token, because a different server may now be at the same address.
+ * Wraps a provider so that it waits for `check` to pass before it returns a token. After a token is denied, `check`
+ * runs again before the provider replaces the token. This is needed because a different server may now be at the same
+ * address.
  */
 export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): TokenProvider {
   let passed: Promise<void> | undefined
@@ -129,7 +130,7 @@ const MAX_MARGIN_MS = 60_000
 
 /**
  * After a 403, the provider logs in again. If the new token is also denied within this time, the provider assumes that
- * a policy is the cause and does not log in another time.
+ * a policy is the cause. It then does not repeat the login.
  */
 const RELOGIN_PAUSE_MS = 30_000
 

@@ -1,10 +1,10 @@
 /**
- * Sends HTTP requests over pooled connections and returns the status and body. This is the only file that uses undici.
- * It loads only undici's Agent, on the first request, because loading the whole package (with fetch and WebSockets)
- * takes 0.1 s longer.
+ * Sends HTTP requests over pooled connections and returns the status and body. No other file uses undici. This file
+ * loads undici's Agent on the first request. It does not load the whole package (with fetch and WebSockets), because
+ * that takes 0.1 s longer.
  *
- * Invariants: at most `maxResponseBytes` of a response is held in memory (checked as it streams in), and every failure
- * reports whether the request may have been sent.
+ * Invariants: at most `maxResponseBytes` of a response is held in memory. The size is checked while the response
+ * streams in. Every failure reports whether the request may have been sent.
  *
  * The transport does not deal with Vault, tokens or retries. It ignores proxy environment variables and does not
  * decompress responses.

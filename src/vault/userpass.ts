@@ -40,7 +40,7 @@ export async function writeUser(
   await requestVault(client, 'POST', pathOf(user), { body: settings, signal })
 }
 
-/** Changes a user's password. Requires only the permission to change that user's password. */
+/** Changes a user's password. The token needs permission to change that user's password, and no other permission. */
 export async function setOwnPassword(
   client: VaultRequester,
   user: UserPlace,

@@ -53,8 +53,8 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
 }
 
 /**
- * Returns a warning if the changed fields affect a rotated login. `plenum restore` tests the login after such a change,
- * but a browser cannot run that test.
+ * Returns a warning if the changed fields affect a login that Plenum rotates. `plenum restore` tests the login after
+ * such a change, but a browser cannot run that test.
  */
 export function rotationWarnings(env: string, entry: Entry, changed: readonly string[]): string[] {
   const rule = entry.declared?.rotate
@@ -77,8 +77,8 @@ export function missingParts({ kind }: Entry, data: JsonObject): string[] {
 }
 
 /**
- * Normalizes data the way `plenum add` does: drops empty fields, and parses `extra` into an object unless that would
- * change a number.
+ * Normalizes data the way `plenum add` does. Drops empty fields, and parses `extra` into an object. `extra` stays a
+ * string if parsing it would change a number.
  */
 export function inStoredForm({ kind }: Entry, data: JsonObject): JsonObject {
   if (kind !== 'connection') return data

@@ -36,7 +36,7 @@ export interface Written {
 
 export interface Version extends Written {
   readonly number: number
-  /** Who wrote the original of this version, and when. Set if the version was copied to this path. */
+  /** Who wrote this version to the original entry, and when. Set if this path holds a copy of that version. */
   readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
   /** Who deleted this version, and when. */
@@ -131,8 +131,8 @@ export function isDefinedInConfig({ declared }: Entry): boolean {
 }
 
 /**
- * Returns the declared source of a field. A reference for a field is also the source of the keys nested in that field.
- * A `uri` reference is the source of the whole connection.
+ * Returns the declared source of a field. A key that is nested in a field has the same source as that field. If the
+ * connection has a `uri` reference, that reference is the source of every field.
  */
 export function sourceOf({ declared, kind }: Entry, field: string): Reference | undefined {
   const found = Object.entries(declared?.fields ?? {}).find(([name]) => name === field || field.startsWith(`${name}.`))

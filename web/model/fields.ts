@@ -1,6 +1,7 @@
 /**
- * Flattens an entry's data into fields, and compares the fields. Nested objects are always flattened, because a PATCH
- * merges an object key by key, whereas it replaces any other value. Messages never contain a value. Pure.
+ * Flattens an entry's data into fields, and compares the fields. Nested objects are always flattened. This matches how
+ * a PATCH works: it merges an object key by key, and replaces any other kind of value whole. Messages never contain a
+ * value. Pure.
  */
 import { isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from '../../src/airflow/connection.ts'
 import { providerOf, readStoredConnection, readStoredVariable } from '../../src/airflow/index.ts'
@@ -95,8 +96,8 @@ export function unusableReason({ kind, id, airflow }: Entry, data: JsonObject): 
 }
 
 /**
- * Like `unusableReason`, but for an entry of which only the field names are known. Each field is checked with a valid
- * placeholder value.
+ * Like `unusableReason`, but for an entry whose field names are known and whose values are not. Each field is checked
+ * with a valid placeholder value.
  */
 export function unusableReasonFromNames(
   entry: Entry,

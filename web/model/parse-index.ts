@@ -2,8 +2,8 @@
  * Validates a stored index. Pure.
  *
  * With `teams: apart` each team writes its own index, so the content is untrusted. Each index is stored under one
- * project, and the result contains only paths in that project's folders. There is one exception: an entry that is
- * shared with the project may also be in the folder that all teams read.
+ * project, and the validated index keeps only the paths in that project's folders. There is one exception: an entry
+ * that is shared with the project may have a path in the folder that all teams read.
  */
 import { fieldsIn, parseRecord } from '../../src/base/json/record.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -123,8 +123,8 @@ function rowOf(
     useTotals: totalsOf(fieldsIn(useTotals)),
     isNeeded: isNeeded === true || undefined,
   }
-  // Drop a row if any part of it is invalid, because the missing part would be misread as "no value", "no rotation" or
-  // "unused".
+  // Drop the whole row if any part of it is invalid. If the invalid part alone were dropped, its absence would be
+  // misread as "no value", "no rotation" or "unused".
   const isComplete =
     (newest === undefined || row.newest) && (rotation === undefined || row.rotation) && row.uses.length === uses.length
   return isComplete ? row : undefined

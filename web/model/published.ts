@@ -7,7 +7,7 @@ import { type Entry, type History, isDefinedInConfig, matchesCatalog } from './e
 
 /** The information about an entry in its project's index. Times are Unix milliseconds. */
 export interface Indexed {
-  /** Undefined if the entry is newer than the index. */
+  /** Undefined if the entry was created after the index was published. */
   readonly row: IndexedEntry | undefined
   readonly at: number
   /** When the DAG code was last scanned. Null if no apply has found DAG code. */
@@ -22,7 +22,7 @@ export interface Indexed {
 
 /**
  * Returns the version that the index row describes, if that is still the entry's current version. Compares the write
- * time as well as the version number, because version numbers restart when a path is removed and created again.
+ * time as well as the version number, because version numbers restart when a path is removed and recreated.
  */
 export function indexedVersion(
   row: IndexedEntry | undefined,

@@ -31,13 +31,16 @@ export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefin
 
 /**
  * Returns the copies that were stale when the entry's current version was published to the index. Returns undefined if
- * that version is not in the index, or if the copies were not checked at the time.
+ * that version is not in the index. Also returns undefined if the copies were not checked when the index was published.
  */
 export function publishedStale(indexed: Indexed | undefined, history: History): readonly string[] | undefined {
   return indexedVersion(indexed?.row, history) && indexed?.row?.staleCopies
 }
 
-/** Returns the first problem with the copies at `paths`. Falls back to the index for a copy that is not in `copies`. */
+/**
+ * Returns the first problem with the copies at `paths`. If `copies` has no history for one of these paths, the
+ * information in the index is used for that path.
+ */
 export function copyIssue(
   {
     env,
@@ -70,13 +73,14 @@ export function copyIssue(
 }
 
 function isBehind(original: History, copy: History, path: string, indexed: Indexed | undefined): boolean {
-  // Prefer the result in the index, because publishing compares the actual values. The index therefore does not flag a
-  // copy if the original was rewritten with the same value.
+  // Prefer the result in the index, because the actual values are compared when the index is published. If the original
+  // entry was rewritten with the same value, the index therefore does not flag its copies as stale.
   const published = publishedStale(indexed, original)
   if (indexed && published) return published.includes(path) && copy.at <= indexed.at
   if (copy.at < original.at) return true
-  // A copy can be stale even if it was written after the original. When individual fields of the original change, only
-  // those fields are written to the copy, so the copy still lacks any earlier change that it missed.
+  // A copy can be stale even if it was written after the original entry. When individual fields of the original change,
+  // just those fields are written to the copy. If the copy missed an earlier change to other fields, it still lacks
+  // that change.
   const { newest, staleCopies } = indexed?.row ?? {}
   if (indexed === undefined || newest === undefined) return false
   const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)

@@ -30,8 +30,8 @@ export function readingOf(entry: Entry, data: JsonObject): Reading {
 
 /** Returns whether "Show settings" might show this field. The final decision depends on the field's value. */
 export function mayBeSetting(entry: Entry, type: string, field: string): boolean {
-  // Test with a number as the value. A number counts as a setting whenever the name and source of the field allow it,
-  // so the result depends only on those two.
+  // Use a number as the test value. A number counts as a setting whenever the field's name and source allow it. The
+  // result therefore depends on the name and the source alone.
   return entry.kind === 'connection' && isSetting(entry, type, field, 0)
 }
 
@@ -84,7 +84,8 @@ export function knownValues({ entry, history, names, summary, settings }: Source
 }
 
 /**
- * For each connection field that is not stored separately, gives the stored field that contains it: the URI or `extra`.
+ * Some connection fields are not stored separately, but inside the URI or `extra`. Maps each such field to the stored
+ * field that contains it.
  */
 export function partsOf(names: readonly string[], values: KnownValues): Map<string, string> {
   const whole = isUri(names) ? 'the URI' : names.includes('extra') ? 'extra' : undefined

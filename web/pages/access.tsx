@@ -29,8 +29,8 @@ interface Area {
 }
 
 /**
- * Returns the areas to show as columns. Access to a folder is tested on its declared entries, and on a placeholder name
- * that no policy mentions.
+ * Returns the areas to show as columns. Access to a folder is tested with the paths of its declared entries, and with a
+ * placeholder name that no policy mentions.
  */
 function areasOf(catalogs: Catalogs): Area[] {
   const pathsOf = (some: readonly Catalogs[0][], kinds: readonly Kind[]) => [
@@ -48,8 +48,8 @@ function areasOf(catalogs: Catalogs): Area[] {
 }
 
 function entryArea(catalogs: Catalogs, find: string): Area | undefined {
-  // With `teams: apart`, several teams may declare the same id. Include every match. Otherwise one team's entry could
-  // hide who has access to another team's entry.
+  // With `teams: apart`, several teams may declare the same id. Include every matching entry. If just one were
+  // included, the screen would not show who has access to the other teams' entries.
   const found = catalogs.flatMap(({ entries }) => entries).filter(({ id, path }) => id === find || path === find)
   if (found[0])
     return { title: found[0].id, paths: found.flatMap(({ path, copies = [] }) => [path, ...copies]), isEntry: true }

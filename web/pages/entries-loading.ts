@@ -76,8 +76,8 @@ export function useRefresh(reload: () => void) {
 }
 
 /**
- * Fetches the missing details of rows whose project has no index. Works in batches, so that rows the user scrolled past
- * are skipped.
+ * Fetches the missing details of rows whose project has no index. Fetches one batch at a time, so that it can skip the
+ * rows that the user has scrolled past in the meantime.
  */
 export function useCompletion(rows: readonly Row[], onFetched: () => void): unknown {
   const busy = useRef(new Set<string>())

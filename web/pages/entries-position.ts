@@ -10,8 +10,8 @@ export function rememberPosition({ target, ctrlKey, metaKey, shiftKey }: MouseEv
     left = { path: link.pathname, search: location.search, top: scrollY, link: link.href }
 }
 
-// If the user follows a plain link from the opened entry to the list, the position is restored as it is for Back.
-// Navigating to any other screen discards the saved position.
+// The position is restored when the user goes Back, and also when they follow a plain link from the opened entry to the
+// list. Navigating to any other screen discards the saved position.
 addEventListener('popstate', () => {
   if (left === undefined || location.pathname === left.path) return
   if (location.pathname === '/ui/entries' && location.search === '')

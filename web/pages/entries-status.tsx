@@ -10,8 +10,8 @@ import { agoText, applyCommand, entryCount, MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**
- * Shows two ages: for each environment, the age of the oldest version information in `rows`, and for `env`, the age of
- * its published data.
+ * Shows two kinds of age. For each environment, it shows the age of the oldest version information in `rows`. For
+ * `env`, it also shows the age of the published data.
  */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)
@@ -26,7 +26,8 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   }
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
-  // Every index stores the count for the whole hub folder, so use the maximum rather than the sum.
+  // Every index stores the count for the whole hub folder, so adding the counts would count the same lookups several
+  // times. Use the maximum instead.
   const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
     (max, count) => Math.max(max, count),
     0,

@@ -1,6 +1,6 @@
 /**
- * Resolves an edit conflict. Shows the other user's changes next to this user's, and asks for a choice only where both
- * changed the same field.
+ * Resolves an edit conflict. Shows the other user's changes next to this user's changes. If both users changed the same
+ * field, asks which change to keep.
  */
 import { useState } from 'preact/hooks'
 import { RENAMED_FROM } from '../../src/hub/marks.ts'
@@ -34,8 +34,8 @@ export async function readEditConflict(before: EntrySnapshot, mayRead: boolean):
 }
 
 /**
- * Finds the new name of an entry that was deleted by a rename. This needs a search, because a rename is recorded only
- * on the new entry.
+ * Finds the new name of an entry that was deleted by a rename. This needs a search, because the rename is recorded on
+ * the new entry and not on the deleted one.
  */
 async function findRenamed({ env, entry, history }: EntrySnapshot): Promise<Entry | undefined> {
   if ((history?.deletion?.reported?.via ?? 'rename') !== 'rename') return undefined

@@ -1,8 +1,9 @@
 /**
  * One row of an entry's form.
  *
- * The input element only ever contains a complete value or what the user typed. The dots that mask a secret, and a
- * truncated host name, are shown as the element's placeholder, so that they cannot be saved by accident.
+ * The value of the input element is always either a complete stored value or what the user typed. The dots that mask a
+ * secret are shown as the element's placeholder, and so is a truncated host name. This way, neither can be saved by
+ * accident.
  */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
@@ -56,7 +57,7 @@ export function FieldRow(props: RowProps) {
   const stored: KnownValue | undefined =
     isRevealed && revealed.value !== undefined ? { value: revealed.value, certainty: 'read' } : known.get(name)
   const isSecret = isSet && !isWhole(known.get(name)) && (showsSettings || !mayBeSetting(entry, type, name))
-  // A variable is not masked while it is typed, unless its name suggests that it is a secret.
+  // A variable is masked while it is typed only if its name suggests a secret.
   const isMasked = row.isSecret || (isSecret && entry.kind === 'connection')
   const missing = isSecret ? DOTS : SUMMARIZED.includes(name) ? 'Not known' : 'Hidden'
   const secretActions = (
@@ -143,7 +144,7 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
   const isJson = now?.isJson ?? row.isJson
   const put = (next: Edit | undefined) =>
     onEdits(new Map(next === undefined ? [...edits].filter(([one]) => one !== name) : [...edits, [name, next]]))
-  // A value that is only reported (by metadata or plenum.yaml) may differ from the value in Vault. Typing the reported
+  // If the displayed value comes from metadata or plenum.yaml, it may differ from the value in Vault. Typing that same
   // value therefore still counts as a change.
   const write = (text: string) =>
     put(stored?.certainty !== 'reported' && text === (before?.text ?? '') ? undefined : { text, isJson })

@@ -1,8 +1,8 @@
 /**
  * The Entry screen: one connection, variable or service secret in one environment.
  *
- * Edits are always based on the version that the form shows. That version changes only after a write from this screen,
- * or after the user has seen an edit conflict.
+ * Edits are always based on the version that the form shows. The form moves to another version in two cases only: after
+ * a write from this screen, and after the user has seen an edit conflict.
  */
 import { useState } from 'preact/hooks'
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -126,8 +126,8 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           : [],
       ),
     )
-    // Do not take the connection summary from plenum.yaml. Once a summary is recorded, `plenum apply` relies on it and
-    // no longer checks the stored value.
+    // Do not take the connection summary from plenum.yaml, because it may not match the stored value. Once a summary is
+    // recorded, `plenum apply` relies on the summary and no longer checks the stored value.
     const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
     if (patch.size > 0) setReview({ write: preparePatch({ ...base, summary: before }, patch), isOfForm: true })
   }

@@ -60,8 +60,8 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
     const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
     return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
   } catch (error) {
-    // Treat the error as a problem, so that the overview opens, repeats these requests and shows the error. A missing
-    // role or an expired session does not count, because neither is a problem with the hub.
+    // Treat the error as a problem, so that the overview opens. The overview repeats these requests and shows the
+    // error. A missing role or an expired session does not count, because neither is a problem with the hub.
     return !isRequestFailure(error, 'denied', 'ended')
   }
 }

@@ -9,8 +9,8 @@ export interface Gap {
   readonly env: string
   readonly entry: Entry
   /**
-   * `left-out`: only other environments declare the entry. `undeclared`: no environment declares it. Both may be
-   * intentional.
+   * `left-out`: other environments declare the entry, but this one does not. `undeclared`: no environment declares the
+   * entry. Both cases may be intentional.
    */
   readonly reason: 'missing' | 'deleted' | 'left-out' | 'undeclared'
 }
@@ -37,8 +37,8 @@ export function isRequired({ reason }: Gap): boolean {
 }
 
 /**
- * Returns one list of gaps for each entry that is missing from some environment. An entry is listed first if it is
- * missing from an environment that declares it.
+ * Returns one list of gaps for each entry that is missing from at least one environment. Entries that are missing from
+ * an environment that declares them come first in the result.
  */
 export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[][] {
   return rows

@@ -28,8 +28,8 @@ export interface Draft {
 }
 
 /**
- * Returns the form's initial values. If the user or group has several roles, the form selects the first role and is set
- * to keep the other roles.
+ * Returns the form's initial values. If the user or group has several roles, the first role is preselected, and the
+ * option to keep the other roles is turned on.
  */
 export function draftOf({ holder }: Task, { oidcMounts }: Choices): Draft {
   const { name = '', grants = [], mount = oidcMounts[0] } = holder ?? {}

@@ -1,6 +1,6 @@
 /**
- * Shows a new invite link. Anyone with the link can claim the account, so it is shown as plain text, and only for two
- * minutes.
+ * Shows a new invite link. Anyone with the link can claim the account. The link is therefore shown as plain text rather
+ * than as a clickable link, and is hidden after two minutes.
  */
 import { useState } from 'preact/hooks'
 import { isLoopbackHost } from '../../src/base/text/loopback.ts'

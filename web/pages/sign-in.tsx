@@ -42,8 +42,8 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
     }
   }, [])
   const hasLinkFailed = arrival.error !== undefined
-  // Another tab may share its token with this tab at any time. If the sign-in link failed, stay on this screen even
-  // then, so that the error remains visible.
+  // Another tab may share its token with this tab at any time, which normally completes the sign-in. If the sign-in
+  // link failed, stay on this screen even after a token arrives, so that the error remains visible.
   const isDone =
     sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isSsoTab()
   useLayoutEffect(() => {

@@ -1,6 +1,6 @@
 /**
- * The screen for accepting an invite. The link's token is unwrapped only after a password is chosen, so that just
- * opening the link does not use it up.
+ * The screen for accepting an invite. The link's token is not unwrapped until the user has chosen a password, so
+ * opening the link does not consume the token.
  */
 import { useRef, useState } from 'preact/hooks'
 import { addressOf, replace, takeWrapped } from '../address.ts'

@@ -1,4 +1,7 @@
-/** Reveals and copies values. They are read only on request, and at most one secret stays in memory, for one minute. */
+/**
+ * Reveals and copies values. A value is read only when the user requests it. At most one secret stays in memory, and it
+ * is discarded after one minute.
+ */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import type { Json } from '../../src/base/sensitive/index.ts'
 import { fieldsOf } from '../model/fields.ts'

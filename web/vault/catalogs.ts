@@ -28,9 +28,12 @@ export interface EntrySnapshot {
   readonly entry: Entry
   readonly history: History | undefined
   readonly names: readonly string[]
-  /** The copies of this entry that a write must also update. The catalog may list other copies as well. */
+  /**
+   * The copies that must be updated whenever this entry is written. The catalog may list further copies that are not in
+   * this list.
+   */
   readonly copies: readonly string[]
-  /** The connection summary that a patch should preserve. Used if no summary is recorded for the version itself. */
+  /** The connection summary that a patch should preserve. Used if no summary is recorded for the snapshot's version. */
   readonly summary?: ConnectionSummary | undefined
 }
 
@@ -50,8 +53,8 @@ export async function readEntrySnapshot(env: string, entry: Entry): Promise<Entr
 
 /**
  * Returns the declared copies that can be trusted. A team can list any path as a copy in its catalog, so each path must
- * be confirmed. A path is confirmed if its marks in Vault identify it as a copy of this entry, or if the team's
- * pipeline policy allows writing to it. The team cannot edit that policy.
+ * be confirmed in one of two ways. Either the path's marks in Vault identify it as a copy of this entry, or the team's
+ * pipeline policy allows writing to the path. The team cannot edit that policy.
  */
 async function allowedCopies(env: string, { kind, path, catalog, declared }: Entry): Promise<readonly string[]> {
   const copies = declared?.copies ?? []
@@ -64,18 +67,18 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
     const history = await readHistory(env, copy).catch(expecting('denied'))
     const isOurs = history !== undefined && isCopyOf(history.marks, path)
     if (history?.state === 'there' && isCopy(history.marks)) return isOurs ? [copy] : []
-    // A user who cannot read the policy has roles in individual projects, but no hub-wide role. Outside the folders of
-    // those projects, Vault lets the user write nothing but real copies. A listed path outside those folders is
-    // therefore safe to accept.
+    // If the user cannot read the policy, they have roles in individual projects but no hub-wide role. Outside the
+    // folders of those projects, the only paths that Vault lets the user write are real copies. It is therefore safe to
+    // accept a listed path outside those folders.
     return acl === undefined && (isOurs || !open.some((folder) => copy.startsWith(folder))) ? [copy] : []
   })
   return allowed.flat()
 }
 
 /**
- * Returns the copy that a write must update with `teams: moving`. In that mode, each connection and variable has a copy
- * in its team's folder. If an existing entry has no copy yet, none is returned, because only an apply may create that
- * copy.
+ * With `teams: moving`, each connection and variable has a copy in its team's folder. Returns that copy, which a write
+ * must update along with the entry. Returns no copy for an existing entry that has none yet, because only an apply may
+ * create that copy.
  */
 async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
   if (catalog?.teams !== 'moving' || kind === 'secret') return []

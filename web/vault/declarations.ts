@@ -15,7 +15,7 @@ export async function editDeclarations(writes: readonly Write[], isDryRun: boole
       : [],
   )
   const responses: DeclarationResponse[] = []
-  // Send the requests sequentially, because they edit the same file.
+  // Send the requests sequentially, because they all edit the same file.
   for (const group of groupBy(wanted, ({ env, change }) => `${env} ${change}`).values()) {
     for (const [start, { env, change }] of group.entries()) {
       if (start % MAX_DECLARATIONS !== 0) continue

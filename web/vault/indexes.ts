@@ -45,8 +45,8 @@ export interface Published {
 export type Indexes = ReadonlyMap<string, Published>
 
 /**
- * Caches the result of `read`. The result is validated against the catalogs, so it stays cached only as long as those
- * catalogs do.
+ * Caches the result of `read`. The result is validated against the catalogs, so it is dropped from the cache when those
+ * catalogs are dropped.
  */
 function cached(read: (env: string, catalogs: Catalogs) => Promise<Indexes>): (env: string) => Promise<Indexes> {
   const recent = new WeakMap<Catalogs, Promise<Indexes>>()
@@ -112,8 +112,8 @@ export async function indexedEntry(env: string, entry: Entry): Promise<Indexed |
 }
 
 /**
- * Uses the index to find a shared entry that has the same id as the given entry. The result is an entry that another
- * project shares with the given entry's project.
+ * Uses the index to find an entry that another project shares with the given entry's project. The shared entry must
+ * have the same id as the given entry.
  */
 export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): SharedEntry | undefined {
   const index = catalog && indexes.get(catalog.vaultName)?.index
@@ -147,7 +147,8 @@ export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
     )
   }
   if (own?.row || declared || (catalog && hasOwnFolder(catalog, kind))) return own
-  // The project of an undeclared entry in a common folder is only a guess, so search the other indexes too.
+  // If an undeclared entry is in a common folder, its project is a guess and may be wrong. Search the other projects'
+  // indexes too.
   return Array.from(indexes.values(), findIn).find((one) => one?.row) ?? own
 }
 

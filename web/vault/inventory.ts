@@ -45,7 +45,7 @@ import { knownSharer, readCopies } from './sharing.ts'
  * field names.
  */
 const MAX_CHECKS = 100
-/** A hub with more declared entries than this is shown as a preview first. */
+/** If a hub has more declared entries than this, the list first shows a preview. */
 const PREVIEW_THRESHOLD = 1000
 const NO_COPIES: Copies = new Map()
 
@@ -73,7 +73,8 @@ export interface Item {
 
 export interface Inventory {
   /**
-   * The catalogs from the last apply. Writes use these catalogs. `items` may also reflect later changes to plenum.yaml.
+   * The catalogs from the last apply. Writes use these catalogs. Unlike the catalogs, `items` may reflect changes that
+   * were made to plenum.yaml after that apply.
    */
   readonly catalogs: Catalogs
   /** The catalogs of the projects in which the user can add entries. */
@@ -81,7 +82,10 @@ export interface Inventory {
   readonly items: readonly Item[]
   /** False if a folder could not be listed. Its undeclared entries are then known only from the index. */
   readonly isWhole: boolean
-  /** True if the items come only from the catalogs and indexes, before any folder is listed or any entry is checked. */
+  /**
+   * True if the items were built from the catalogs and indexes alone. No folder has been listed and no entry has been
+   * checked yet.
+   */
   readonly isPreview: boolean
   /** The folders that could not be listed for a reason other than permissions. */
   readonly unlisted: readonly string[]
@@ -99,8 +103,8 @@ const PRELOAD_TTL_MS = 2000
 const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
 /**
- * Starts loading an inventory. The next `readInventory` reuses the result, so the requests that are made to choose the
- * first screen do not have to be repeated for that screen.
+ * Starts loading an inventory. The next `readInventory` reuses the result. The web UI loads the inventory to choose the
+ * first screen, and that screen then does not have to repeat the requests.
  */
 export function preloadInventory(env: string): Promise<Inventory> {
   const memory = memoryOf(env)
@@ -226,8 +230,8 @@ function isIn(folders: ReadonlySet<string>, { id, path }: Entry): boolean {
 }
 
 /**
- * Returns the entries that are shared with the user's projects but owned by projects that the user cannot see. The
- * result is keyed by path.
+ * Returns the entries that are shared with the user's projects and whose owning project the user cannot see. The result
+ * is keyed by path.
  */
 function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entry> {
   const open = new Set(catalogs.map(({ project }) => project))
@@ -287,7 +291,8 @@ function attachIndexData(item: Item, history: History | undefined, isIndexed = f
   const { catalogs, indexes } = item.sources
   if (!entry.declared && entry.sharedBy === undefined && !hasOwnFolder(catalogs[0], entry.kind))
     item.entry = { ...entry, catalog: projectOf(catalogs, entry.id, history) }
-  // Distinguishing a copy from a team's own entry needs the history from Vault. The history in an index is not enough.
+  // Distinguishing a copy from a team's own entry requires a history that was read from Vault. A history that comes
+  // from an index is not enough.
   if (!entry.declared && catalogs[0].teams === 'apart' && history && !isIndexed) {
     const owner = ownerOfCopy(entry, history)
     const isOwn =
@@ -345,8 +350,8 @@ function setItemHistory(item: Item, history: History | undefined, isIndexed = fa
 }
 
 /**
- * Fills in the metadata of copies that are not in any folder listing, using an earlier request or the index. If neither
- * has the metadata, marks the copies as still to be fetched.
+ * Fills in the metadata of copies that are not in any folder listing. The metadata comes from an earlier request or
+ * from the index. If neither has it, this function marks the copies as still to be fetched.
  */
 function fillCopiesFromCache(item: Item, history: History): void {
   const { env, entry, indexed } = item
@@ -412,13 +417,16 @@ export function attentionTo(item: Item): Attention | undefined {
   }
 }
 
-/** Fetches the data that an item lacks, and any data that the item so far has only from the index. */
+/**
+ * Fetches the data that an item lacks. If any of the item's data came from the index, fetches that data from Vault as
+ * well.
+ */
 export async function complete(item: Item): Promise<void> {
   const { env, entry } = item
   try {
     const isOld = item.lacks === 'history' || item.asOf !== undefined
     const current = isOld ? await readHistory(env, entry.path) : item.history
-    // Read the copies after the original, because a write updates the copies last.
+    // Read the copies after the original entry, because a write updates the original first and the copies last.
     if (current?.state === 'there' && entry.declared?.copies?.length)
       item.copies = await readCopies(env, entry.declared.copies)
     setItemHistory(item, current)

@@ -43,7 +43,7 @@ export interface Lookup {
   readonly seen: EntrySnapshot | undefined
   /** Whether the user can write the entry in `seen`. */
   readonly mayWrite: boolean
-  /** A sharing problem that may cause the task to get a value that differs from the value of the original entry. */
+  /** A sharing problem. Because of it, the task may get a different value from the one in the original entry. */
   readonly issue?: Attention | undefined
   /** Existing ids, used to suggest a correction. */
   readonly others: readonly string[]
@@ -54,7 +54,7 @@ interface LookupRequest {
   readonly kind: ObjectKind
   readonly id: string
   readonly project: string
-  /** False if the user only opened the screen and did not submit the form. No value may be read in that case. */
+  /** False if the user opened the screen but did not submit the form. No value may be read in that case. */
   readonly mayRead: boolean
 }
 
@@ -72,7 +72,7 @@ export async function runAirflowLookup({ env, kind, id, project, mayRead }: Look
   const original = own?.history && own.entry.sharedBy === undefined ? own : await find()
   const seen = original?.entry.declared || !own?.history ? original : own
   const data = seen && kv('data', seen.entry.path)
-  // A team cannot create an entry if another project already shares an entry with the same id with that team.
+  // If another project already shares an entry with a team, that team cannot create its own entry with the same id.
   const sharer = seen && (seen.entry.sharedBy ?? (seen.history ? undefined : await findSharer(env, seen.entry)))
   const mayWrite =
     data !== undefined && sharer === undefined && (await readOwnCapabilities(env, [data]))('update', data)

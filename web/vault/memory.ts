@@ -1,6 +1,6 @@
 /**
- * Caches what this tab has read about entries since sign-in, so that the list never replaces that information with
- * older data from the index. Contains no values.
+ * Caches what this tab has read about entries since sign-in. The cache ensures that the entry list never replaces that
+ * information with older data from the index. It contains no values.
  */
 import type { Entry, History, Version } from '../model/entry.ts'
 import { sessions } from './session.ts'

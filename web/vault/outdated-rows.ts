@@ -1,6 +1,6 @@
 /**
- * Tracks the paths where Vault differs from the index. The paths are stored in `sessionStorage` until sign-out. Their
- * entries are fetched from Vault on every load, so that a reload does not show stale index data again.
+ * Tracks the paths where Vault differs from the index. The paths are stored in `sessionStorage` until sign-out. The
+ * entries at these paths are fetched from Vault on every load, so that a reload does not show stale index data again.
  */
 import { sessions } from './session.ts'
 import { ENVIRONMENTS, vaultIdOf } from './site.ts'

@@ -1,7 +1,7 @@
 /**
- * Reads the catalogs that the user has access to. With `teams: apart`, each team writes its own catalog. Folders and
- * names are therefore taken from plenum.yaml instead of from the catalogs, and an unusable catalog affects only its own
- * project.
+ * Reads the catalogs that the user has access to. With `teams: apart`, each team writes its own catalog, so the
+ * catalogs cannot be trusted. Folders and names are therefore taken from plenum.yaml instead. An unusable catalog
+ * affects only its own project.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { abridged } from '../../src/base/text/plural.ts'
@@ -113,7 +113,8 @@ async function readAll(env: string): Promise<Read> {
 type Named = StoredCatalog & Pick<Catalog, 'vaultName'>
 
 /**
- * Reads a project's catalog. Returns an empty list for a removed project, whose deleted catalog is still listed.
+ * Reads a project's catalog. Returns an empty list for a removed project. The catalog of such a project is deleted, but
+ * Vault still lists its path.
  * @throws {CatalogError}
  */
 async function readStored(env: string, vaultName: string): Promise<Named[]> {
@@ -148,8 +149,9 @@ export function projectOf(vaultName: string): string {
 
 /**
  * Returns the `teams:` mode that was applied in this environment, which may lag behind plenum.yaml. A catalog that says
- * `apart` is trusted, because teams can write catalogs only in that mode. If a catalog gives any other mode, the mode
- * is verified against Vault: teams are not isolated as long as Airflow's hub-wide read policy exists.
+ * `apart` is trusted, because `apart` is the only mode in which teams can write catalogs. If a catalog gives any other
+ * mode, that mode is verified against Vault. The test is whether Airflow's hub-wide read policy exists: as long as it
+ * does, teams are not isolated.
  */
 async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['teams']> {
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'

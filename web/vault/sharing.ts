@@ -23,8 +23,8 @@ function mayHide({ kind, catalog, declared, sharedBy }: Entry): boolean {
 }
 
 /**
- * For a team's undeclared entry, returns the project that shares an entry with the same id with that team. Uses only
- * the catalogs and indexes.
+ * Takes a team's undeclared entry. If another project shares an entry that has the same id with that team, returns that
+ * project. Uses only the catalogs and indexes.
  */
 export function knownSharer(entry: Entry, catalogs: Catalogs, indexes: Indexes): string | undefined {
   if (!mayHide(entry) || entry.catalog === undefined) return undefined
@@ -55,8 +55,8 @@ async function copyAt(env: string, entry: Entry): Promise<EntrySnapshot | undefi
 }
 
 /**
- * Like `locate`, but falls back to an entry shared with the team if the team has no entry with this id. Never write to
- * the result, because it may be a copy.
+ * Like `locate`, but if the team has no entry with this id, falls back to an entry that is shared with the team. Never
+ * write to the returned entry, because it may be a copy.
  */
 export async function locateToRead(env: string, kind: Kind, id: string, project = ''): Promise<EntrySnapshot> {
   const catalogs = await readCatalogs(env)

@@ -19,8 +19,8 @@ export const DEFAULT_SIGN_IN_METHODS: readonly [SignInMethod, ...SignInMethod[]]
 ]
 
 /**
- * Returns the available sign-in methods. Vault lists only methods that are tuned to be visible before login, so an
- * unlisted method is offered at its default mount.
+ * Returns the available sign-in methods. Before login, Vault lists only the methods that are tuned to be visible. An
+ * unlisted method may still exist, so it is offered at its default mount.
  */
 export async function listSignInMethods(env: string): Promise<SignInMethod[]> {
   const response = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(

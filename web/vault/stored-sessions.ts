@@ -15,7 +15,7 @@ export interface Session extends Login {
   readonly name: string
   /** The author to put in change records. */
   readonly identity?: Author
-  /** The sign-in time. If two tabs have different sessions, the later one wins. */
+  /** The sign-in time. If two tabs have different sessions, the session with the later sign-in time wins. */
   readonly since: number
   readonly endsAt: number
   /** When to renew the token: halfway through its lifetime, or `Infinity` if it is not renewable. */
@@ -23,7 +23,7 @@ export interface Session extends Login {
   readonly hasEnded?: boolean
   /**
    * The earlier logins that this session replaced. A closed tab may still have one of these logins stored, so signing
-   * out also invalidates them.
+   * out invalidates them along with the current login.
    */
   readonly replaced: readonly Login[]
 }

@@ -72,7 +72,8 @@ export interface Write {
   readonly warnings?: readonly string[]
   readonly notes: readonly string[]
   /**
-   * The change that a local `plenum ui` makes to plenum.yaml afterwards. `add` is for an entry that has no value yet.
+   * The change that a local `plenum ui` makes to plenum.yaml after the write. `add` is for an entry that has no value
+   * yet.
    */
   readonly declaration?: DeclarationRequest['change'] | undefined
   /** The steps to run. Empty if the entry is skipped. */
@@ -104,8 +105,8 @@ async function runSteps({ steps }: Write): Promise<void> {
 }
 
 /**
- * Adds changed entries to the change lists. Other users see an entry list that is built from the index, and their
- * browsers refetch only the entries that are on a change list.
+ * Adds changed entries to the change lists, so that other users see the changes. Their entry list is built from the
+ * index, and their browsers refetch only the entries that are on a change list.
  */
 async function addToChangeLists(changed: readonly EntrySnapshot[]): Promise<void> {
   for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {

@@ -41,8 +41,8 @@ export interface Use extends Step {
   /** The keys that the code reads from a JSON variable. */
   readonly keys?: readonly string[] | undefined
   /**
-   * Set if this code passes the id to a function in the project, and that function performs the read. `by` is then the
-   * function's name, and `how` is `named`.
+   * Set if this code passes the id to a wrapper, which is a project function that performs the read. `by` is then the
+   * wrapper's name, and `how` is `named`.
    */
   readonly isWrapped?: boolean | undefined
   /** Set if the id is computed in a function with parameters, so the actual id may be known at its call sites. */
@@ -75,7 +75,7 @@ export interface OwnClient extends Step {
 export interface DagFacts {
   /**
    * The paths of the DAG files, the plugins, and the modules that they import. The other lists in this type describe
-   * these files and the templates. `uses` also includes uses in scripts.
+   * these files and the templates. `uses` covers scripts as well as these files and the templates.
    */
   readonly files: readonly string[]
   readonly uses: readonly Use[]

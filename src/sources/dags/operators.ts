@@ -12,8 +12,8 @@ type ArgumentType = 'text' | 'texts' | 'script' | 'any'
 
 export interface Operator {
   /**
-   * Arguments that are rendered as templates even by old providers. The operator does not inspect these arguments
-   * before they are rendered.
+   * Arguments that every provider version renders as templates, including old versions. The operator does not inspect
+   * these arguments before they are rendered.
    */
   readonly fields?: Readonly<Record<string, ArgumentType>>
   /** Arguments that current providers render as templates but older ones may not. */

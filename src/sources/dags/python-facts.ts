@@ -21,7 +21,7 @@ export interface PythonFacts {
   readonly uses: InScope<Use>[]
   readonly leaks: InScope<Leak>[]
   readonly clients: InScope<OwnClient>[]
-  /** Maps each scope's key to the keys of the scopes that it causes to run. */
+  /** Maps each scope's key to the keys of the scopes that run when this scope runs. */
   readonly runs: Map<string, string[]>
   /** The keys of the scopes whose return value Airflow stores in XCom. */
   readonly tasks: string[]

@@ -1,6 +1,6 @@
 /**
- * Extracts facts from a project's DAG code, file by file. Code counts as running at parse time if it is reachable,
- * through calls and imports, from the top level of a file that Airflow loads.
+ * Extracts facts from a project's DAG code, file by file. When Airflow loads a file, the file's top level runs at parse
+ * time. Any code that the top level reaches through calls and imports also counts as running at parse time.
  */
 import type { CodeFile, DagFacts, Use } from './facts.ts'
 import { placesIn } from './positions.ts'

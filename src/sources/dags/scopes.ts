@@ -54,8 +54,8 @@ export class Scope {
   /** Identifies the scope. Stays the same if the file is parsed again. */
   readonly key: string
   /**
-   * The bindings of each name. Each binding applies from its `at` offset onwards. A class also includes the attributes
-   * that its methods assign to `self`.
+   * The bindings of each name. Each binding applies from its `at` offset onwards. The bindings of a class include the
+   * attributes that its methods assign to `self`.
    */
   readonly bindings: Map<string, Pair[]> = new Map()
   readonly steps: (Call | Item)[] = []

@@ -1,6 +1,7 @@
 /**
- * Determines whether a value contains a secret. A secret is tracked through strings, lists, dicts and calls that only
- * convert it. The result of any other call, such as `len(password)` or `count(password=…)`, is not considered a secret.
+ * Determines whether a value contains a secret. A secret is tracked through strings, lists and dicts, and through calls
+ * that do nothing but convert the secret. The result of any other call, such as `len(password)` or `count(password=…)`,
+ * is not considered a secret.
  */
 import { inSameScope, type Follower, type Value } from './follow.ts'
 import { isId, suggestsSecret } from './names.ts'

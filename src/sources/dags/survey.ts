@@ -1,7 +1,7 @@
 /**
- * Decides, without parsing, which Python files are DAG code and which of those are worth parsing. DAG code is any file
- * that defines a DAG, task, hook or operator, any file under `dags` or `plugins`, and everything that those files
- * import.
+ * Decides, without parsing, which Python files are DAG code and which of those are worth parsing. A file is DAG code if
+ * it defines a DAG, task, hook or operator, or if it is under `dags` or `plugins`. Everything that such a file imports
+ * is DAG code too.
  */
 import { posix } from 'node:path'
 import type { CodeFile } from './facts.ts'

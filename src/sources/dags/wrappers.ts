@@ -1,6 +1,6 @@
 /**
- * Finds the ids that the code passes as arguments to a wrapper function in the project, which then reads or writes
- * them.
+ * Finds the ids that the code passes as arguments to a wrapper. A wrapper is a project function that reads or writes
+ * the value with the given id.
  */
 import type { Follower, Value } from './follow.ts'
 import { accessesOf, type Reference } from './references.ts'

@@ -42,7 +42,7 @@ export type Assignment = { readonly project: string } & (
 
 /**
  * Checks whether the user assigned this id to a project, either by naming the id or with a pattern. The catch-all
- * pattern `*` does not count, because it only sets a default.
+ * pattern `*` does not count, because its purpose is to set a default project.
  */
 export function isExplicitRule(assignment: Assignment): boolean {
   return 'pattern' in assignment && assignment.pattern !== '*'
@@ -110,7 +110,10 @@ function wordsOf(text: string): string {
   return `_${text.toLowerCase().replaceAll(/[^\p{L}\p{N}]+/gu, '_')}_`.replaceAll(/_{2,}/g, '_')
 }
 
-/** Returns the projects whose names appear in `text`, except names that are part of a longer match. */
+/**
+ * Returns the projects whose names appear in `text`. Omits a project if its name is part of a longer project name that
+ * also matches.
+ */
 function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
   const words = wordsOf(text)
   const found = projects.filter((project) => words.includes(project.words))
@@ -122,9 +125,9 @@ function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
 }
 
 /**
- * Returns the project for a DAG folder: the declared project whose name appears in the folder's name, or else a new
- * project named after the folder. Returns undefined if several projects match or the folder's name is not a valid
- * project name.
+ * Returns the project for a DAG folder. This is the declared project whose name appears in the folder's name. If there
+ * is none, it is a new project named after the folder. Returns undefined if several declared projects match, or if the
+ * new project would have an invalid name.
  */
 function projectOfFolder(folder: string, projects: readonly NamedProject[]): string | undefined {
   const candidates = projectsIn(folder, projects)

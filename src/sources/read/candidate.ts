@@ -161,7 +161,7 @@ export function tooLarge(found: FoundEntry): Refusal {
   )
 }
 
-/** Checks whether `only` lists this exact id, as opposed to a pattern that matches it. */
+/** Checks whether the `only` list contains this exact id. A pattern that matches the id does not count. */
 function isNamed({ id, kind }: FoundEntry, only: readonly string[]): boolean {
   return only.some((pattern) => isExact(pattern) && splitPattern(pattern).text === id && matches(pattern, id, kind))
 }

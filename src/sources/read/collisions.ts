@@ -2,8 +2,8 @@
  * Finds entries that cannot be imported together: one id with several values, and ids that cannot coexist in
  * plenum.yaml.
  *
- * Invariant: Plenum never guesses which of several values is correct. Either `prefer` selects one, or none is imported.
- * Skipped entries keep working from their current source.
+ * Invariant: Plenum never guesses which of several values is correct. Either `prefer` selects one value, or no value is
+ * imported. Airflow keeps reading a skipped entry from the entry's current source.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { flattenData } from '../../hub/index.ts'

@@ -1,10 +1,10 @@
 /**
- * Finds the DAG folder that an id belongs to: the only top-level folder whose files mention the id. `assign.ts` derives
- * the id's project from this folder.
+ * Finds the DAG folder that an id belongs to. An id belongs to a top-level folder if all the files that mention the id
+ * are in that folder. `assign.ts` derives the id's project from this folder.
  *
  * Files are searched for words, not parsed as Python. A mention is the id as a whole word, or the name of its
  * environment variable, anywhere in a .py, .sql, .yaml or .json file. An id has no folder if a file directly in the
- * root mentions it, or if several folders do, as happens with common words.
+ * root mentions it. It also has no folder if several folders mention it, as happens with ids that are common words.
  *
  * Each file is split into words once and the words are looked up in an index, so the running time does not depend on
  * the number of ids.
@@ -22,8 +22,8 @@ export interface DagFile {
 const READ = /\.(?:py|sql|ya?ml|json)$/i
 
 /**
- * Matches a word, made of id characters and any non-ASCII characters, so that `ümy_conn` does not count as a mention of
- * `my_conn`.
+ * Matches a word. A word consists of the characters that are allowed in ids, plus any non-ASCII characters. Including
+ * non-ASCII characters prevents `ümy_conn` from counting as a mention of `my_conn`.
  */
 const WORDS = /[\w./\u0080-\uFFFF-]+/g
 

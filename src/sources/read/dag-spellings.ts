@@ -1,14 +1,14 @@
 /**
- * Finds how DAGs capitalize the ids that they look up (`tide_table`, `Tide_Table`). This matters because an environment
- * variable matches its id in any case, whereas a Vault path is case-sensitive.
+ * Finds how DAGs capitalize the ids that they look up (`tide_table`, `Tide_Table`). This matters because Airflow finds
+ * an environment variable however the id is capitalized, whereas a Vault path is case-sensitive.
  *
  * Files are searched, not parsed as Python. A lookup is a string literal or YAML value that equals the id, or a
  * template reference (`{{ var.value.X }}`, `{{ conn.X.host }}`). Identifiers, comments and `os.environ["X"]` do not
- * count. A mapping key usually means something else (`env={"X": "{{ var.value.x }}"}`), so it counts only if there is
- * no other lookup of that id.
+ * count. A mapping key is usually not a lookup (`env={"X": "{{ var.value.x }}"}`), so it counts only if there is no
+ * other lookup of that id.
  *
- * Invariant: a doubtful spelling is included. An extra spelling only creates an unused entry, whereas a missing one
- * breaks a DAG.
+ * Invariant: when in doubt, a spelling is included. An extra spelling does no more harm than creating an unused entry,
+ * whereas a missing spelling breaks a DAG.
  */
 import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'

@@ -1,10 +1,10 @@
 /**
- * The default connections that Airflow creates. They are placeholders that are not used as they are, so an import skips
- * them unless they were modified. Airflow 2.6 and earlier created them in every new database, and `airflow connections
- * create-default-connections` still does.
+ * The default connections that Airflow creates. They are placeholders, and nobody uses them without modifying them
+ * first. An import therefore skips the unmodified ones. Airflow 2.6 and earlier created them in every new database, and
+ * `airflow connections create-default-connections` still creates them.
  *
  * The list contains the defaults of Airflow 2.11 and 3.3, in the form in which they would be stored in Vault. A test in
- * the airflow suite compares it with both versions.
+ * the airflow suite compares the list with both versions.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
@@ -87,7 +87,10 @@ const SQLITE_HOST = /[/\\]sqlite_default\.db$/
  */
 const SOURCES_WITH_DEFAULTS: ReadonlySet<SourceKind> = new Set(['airflow-db', 'airflow-export', 'vault'])
 
-/** Checks whether an entry is an unmodified default connection. If any field differs, it counts as the user's own. */
+/**
+ * Checks whether an entry is an unmodified default connection. If any field differs from the default, the entry counts
+ * as the user's own connection.
+ */
 export function isUntouchedDefault({ kind, id, data, description, team, origin }: FoundEntry): boolean {
   if (kind !== 'connection' || !SOURCES_WITH_DEFAULTS.has(origin.source) || !Object.hasOwn(DEFAULT_CONNECTIONS, id))
     return false

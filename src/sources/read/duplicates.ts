@@ -3,9 +3,9 @@
  * shown.
  *
  * Every field of a service secret counts as a credential. So does any other field or variable that has a name such as
- * `password`. The remaining variables and environment variables are compared with the credentials but not with each
- * other, because twenty variables with the value `eu` are not a problem. Short values are ignored, because they are
- * usually ordinary words.
+ * `password`. The remaining variables and environment variables are compared with the credentials. They are not
+ * compared with each other, because twenty variables with the value `eu` are not a problem. Short values are ignored,
+ * because they are usually ordinary words.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { isSecretName } from '../../airflow/detect/index.ts'

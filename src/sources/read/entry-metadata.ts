@@ -1,7 +1,8 @@
 /**
  * Builds the custom_metadata of an imported entry. Plenum's own marks are added later. The metadata contains the
- * entry's description and team (a variable's data has no field for them, and Airflow does not read a team name from
- * Vault), plus any custom metadata that the entry had in a source Vault.
+ * entry's description, because a variable's data has no field for one. It contains the entry's team, because a
+ * variable's data has no field for that either, and Airflow does not read a team name from Vault. It also contains any
+ * custom metadata that the entry had in a source Vault.
  *
  * Vault allows 64 keys of up to 128 bytes, with values of 1 to 512 bytes of printable characters. The description and
  * team are truncated to fit. Metadata from a source Vault is never truncated: a key that does not fit is dropped.

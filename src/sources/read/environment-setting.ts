@@ -1,7 +1,7 @@
 /**
  * Creates findings about Airflow settings in the environment: `AIRFLOW__SECTION__KEY`, and the Fernet key under other
  * names. Settings are not imported, because Airflow needs them before it can connect to Vault. A secret setting should
- * come from a command (`…_CMD`), which Airflow supports only for the options that it marks as sensitive.
+ * come from a command (`…_CMD`). Airflow supports such commands only for the options that it marks as sensitive.
  */
 import { indirectOption, SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import { classifyName, findStandIn } from '../../airflow/detect/index.ts'
@@ -17,8 +17,8 @@ const ALWAYS = /(?:secret_key|jwt_secret|fernet_key|_password|basic_auth)$/
 const SETTING = /^AIRFLOW__(?<section>.+?)__(?<key>.+)$/s
 
 /**
- * Returns a warning about an Airflow setting. Returns undefined if the setting contains no secret or only points to
- * one.
+ * Returns a warning about an Airflow setting. Returns undefined if the setting contains no secret, or if it contains a
+ * reference to a secret rather than the secret itself.
  */
 export function settingFinding(name: string, value: Sensitive<string>, { where }: Origin): Finding | undefined {
   const groups = SETTING.exec(name)?.groups
@@ -40,7 +40,7 @@ export function settingFinding(name: string, value: Sensitive<string>, { where }
 
 /**
  * Returns the finding for an option that Airflow reads from its secrets backend. With the settings that Plenum
- * generates, Airflow only looks up the options that plenum.yaml lists.
+ * generates, Airflow looks up an option in the backend only if plenum.yaml lists that option.
  */
 function backendFinding(name: string, where: string, option: string): Finding {
   return {
@@ -81,7 +81,7 @@ export function startupSecretFinding(name: string, where: string, what: string):
 function containsSecret(option: string, value: Sensitive<string>): boolean {
   if (findStandIn(value.reveal()) !== undefined) return false
   if (ALWAYS.test(option)) return true
-  // If Airflow marks the option as sensitive, use only its value to decide whether it is a secret. For any other
-  // option, use its name as well.
+  // If Airflow marks the option as sensitive, the value alone decides whether the setting is a secret. For any other
+  // option, both the value and the option's name are considered.
   return classifyName(SENSITIVE_OPTIONS.has(option) ? 'value' : option, value).kind === 'secret'
 }

@@ -1,6 +1,6 @@
 /**
- * The types that every import source returns: connections, variables and secrets in the form in which they will be
- * stored in Vault, and environment variables that Airflow does not use.
+ * The types that every import source returns. They describe connections, variables and secrets, in the form in which
+ * these will be stored in Vault. They also describe environment variables that Airflow does not use.
  *
  * Invariants: a value is wrapped in `Sensitive` as soon as it is read. Notes and findings never contain any part of a
  * value. An entry that cannot be read becomes a finding, and the other entries are still read.
@@ -105,9 +105,10 @@ interface FoundAs<Kind extends string> {
    */
   readonly environmentName?: string | undefined
   /**
-   * The variables that the value refers to but that no file defines. Each one either came from the calling shell or
-   * fell back to its default. The list includes variables that are referenced indirectly through `.env`, and a bare
-   * `NAME` that is passed through. Absent if there are none.
+   * The variables that the value refers to and that are not defined in any file. Each one either came from the calling
+   * shell or fell back to its default. The list includes variables that are referenced indirectly through `.env`. It
+   * also includes a `NAME` that is listed without a value and passed through from the shell. Absent if there are no
+   * such variables.
    */
   readonly fromShell?: readonly string[]
   readonly data: Sensitive<JsonObject>
@@ -158,8 +159,8 @@ export class ImportError extends CodedError<FindingCode> {
 export interface DetectedVersion {
   readonly of: 'airflow' | 'provider'
   /**
-   * The possible versions, oldest first: `['2.9.3']`, `['2.10', '2.11']`. Empty if the source belongs to an Airflow
-   * whose version is unknown.
+   * The possible versions, oldest first: `['2.9.3']`, `['2.10', '2.11']`. Empty if the source shows that Airflow is
+   * used but does not show which version.
    */
   readonly versions: readonly string[]
   /** The location to show to the user: `docker-compose.yml:3:12`, `the database`. */

@@ -87,8 +87,8 @@ function floatOf(written: string): GoScalar | undefined {
   if (groups === undefined || !Number.isFinite(value)) return undefined
   if (text.length > MAX_DIGITS) return { kind: 'number', text: written, isExact: false }
   const { sign = '', whole = '', part = '', only = '' } = groups
-  // The number underflows a double. Return it as written, because expanding its exponent could take a huge number of
-  // zeros.
+  // The number is too close to zero to be represented as a double. Return it as written, because writing it without an
+  // exponent could take a huge number of zeros.
   if (value === 0 && /[1-9]/.test(`${whole}${part}${only}`)) return { kind: 'number', text: written, isExact: false }
   const decimal = decimalOf(text)
   const kept = decimalOf(String(Math.abs(value)))

@@ -3,9 +3,10 @@
  * resolved. Scalars are kept as written, because the meaning of `no` or `012` depends on the program that reads the
  * file.
  *
- * Invariants: the work is bounded for any input, because the depth is checked before the parser recurses and every
- * alias counts towards the size limit in full. A malformed document produces only a finding. Findings give locations
- * and never quote the text. Items that come from an alias or a merge have the line numbers of the original.
+ * Invariants: the work is bounded for any input. The depth is checked before the parser recurses, and every alias
+ * counts towards the size limit with its full expanded size. A malformed document produces a finding and no tree.
+ * Findings give locations and never quote the text. An item that comes from an alias or a merge has the line numbers of
+ * the item that it was copied from.
  */
 import {
   Composer,
@@ -30,8 +31,8 @@ import { encodingErrorOf } from './encoding-errors.ts'
 export interface LocatedYamlOptions extends LocatedOptions {
   /**
    * Whether to allow keys without a colon. Compose files use them for variables that are passed through from the
-   * environment. If false, such keys are omitted and reported, because they are usually the rest of a value that
-   * contains a comma.
+   * environment. If false, such keys are omitted and reported as findings. Such a "key" is usually the rest of a value
+   * that YAML split at a comma.
    */
   readonly hasNamesAlone?: boolean
 }
@@ -124,8 +125,8 @@ const BATCH = 100
 
 /**
  * Tokenizes the text. The YAML library's tokens need over 100 times as much memory as the text, so long mappings and
- * lists are converted to nodes in batches during parsing. For such a mapping or list, the result contains only the
- * tokens of its last items.
+ * lists are converted to nodes in batches during parsing. For such a mapping or list, the result contains tokens only
+ * for the last items, which have not been converted yet.
  */
 function parse(
   text: string,

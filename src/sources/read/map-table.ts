@@ -1,10 +1,10 @@
 /**
- * Parses a project map (see `project-map.ts`) in table form. The separator may be a comma, a semicolon (which
- * spreadsheets use in locales with a decimal comma) or a tab (their "Unicode text" export). Only two columns are used,
- * and a header row may identify them.
+ * Parses a project map (see `project-map.ts`) in table form. The separator may be a comma, a semicolon or a tab.
+ * Spreadsheets use a semicolon in locales with a decimal comma, and a tab in their "Unicode text" export. Two columns
+ * are used and any others are ignored. A header row may identify the two columns.
  *
- * Invariant: this file only extracts two cells from each row, and skips empty rows and titles above the header.
- * `project-map.ts` validates the cells.
+ * Invariant: this file does not validate cells, which is left to `project-map.ts`. It extracts two cells from each row,
+ * and skips empty rows and any titles above the header.
  */
 import { isProjectName } from '../../hub/index.ts'
 
@@ -71,8 +71,8 @@ function recordsOf(lines: readonly string[]): WrittenRow[] {
 }
 
 /**
- * Returns the index of the last line of the row that starts at `first`. An opening quote is ignored unless its closing
- * quote is at the end of a cell, so that a stray quote cannot swallow the rules below it.
+ * Returns the index of the last line of the row that starts at `first`. An opening quote counts only if its closing
+ * quote is at the end of a cell. This prevents a stray quote from turning the rules below it into part of one cell.
  */
 function lastLineOf(lines: readonly string[], first: number): number {
   const bare = (at: number): string => (lines[at] ?? '').replaceAll('""', '')

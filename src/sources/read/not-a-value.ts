@@ -41,9 +41,9 @@ export function standInOf(found: FoundEntry): StandIn | undefined {
 
 /**
  * Detects an unresolved `${NAME}` or `{{ … }}`. Both forms also occur in real values, such as shell scripts or Jinja
- * templates that Airflow renders, so they count as placeholders only if they make up the whole field. Kubernetes files
- * often go through envsubst, so in those files `${NAME}` counts anywhere in a field. JSON exports are not checked,
- * because they usually come from Airflow and contain the values that tasks get.
+ * templates that Airflow renders. They therefore count as placeholders only if they make up the whole field. Kubernetes
+ * files often go through envsubst, so in those files `${NAME}` counts anywhere in a field. JSON exports are not
+ * checked, because they usually come from Airflow and contain the values that tasks get.
  */
 function placeholderOf({ kind, id, data, origin }: FoundEntry): StandIn | undefined {
   if (origin.source === 'airflow-export' && !('file' in origin.place && /\.ya?ml$/.test(origin.place.file)))

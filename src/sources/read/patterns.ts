@@ -22,15 +22,18 @@ export function isExact(pattern: string): boolean {
   return !/[*?]/.test(pattern)
 }
 
-/** Splits a pattern such as `variable:report_*` into its optional kind prefix (`only`) and the rest. */
+/**
+ * Splits a pattern such as `variable:report_*` into its optional kind prefix and the rest. The kind is returned in the
+ * `only` field.
+ */
 export function splitPattern(pattern: string): { readonly only: FoundKind | undefined; readonly text: string } {
   const only = KINDS.find((kind) => pattern.startsWith(`${kind}:`))
   return { only, text: only === undefined ? pattern : pattern.slice(only.length + 1) }
 }
 
 /**
- * Matches a glob pattern. On a mismatch, only the most recent `*` consumes one more character, so earlier stars are
- * never retried.
+ * Matches a glob pattern. On a mismatch, the most recent `*` consumes one more character and matching resumes from
+ * there. Earlier stars are never retried.
  */
 export function matchesText(pattern: string, text: string): boolean {
   let at = 0

@@ -124,7 +124,8 @@ function leftOutRows({ leftOut }: ImportReport, wanted: string): ReportRow[] {
     .filter(({ reason }) => reason === wanted)
     .map(({ kind, id, where, reason, text, hint }) => {
       const note = hint === undefined ? where : `${where}; ${hint}`
-      // Only `name-class` rows need a text, because the group title already explains the other reasons.
+      // A `name-class` row needs a text that explains why the entry was skipped. For every other reason, the group
+      // title already gives the explanation.
       return { kind, id, text: reason === 'name-class' ? text : '', note, below: [] }
     })
 }

@@ -19,8 +19,9 @@ export interface ReportCounts {
   /** The number of found items that became part of an entry. */
   readonly taken: number
   /**
-   * The number of entries to import. It can differ from `taken`: several environment variables become one secret, an
-   * item found in several sources becomes one entry, and an id with two spellings becomes two entries.
+   * The number of entries to import. It can differ from `taken` for three reasons. Several environment variables can
+   * become one secret. An item found in several sources becomes one entry. An id with two spellings becomes two
+   * entries.
    */
   readonly entries: number
   readonly leftOut: Readonly<Record<LeftOutReason, number>>

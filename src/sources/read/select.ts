@@ -1,15 +1,17 @@
 /**
  * Decides which of the found items are imported, and which entries they become. Pure. The steps are:
  *
- * 1. Check each item: selected, not a default, of a selected class, valid for Vault and Airflow, and not too big.
- * 2. Skip environment variables that have different values in different compose services.
- * 3. Group by id. Equal values from several locations become one entry, and different values are a collision.
- * 4. Merge each project's environment variables into the fields of one secret.
- * 5. Skip some or all of the ids that cannot coexist in plenum.yaml.
- * 6. Create one entry for each spelling of an id that is needed.
+ * - Check each item. It must be selected, of a selected class, valid for Vault and Airflow, and not too big. It must
+ *   not
+ *   be one of Airflow's default connections.
+ * - Skip environment variables that have different values in different compose services.
+ * - Group by id. Equal values from several locations become one entry, and different values are a collision.
+ * - Merge each project's environment variables into the fields of one secret.
+ * - If several ids cannot coexist in plenum.yaml, skip some or all of them.
+ * - Create one entry for each needed spelling of an id.
  *
- * Invariant: every `FoundEntry` is either skipped or is an origin of all the entries that it becomes. An environment
- * variable matches every spelling of its id, so all spellings are imported together or not at all.
+ * Invariant: every `FoundEntry` is either skipped or is listed as an origin of each entry that it becomes. An
+ * environment variable matches every spelling of its id, so all spellings are imported together or not at all.
  */
 import { classifyName } from '../../airflow/detect/index.ts'
 import { projectAssigner } from './assign.ts'

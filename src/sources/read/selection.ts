@@ -1,8 +1,9 @@
 /**
  * Types that describe which items are imported, and which are skipped and why. `select.ts` makes the selection.
  *
- * Invariant: every `FoundEntry` is either skipped exactly once or is an origin of an entry (of several entries, if its
- * id is needed in several spellings). Only `data` contains values.
+ * Invariant: every `FoundEntry` is either skipped exactly once or is listed as an origin of an entry. If its id is
+ * needed in several spellings, it is an origin of one entry for each spelling. Values appear in the `data` fields and
+ * nowhere else.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import type { FingerprintKey, Sensitive } from '../../base/sensitive/index.ts'
@@ -37,8 +38,8 @@ export interface SelectOptions {
   readonly except: readonly string[]
   readonly withDefaults: boolean
   /**
-   * Suppresses the warning about entries that belong to one team in Airflow but can be read by every task once they are
-   * in Vault.
+   * Suppresses the warning that is shown when an import would let every task read an entry that belongs to one team in
+   * Airflow.
    */
   readonly openTeams?: boolean
   /** Whether teams are isolated, so that only the tasks of an entry's project can read the entry in Vault. */

@@ -14,7 +14,10 @@ export interface SopsFile {
   readonly vaults: readonly string[]
 }
 
-/** Detects each format by the MAC in the SOPS metadata. A file that only contains a pasted ciphertext has no MAC. */
+/**
+ * Detects each format by the MAC in the SOPS metadata. An ordinary file into which someone pasted a ciphertext has no
+ * MAC, so it does not match.
+ */
 const FORMATS = [
   ['dotenv', /^sops_mac=ENC\[/m],
   ['json', /^\s*\{[^]*"mac":\s*"ENC\[/],

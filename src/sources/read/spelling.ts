@@ -1,9 +1,9 @@
 /**
  * Determines the case of an id that comes from an environment variable name. The name is upper case, so it does not
- * show whether DAGs use `tide_table` or `Tide_Table`, but Vault paths are case-sensitive. Pure.
+ * show whether DAGs use `tide_table` or `Tide_Table`. The case matters because Vault paths are case-sensitive. Pure.
  *
  * The id gets one entry for each spelling that is declared in plenum.yaml, found in a source that preserves case, or
- * used by the DAGs. If no spelling is known, it gets one entry, in lower case unless `--spelling` says otherwise.
+ * used by the DAGs. If no spelling is known, the id gets one entry, in lower case unless `--spelling` says otherwise.
  * Declared spellings come first, so that repeating an import finds the same entries.
  */
 import type { FoundEntry } from './found.ts'

@@ -1,4 +1,7 @@
-/** Messages that explain why a read was not edited, for the user who has to change it manually. */
+/**
+ * Messages that explain why Plenum did not edit the code that reads a value. They are shown to the user, who has to
+ * change that code manually.
+ */
 export const REASONS = {
   accepted: 'Not edited: a comment suppresses the finding for this read.',
   syntax: 'Not edited: the file has a syntax error.',

@@ -10,7 +10,10 @@ import { lineEndOf } from '../../../base/text/edit.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface Edit extends Candidate {
-  /** The entry that the value moves to. Undefined if only the read moves and the value stays where it is stored. */
+  /**
+   * The entry that the value moves to. Undefined if the value stays where it is stored and the edit just moves the code
+   * that reads it.
+   */
   readonly target: Target | undefined
 }
 

@@ -80,7 +80,10 @@ export function mayReferTo(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): bo
   return id.startsWith(known[0] ?? '') && id.endsWith(known.at(-1) ?? '')
 }
 
-/** Checks whether the file creates its own DAG, with all arguments visible and no custom Jinja settings. */
+/**
+ * Checks whether the file creates its own DAG, all of the DAG's arguments are visible in the code, and the DAG has no
+ * custom Jinja settings.
+ */
 const hasPlainDag = (project: Project, file: CodeFile): boolean =>
   /\bDAG\(|@dag\b/.test(file.text) &&
   !CUSTOM_JINJA.test(file.text) &&

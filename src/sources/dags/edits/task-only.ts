@@ -14,7 +14,7 @@ const RUNS_CALLABLE =
 
 const taskOnlyCache = new WeakMap<Project, Map<string, boolean>>()
 
-/** Returns the outermost enclosing function that only runs in tasks. */
+/** Of the enclosing functions that run only in tasks, returns the outermost one. */
 export function taskFunctionOf(project: Project, module: Module, node: Node): Node | undefined {
   const scopes = scopesOf(node)
   // Skip async functions: Airflow's lookups are blocking and would stall the event loop.

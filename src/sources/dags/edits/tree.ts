@@ -88,8 +88,8 @@ export function removalOf(text: string, statement: Node): Span | undefined {
 }
 
 /**
- * Returns the position for a new first statement in a function or module: after the docstring and, in a function,
- * before any comments on the first statement.
+ * Returns the position for a new first statement in a function or module. The position is after the docstring. In a
+ * function, it is before any comments that precede the current first statement.
  */
 export function topOf(text: string, body: Node | undefined): LineStart | undefined {
   const [first, second] = partsOf(body)

@@ -4,9 +4,9 @@
  *   json, yaml   Airflow 2.7 to 3.3: all eight fields (`null` if empty), with `extra` as the original string. Lossless
  *   env          a URI, or with `--serialization-format json` the same fields as one line of JSON
  *
- * Users also write these files themselves, for `airflow connections import`. In such files an entry may be a URI (on
- * its own, in a one-item list, or under the key `uri`), `extra` may be an object and may be called `extra_dejson`, and
- * there may be a `team_name`, which exports never include.
+ * Users also write these files themselves, for `airflow connections import`. In such files an entry may be a URI: on
+ * its own, in a one-item list, or under the key `uri`. `extra` may be an object and may be called `extra_dejson`. An
+ * entry may also have a `team_name`, which exports never include.
  */
 import { CONNECTION_FIELDS, type JsonObject } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
@@ -63,7 +63,7 @@ function read(id: string, node: YamlNode, plain: PlainReading, format: ExportFor
   if (!isConnectionText(node.text)) return NO_CONNECTION
   const text = sensitive(node.text.trim())
   if (text.reveal().startsWith('{')) return readJsonLine(id, text)
-  // Airflow only exports URIs in the `env` format, so a URI in JSON or YAML was written by a user.
+  // Airflow exports URIs in the `env` format and in no other, so a URI in JSON or YAML was written by a user.
   return format === 'env' ? readExportedUri(id, text) : readConnectionUri(id, text)
 }
 

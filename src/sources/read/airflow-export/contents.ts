@@ -1,8 +1,8 @@
 /**
- * Decides whether a file contains connections or variables. The content decides if it is unambiguous, then `--what`,
- * then the file name (`connections.json`, `prod-variables.yaml`).
+ * Decides whether a file contains connections or variables. If the content is unambiguous, the content decides.
+ * Otherwise `--what` decides. Without `--what`, the file name decides (`connections.json`, `prod-variables.yaml`).
  *
- * Invariant: ambiguous content is never imported unless `--what` or the file name specifies its kind.
+ * Invariant: a file with ambiguous content is imported only if `--what` or the file name specifies its kind.
  */
 import { CONNECTION_FIELDS } from '../../../airflow/index.ts'
 import type { YamlNode } from '../located-tree.ts'

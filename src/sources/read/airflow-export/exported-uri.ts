@@ -3,9 +3,9 @@
  *
  * `get_uri` fully percent-encodes the login, password, host and schema. It leaves a protocol in the host unencoded, and
  * since Airflow 3.1 drops the protocol if it equals the connection type. Airflow's own parsers lose information in two
- * ways. They lowercase the host, and they parse `http://http://example.com` as having no host, although Airflow up to
- * 3.0 writes that URI for an http connection with the host `http://example.com`. The file still contains both the
- * capitalization and the protocol, so both are preserved.
+ * ways. First, they lowercase the host. Second, they parse `http://http://example.com` as having no host. Airflow up to
+ * 3.0 writes exactly that URI for an http connection with the host `http://example.com`. The exported file still
+ * contains both the capitalization and the protocol, so this module preserves both.
  *
  * A URI in any other form was not written by `get_uri`, and is parsed the way Airflow parses it.
  */
@@ -20,7 +20,7 @@ const EXPORTED = new RegExp(
 
 export interface ExportedUri {
   readonly uri: Sensitive<string>
-  /** Whether Airflow would parse a different host, or no host, from the original URI. */
+  /** Whether Airflow's own parser would read the original URI as having the wrong host, or no host at all. */
   readonly isReadOtherwise: boolean
 }
 
@@ -37,7 +37,10 @@ function withPlainHost(uri: string): string {
   return `${type}://${login}${keepCase(whole)}${port}${schema}${query}`
 }
 
-/** Percent-encodes the first capital letter, because URI parsers only lowercase a host up to its first `%`. */
+/**
+ * Percent-encodes the first capital letter of the host. This preserves the host's case, because URI parsers stop
+ * lowercasing a host at its first `%`.
+ */
 function keepCase(host: string): string {
   const upper = host.search(/[A-Z%]/)
   if (upper === -1 || host.charAt(upper) === '%') return host
@@ -54,8 +57,8 @@ function hostIn(id: string, uri: Sensitive<string>): string | undefined {
 }
 
 /**
- * Returns the value of the last `__extra__` query parameter. Returns undefined for a regular query, whose values are
- * all strings.
+ * Returns the value of the last `__extra__` query parameter. Returns undefined if the query consists of ordinary
+ * parameters instead. The values of ordinary parameters are all strings.
  */
 export function extraInUri(uri: string): string | undefined {
   const query = /\?([^#]*)/.exec(uri)?.[1]

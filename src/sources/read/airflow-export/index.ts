@@ -1,12 +1,12 @@
 /**
  * The source for `plenum import airflow-export`. Reads the output of `airflow connections export` and `airflow
- * variables export` from Airflow 2.7 to 2.11 and 3, in every format, as well as files that users write for `airflow
- * connections import`. `format.ts` detects a file's format, and `contents.ts` detects whether it contains connections
- * or variables.
+ * variables export` from Airflow 2.7 to 2.11 and 3, in every format. It also reads files that users write for `airflow
+ * connections import`. `format.ts` detects a file's format, and `contents.ts` detects whether the file contains
+ * connections or variables.
  *
  * Invariant: every entry in a file is either returned or reported as a finding. If the export format may have lost
- * data, the entry gets a `lossy` note. Exports contain plaintext secrets but are never edited, so each entry's location
- * is the whole file.
+ * data, the entry gets a `lossy` note. Exports contain plaintext secrets, but Plenum never edits an export, so each
+ * entry's location is the whole file.
  */
 import type { Finding, FoundEntry, Problem, Reading } from '../found.ts'
 import { type FileContent, readEach, type TextFile } from '../text-files.ts'

@@ -21,7 +21,10 @@ import { pythonJson } from './python-json.ts'
 /** Properties of the whole file that indicate which Airflow version wrote it. */
 export interface VariableFile {
   readonly plain: PlainReading
-  /** Whether Airflow wrote the file. `.env` and YAML files are written by users, so no data was lost in an export. */
+  /**
+   * Whether Airflow wrote the file. False for `.env` and YAML files: users write those themselves, so they cannot have
+   * lost data in an export.
+   */
   readonly isExport: boolean
   /**
    * The number of entries in the form `{"value", "description"}`. This includes any variable whose own value happens to
@@ -126,7 +129,7 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
 
 /**
  * Checks whether a string value is itself a quoted JSON string. Before 3.3.2, Airflow's export removed one level of
- * quotes, so it wrote such a value only if the stored variable was quoted twice.
+ * quotes. In an export from those versions, such a value therefore means that the stored variable was quoted twice.
  */
 function isQuotedText(node: YamlNode): boolean {
   if (node.kind !== 'scalar' || node.isPlain) return false

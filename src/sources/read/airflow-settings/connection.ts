@@ -1,10 +1,10 @@
 /**
  * Reads one entry of `connections` in `airflow_settings.yaml`, the way `astro dev start` passes it to `airflow
- * connections add`. The connection is built from its fields, or from its URI if no field other than the extra is set.
- * An extra specified together with a URI replaces the URI's extra.
+ * connections add`. The connection is normally built from its fields. If no field other than the extra is set, the
+ * connection is built from its URI instead. An extra specified together with a URI replaces the URI's extra.
  *
- * An extra written as a mapping is imported in full. Depending on its version, the Astro CLI passes on only the string
- * values (with lowercased keys) or nothing at all.
+ * If the extra is written as a mapping, Plenum imports all of it. The Astro CLI does not: depending on its version, it
+ * passes on only the string values (with lowercased keys) or nothing at all.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'

@@ -34,7 +34,10 @@ export function fieldOf({ entries }: YamlMap, name: string): YamlItem | undefine
   return key === undefined ? undefined : entries.get(key)
 }
 
-/** Checks whether a node contains any value. The template's placeholder entries only have keys. */
+/**
+ * Checks whether a node contains any value. The placeholder entries in the Astro CLI's template have keys but no
+ * values.
+ */
 export function isFilled(node: YamlNode): boolean {
   switch (node.kind) {
     case 'scalar':

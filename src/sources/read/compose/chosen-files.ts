@@ -1,10 +1,12 @@
 /**
  * Finds the files that `docker compose` uses in a folder when no `-f` option is passed.
  *
- * - If `COMPOSE_FILE` is set (in the environment, else in `.env`): the files that it lists, in that order.
- * - Otherwise: the first base file and the first override file that exist, even if their names do not match.
- * - If there is no base file: only the override file. Astro CLI projects look like this, because the CLI supplies its
- *   own base file.
+ * - If `COMPOSE_FILE` is set, compose uses the files that it lists, in that order. The variable is looked up in the
+ *   environment first, then in `.env`.
+ * - Otherwise, compose uses the first existing base file and the first existing override file. The names of the two
+ *   files do not have to match each other.
+ * - If there is no base file, the override file is used alone. Astro CLI projects look like this, because the CLI
+ *   supplies its own base file.
  */
 import { delimiter } from 'node:path'
 import type { ComposeOptions } from './index.ts'

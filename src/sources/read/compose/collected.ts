@@ -128,7 +128,7 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
   const { unset: hint } = written
   if (hint === undefined) return undefined
   const text = `${IS_UNSET}; the value is not imported`
-  // If the value consisted of nothing but a reference to the unset variable, no data is lost, so a warning is enough.
+  // If the whole value is a single reference to the unset variable, no data is lost. A warning is enough in that case.
   const severity = written.value.reveal() === '' ? 'warning' : 'error'
   return { severity, code, id, text, hint }
 }

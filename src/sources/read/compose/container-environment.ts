@@ -30,13 +30,13 @@ export function containerEnvironment(service: Service, scope: Scope): readonly S
     }
     return mergeLayers(below, envFileLayer(use, severity, { ...scope, lookup, traceOf }, below))
   }, NO_LAYER)
-  // `!reset` removes what earlier compose files set, but nothing that an env file sets.
+  // `!reset` removes the variables that earlier compose files set. It does not remove variables that an env file sets.
   return settingsOf(mergeLayers(fromFiles, { ...NO_LAYER, settings: own }))
 }
 
 /**
- * Checks whether compose would start the service with the active profiles. The values of all services are read, but a
- * missing env file is an error only for a service that would start.
+ * Checks whether compose would start the service with the active profiles. Plenum reads the values of all services,
+ * whether or not they would start. However, it reports a missing env file as an error only if the service would start.
  */
 function isActive({ profiles }: Service, { projectLookup }: Scope): boolean {
   const active = (projectLookup('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim())

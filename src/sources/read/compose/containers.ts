@@ -26,7 +26,7 @@ export interface Container {
   readonly command: string
   /** The variables from the Dockerfile, the env files and the service, applied in that order. Omits unset variables. */
   readonly environment: ReadonlyMap<string, Sensitive<string>>
-  /** For each environment variable, the variables that its value in the compose file refers to. */
+  /** Maps each environment variable of the container to the variables that its value refers to in the compose file. */
   readonly takes: ReadonlyMap<string, readonly string[]>
   /**
    * The environment variables whose value refers to a required variable that is not set. Docker compose rejects the
@@ -113,7 +113,7 @@ function contentOf(
   )
   if ([text, ...lists.map((file) => decodeText(file).text)].some((one) => /apache[-/]airflow/.test(one)))
     return 'installed'
-  // Only Docker's official images, such as `python`, are known not to contain Airflow.
+  // Any base image may contain Airflow, unless it is one of Docker's official images, such as `python`.
   return /^\s*FROM\s+(?:--\S+\s+)*(?!--)\S*[/$]/im.test(text) ? undefined : 'other'
 }
 

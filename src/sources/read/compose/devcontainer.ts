@@ -86,8 +86,8 @@ function expanded(written: string, env: EnvSource): Expanded {
       const value = env.get(name)
       if (value === undefined && fallback === undefined) isMissing = true
       if (value !== undefined) used.push(name)
-      // If the referenced variable is unset and its name is not upper case, do not record the name, because it may
-      // really be part of the secret.
+      // Do not record the name of an unset variable unless the name is in upper case. Any other "name" may really be
+      // part of the secret.
       const isName = value !== undefined || /^[A-Z_][A-Z\d_]*$/.test(name)
       traces.push({ fromShell: isName ? [name] : [], hasEmpty: (value ?? fallback) === '' })
       return value ?? fallback ?? ''

@@ -1,9 +1,10 @@
 /**
- * Detects the Airflow version of a Dockerfile from the tag of its base image and from pinned packages, both in `RUN`
- * instructions and in the requirements files that it copies. Pure, except that it reads those files.
+ * Detects the Airflow version of a Dockerfile from the tag of its base image and from pinned packages. Pinned packages
+ * are looked for in `RUN` instructions and in the requirements files that the Dockerfile copies. Pure, except that it
+ * reads those files.
  *
- * Invariant: a variable that is only known at build time expands to an empty string, and a version that is incomplete
- * as a result is ignored.
+ * Invariant: a variable that is unknown until build time expands to an empty string. If that leaves a version
+ * incomplete, the version is ignored.
  */
 import { imageVersion, pinnedVersions, requiredVersions } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'

@@ -10,8 +10,8 @@ export type DockerWord =
   | { readonly kind: 'malformed'; readonly text: string }
 
 /**
- * The variables in scope, by name. An undefined value means that the variable is declared but only known at build time.
- * A variable that is not in the map comes from the base image or is unset.
+ * The variables in scope, by name. An undefined value means that the variable is declared, but its value is unknown
+ * until build time. A variable that is not in the map comes from the base image or is unset.
  */
 type Variables = ReadonlyMap<string, string | undefined>
 

@@ -2,8 +2,8 @@
  * Reads the variables that `ENV` and `ARG` set in each stage of a Dockerfile, and expands references to variables that
  * were set earlier. Nothing is built.
  *
- * Invariant: a value that is only known at build time (an `ARG` without a default, a variable of the base image, an
- * unsupported expression) is reported as a finding and never guessed.
+ * Invariant: if a value is unknown until build time, it is reported as a finding and never guessed. This applies to an
+ * `ARG` without a default, a variable of the base image, and an unsupported expression.
  */
 import type { Finding } from '../found.ts'
 import { encodingErrorOf } from '../encoding-errors.ts'
@@ -120,8 +120,8 @@ class DockerReader {
       else if (value.kind === 'malformed') this.#problem('error', instruction, name, value.text)
       // `PATH=$PATH:…` only extends a variable of the base image, so it needs no finding.
       else if (!value.names.includes(name)) {
-        // The message omits the variable names, because such a name is usually just the part of a password that follows
-        // a `$`.
+        // The message omits the names of the referenced variables, because such a "name" is usually the part of a
+        // password that follows a `$`.
         const text = 'a $ in the value refers to a variable that is only known at build time'
         this.#problem('warning', instruction, name, text, KEEP_DOLLAR)
       }

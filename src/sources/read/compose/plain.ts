@@ -2,8 +2,8 @@
  * Converts an unquoted scalar in a compose file to the string that docker compose passes to the container. Pure.
  *
  * Compose uses Go's YAML parser, which recognizes dates and more number formats than YAML 1.2 (`012` is octal, `1_000`
- * is 1000), and then formats them as Go does. There is one deliberate difference: a number that would lose digits is
- * returned as written, because its author meant all of them.
+ * is 1000). Compose then formats the parsed dates and numbers as Go does. This module differs from compose in one
+ * deliberate way: if a number would lose digits, it is returned as written, because its author meant every digit.
  */
 
 export type PlainText =

@@ -154,8 +154,8 @@ function setting(
 }
 
 /**
- * Reads the image name. Reports no findings, because Plenum uses the name only to detect which program runs. If the
- * name is invalid, docker reports that itself.
+ * Reads the image name. Reports no findings, because Plenum needs the name for nothing more than detecting which
+ * program runs. Docker itself reports an invalid name.
  */
 function readImage(reader: ServiceContext, item: YamlItem | undefined): Service['image'] {
   const text = filledIn(reader, item)

@@ -176,8 +176,8 @@ function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBL
 }
 
 /**
- * Creates the entry. The entry has no line range for `import finish` to edit, because an item in `secrets` becomes
- * invalid if the line that supplies its value is removed.
+ * Creates the entry. The entry has no line range, so `import finish` does not edit its lines. Removing the line that
+ * supplies the value would make the item in `secrets` invalid.
  */
 function object(
   { kind, name, spot }: Resource,

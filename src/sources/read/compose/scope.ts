@@ -35,7 +35,10 @@ export interface Scope {
 
 export interface ScopeOptions {
   readonly folder: string
-  /** The folder in which docker compose runs, if it is not `folder`. Its `.env` takes precedence. */
+  /**
+   * The folder in which docker compose runs, if that differs from `folder`. The `.env` file in `calledIn` takes
+   * precedence over the one in `folder`.
+   */
   readonly calledIn?: string | undefined
   readonly env: EnvSource
   readonly files: TextFiles

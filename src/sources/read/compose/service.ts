@@ -107,9 +107,9 @@ export function mergeService(below: Service, top: Service): Service {
 }
 
 /**
- * Merges the service `top` over `below`, which is either its base service or its definition in an included file. The
- * `!override` and `!reset` tags of `below` are ignored. If `top` as a whole is tagged `!override`, it replaces the
- * definitions in earlier files, but is still merged with `below`.
+ * Merges the service `top` over `below`. `below` is either the base service that `top` extends, or a definition of the
+ * same service in an included file. The `!override` and `!reset` tags of `below` are ignored. If `top` as a whole is
+ * tagged `!override`, it replaces the definitions in earlier files, but is still merged with `below`.
  */
 export function extendService(below: Service, top: Service): Service {
   const { isFresh } = top
@@ -136,8 +136,8 @@ export function untagged(service: Service): Service {
 
 /**
  * Prepares a service for use by a file that extends or includes it. Removes the service's tags, because they apply only
- * in the file that defines the service. Also makes its env file paths relative to `folder`, because compose compares
- * relative paths.
+ * in the file that defines the service. Also makes the service's env file paths relative to `folder`, because compose
+ * compares those paths in their relative form.
  */
 export function rebaseService(folder: string, service: Service): Service {
   const { uses } = service.envFiles

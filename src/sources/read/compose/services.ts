@@ -53,8 +53,8 @@ export const AIRFLOW_COMMAND: RegExp =
   /\bairflow\b|^\W*(?:api-server|celery|dag-processor|db|scheduler|standalone|triggerer|webserver|worker)\b/
 
 /**
- * Checks whether a service could be running Airflow. A service counts as soon as it has a locally built image or any
- * `AIRFLOW__` setting.
+ * Checks whether a service could be running Airflow. A locally built image or any `AIRFLOW__` setting is enough for the
+ * result to be true.
  */
 function mayRunAirflow({ image, commands }: Service, settings: readonly Setting[]): boolean {
   if (image === undefined || /airflow|astro/i.test(image.text)) return true

@@ -2,11 +2,11 @@
  * `plenum import env-file`: parses `.env` files as python-dotenv does (see `hub/dotenv.ts`), so each variable has the
  * value that Airflow or the project's own code would see. Nothing is executed.
  *
- * Invariant: each name in a file produces one entry, from its last assignment. A line that is not an assignment or not
- * valid UTF-8 is reported with its line number, and a value that includes such a line is not imported.
+ * Invariant: each name in a file produces one entry, from its last assignment. If a line is not an assignment or is not
+ * valid UTF-8, it is reported with its line number. A value that includes such a line is not imported.
  *
- * If Docker Compose, a shell or Node would read a different value, the entry gets a note, because a hub is often
- * deployed with one of these tools and developed with another.
+ * If Docker Compose, a shell or Node would read a different value, the entry gets a note. This matters because a hub is
+ * often deployed with one of these tools and developed with another.
  */
 import { type Dotenv, type DotenvValue, type EnvSource, parseDotenv } from '../../../hub/index.ts'
 import { environmentEntry } from '../environment-object.ts'

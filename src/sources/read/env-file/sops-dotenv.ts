@@ -7,7 +7,10 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Origin } from '../found.ts'
 
 export interface SopsDifference {
-  /** The value that `sops exec-env` passes, or undefined if the `.env` value should be imported instead. */
+  /**
+   * The value that `sops exec-env` passes. Undefined if the line should be imported as a `.env` parser reads it
+   * instead.
+   */
   readonly value: Sensitive<string> | undefined
   readonly finding: Finding
 }

@@ -30,8 +30,8 @@ export interface Decision {
 }
 
 /**
- * Returns the winning value of each variable. `outer` contains the Secret and ConfigMap keys from manifests. Such a key
- * is used only if something refers to it. This function adds every referenced key to `reached`.
+ * Returns the winning value of each variable. `outer` contains the Secret and ConfigMap keys from manifests. A key in
+ * `outer` is used only if the chart values refer to it. This function adds every referenced key to `reached`.
  */
 export function decide(
   { set, held, taken }: ChartVariables,

@@ -53,8 +53,8 @@ function listed(object: LocatedNode): LocatedNode[] {
 const ARGO_SOURCES = ['spec.source', 'spec.sources.*', 'spec.template.spec.source', 'spec.template.spec.sources.*']
 
 /**
- * For each manifest kind: the paths at which the manifest specifies a chart, and the paths of the chart's values
- * relative to each of those.
+ * Two lists of paths for each manifest kind. The first gives the locations at which the manifest specifies a chart. The
+ * second gives the location of the chart's values, relative to each path in the first list.
  */
 const RELEASES: Readonly<Record<string, readonly [sources: readonly string[], values: readonly string[]]>> = {
   Application: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],
@@ -93,8 +93,8 @@ export interface Root {
 }
 
 /**
- * Returns the values and any values nested under `airflow`. Both a parent chart and the User-Community chart put
- * Airflow's values under that key.
+ * Returns the top-level mapping of the chart values, and any mapping that is nested under the `airflow` key. Both a
+ * parent chart and the User-Community chart put Airflow's values under that key.
  */
 export function rootsOf(root: MergedMap, prefix: string = ''): Root[] {
   const part = root.entries.get('airflow')?.node

@@ -1,13 +1,13 @@
 /**
  * `plenum import helm`: reads values files of the official and the User-Community Airflow chart, and merges them as
  * Helm does. It finds the environment variables that containers get (`env`, `secret`, `extraEnv`, `extraEnvFrom`,
- * `extraSecrets`, `extraConfigMaps` and each component's `env`), and the connections and variables that the
+ * `extraSecrets`, `extraConfigMaps` and each component's `env`). It also finds the connections and variables that the
  * User-Community chart writes to Airflow's database. If the files include Kubernetes manifests, their Secrets and
  * workloads are read too.
  *
- * Invariants: templates are never rendered. Each name produces one entry. If components have different values, the
- * entry gets the value that tasks use and a finding reports the difference. A value stored in a Kubernetes Secret is
- * reported as a finding, unless the files include that Secret.
+ * Invariants: templates are never rendered. Each name produces one entry. If components have different values for a
+ * name, the entry gets the value that tasks use, and a finding reports the difference. A value stored in a Kubernetes
+ * Secret is reported as a finding, unless the files include that Secret.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { isUtf16 } from '../../../base/text/index.ts'

@@ -9,15 +9,18 @@ import { readYamlFile } from '../yaml-file.ts'
 import { placedItem } from './merge.ts'
 import { readNested } from './templates.ts'
 
-/** Matches the keys that the official chart reads from Secrets specified by values such as `fernetKeySecretName`. */
+/**
+ * Matches the keys that the official chart reads from an existing Secret. Chart values such as `fernetKeySecretName`
+ * give the name of that Secret.
+ */
 export const CHART_KEY: RegExp =
   /^(?:connection|kedaConnection|password|basicAuth|gitSshKey|(?:fernet|webserver-secret|api-secret)-key|jwt-secret|GIT_?SYNC_\w+)$/
 
 /**
  * Checks whether a file uses `key` of the Secret or ConfigMap named `holder`. The file is read on its own, so a use
- * counts even if another values file overrides it. If the text cannot be parsed, it counts as a use when it mentions
- * both `holder` and `key`. `envFrom` counts only if `pods` is `other`, because Airflow's own pods read the value from
- * Vault instead.
+ * counts even if another values file overrides it. A file that cannot be parsed is assumed to use the key if it
+ * mentions both `holder` and `key`. `envFrom` counts as a use only if `pods` is `other`, because Airflow's own pods
+ * read the value from Vault instead.
  */
 export function usesKey(source: TextFile, holder: string, key: string, pods: 'airflow' | 'other' = 'airflow'): boolean {
   const file = readYamlFile(source, [])
@@ -42,8 +45,8 @@ export function usesKey(source: TextFile, holder: string, key: string, pods: 'ai
 }
 
 /**
- * Checks whether a mapping that mentions the Secret uses the Secret's key `key`. `field` is the field of the mapping
- * that contains the Secret's name. `above` is the field of the parent that contains the mapping.
+ * Given a mapping that mentions the Secret, checks whether the mapping uses the Secret's key `key`. Within the mapping,
+ * the Secret's name is stored under `field`. Within its parent, the mapping itself is stored under `above`.
  */
 function refersTo(key: string, { entries }: YamlMap, field: string, above: string): boolean {
   const named = (entries.get('secretKey') ?? entries.get('key') ?? entries.get(`${field}Key`))?.node

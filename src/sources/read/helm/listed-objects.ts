@@ -1,8 +1,8 @@
 /**
- * Reads the `airflow.connections` and `airflow.variables` lists of the User-Community chart in the same way as the
- * chart's sync job, which writes them to Airflow's database. A connection's type is not normalised. The job also
- * replaces `${NAME}` with a value from Kubernetes if `connectionsTemplates` or `variablesTemplates` defines that name.
- * An item that depends on such a value is reported as a finding.
+ * Reads the `airflow.connections` and `airflow.variables` lists of the User-Community chart. The chart's sync job
+ * writes these lists to Airflow's database, and this module reads them in the same way as that job. A connection's type
+ * is not normalised. If `connectionsTemplates` or `variablesTemplates` defines a name, the job replaces `${NAME}` with
+ * a value from Kubernetes. An item that depends on such a value is reported as a finding.
  *
  * Invariant: each item becomes an entry or a finding. As in the chart, the last item wins if several have the same id.
  */

@@ -23,8 +23,8 @@ export interface ManifestEntries {
 }
 
 /**
- * Returns the Secret and ConfigMap keys that a reference can resolve to. A key is omitted if it has different values in
- * Secrets that have the same name but are in different namespaces.
+ * Returns the Secret and ConfigMap keys that a reference can resolve to. Secrets in different namespaces may have the
+ * same name. If such Secrets have different values for a key, that key is omitted.
  */
 export function usableKeys({ holders }: Manifests): Key[] {
   const all = groupBy(holders.flatMap(keysOf), ({ holder, name }) => keyOf(holder, name))

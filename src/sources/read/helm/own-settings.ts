@@ -1,7 +1,7 @@
 /**
- * Finds the settings of Airflow and its supporting services in chart values: the sections under `config`, and the keys
- * and passwords that have dedicated chart values. They are not imported, but plaintext secrets among them are reported
- * as findings.
+ * Finds the settings of Airflow and its supporting services in chart values. These are the sections under `config`, and
+ * the keys and passwords that have dedicated chart values. Settings are not imported, but a setting that contains a
+ * plaintext secret is reported as a finding.
  */
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -19,8 +19,8 @@ export interface OwnSettings {
 }
 
 /**
- * The values of the official chart that contain a plaintext secret. The chart can read them from a Kubernetes Secret
- * instead.
+ * The paths in the official chart's values that hold a plaintext secret. The chart can read each of these secrets from
+ * a Kubernetes Secret instead.
  */
 const SECRETS = [
   'apiSecretKey',
@@ -43,7 +43,7 @@ const SECRETS = [
   'webserverSecretKey',
 ] as const
 
-/** The values of the User-Community chart that contain a plaintext secret. */
+/** The paths in the User-Community chart's values that hold a plaintext secret. */
 const COMMUNITY_SECRETS = [
   'externalDatabase.password',
   'externalRedis.password',
@@ -52,7 +52,7 @@ const COMMUNITY_SECRETS = [
   'users.*.password',
 ] as const
 
-/** The URL values, which count as secrets only if they contain credentials. */
+/** The paths of chart values that hold a URL. Such a URL counts as a secret only if it contains credentials. */
 const URLS: readonly string[] = ['data.brokerUrl', 'dags.gitSync.repo']
 
 export interface OwnSecret {

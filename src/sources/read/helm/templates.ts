@@ -1,7 +1,7 @@
 /**
- * Parses YAML that is embedded in string values which the chart renders with `tpl`: `extraEnv`, `extraEnvFrom`, `data`
- * and `stringData`. Templates are never rendered here. A scalar keeps its template as written, and
- * `container-variables.ts` rejects it.
+ * Parses the YAML that is embedded in the strings `extraEnv`, `extraEnvFrom`, `data` and `stringData`. The chart
+ * renders these strings with `tpl`, but this module never renders templates. A scalar that contains a template is
+ * returned as written, and `container-variables.ts` rejects that scalar.
  *
  * Invariant: if templates control which lines the string contains, the whole string is skipped.
  */

@@ -2,13 +2,14 @@
  * `plenum import vault`: reads secrets from another path, mount, KV version or Vault, including older versions and
  * custom metadata. Nothing is written.
  *
- * Connections and variables are recognised by the folders that Airflow's backend reads, and are converted to Plenum's
- * format. Everything else is imported unchanged as a secret.
+ * A secret is recognised as a connection or variable if it is in one of the folders that Airflow's backend reads.
+ * Connections and variables are converted to Plenum's format. Everything else is imported unchanged as a secret.
  *
  * Invariant: `found` contains the latest version of each entry. `history` contains the earlier versions by path, oldest
- * first, so writing them all in order ends with the current value.
+ * first. Writing the earlier versions in order, followed by the latest one, leaves the entry with its current value.
  *
- * Version timestamps are not imported, because Vault assigns its own. Neither are the marks of another Plenum hub.
+ * Version timestamps are not imported, because Vault assigns its own. The marks of another Plenum hub are not imported
+ * either.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'

@@ -2,8 +2,9 @@
  * Classifies a path in the source Vault as a connection, a variable or a secret, based on the folders that Airflow's
  * backend reads. Pure.
  *
- * It also detects the most common mistake: clients prepend the mount and `data/` to every path, so passing a path that
- * already includes them duplicates the prefix. No backend ever finds such a secret.
+ * It also detects the most common mistake, a duplicated prefix. Clients prepend the mount and `data/` to every path. If
+ * a user passes a path that already includes them, the secret is stored with that prefix twice. No backend ever finds
+ * such a secret.
  */
 
 export interface SourceFolders {

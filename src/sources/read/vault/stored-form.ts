@@ -80,8 +80,8 @@ function connectionForm(id: string, record: JsonObject): StoredForm {
 
 /**
  * Normalises the numbers in a connection. A port such as `443.0`, which Airflow accepts, becomes a plain number. If
- * storing `extra` as an object would change its numbers, it is stored as a JSON string, as it is for every other
- * source. HashiCorp Vault's KV version 2 preserves such numbers only inside a string.
+ * storing `extra` as an object would change its numbers, `extra` is stored as a JSON string instead. Every other import
+ * source does the same. HashiCorp Vault's KV version 2 preserves such numbers only inside a string.
  */
 function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
   const written = exactNumberText(port)
@@ -166,8 +166,8 @@ const URI: Note = {
 }
 
 /**
- * Returns the JSON string of the `extra` (from the field or the URI) if it has numbers that JavaScript cannot represent
- * exactly.
+ * Returns the JSON string of the `extra`, taken from the `extra` field or from the URI. Returns undefined unless the
+ * `extra` has numbers that JavaScript cannot represent exactly.
  */
 function ownText({ extra, uri, conn_uri: connUri }: JsonObject): string | undefined {
   const written = connUri ?? uri
