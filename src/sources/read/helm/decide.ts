@@ -31,7 +31,8 @@ export interface Decision {
 
 /**
  * Returns the winning value of each variable. `outer` contains the Secret and ConfigMap keys from manifests. A key in
- * `outer` is used only if the chart values refer to it. This function adds every referenced key to `reached`.
+ * `outer` is used only if a variable refers to it or a container takes all keys of its Secret or ConfigMap. This
+ * function adds every referenced key to `reached`.
  */
 export function decide(
   { set, held, taken }: ChartVariables,
