@@ -77,7 +77,7 @@ export const FERNET_KEY_WARNINGS: readonly string[] = [
 
 function formatProblems({ kind, id, isFernetKey }: Subject, data: Sensitive<JsonObject>): FormatProblem[] {
   if (kind === 'connection') {
-    // If Airflow cannot parse the connection at all, a different check reports the connection as lost.
+    // If Airflow cannot parse the connection at all, a different check reports that Airflow will not find it.
     const reading = readStoredConnection(id, data, 'constructor')
     return reading.kind === 'connection' ? connectionProblems(reading.connection) : []
   }

@@ -24,7 +24,11 @@ interface NameMeaning {
 const WELL_KNOWN: ReadonlyMap<string, NameMeaning> = new Map<string, NameMeaning>([
   [
     'AWS_ACCESS_KEY_ID',
-    { kind: 'secret', because: 'the name is the ID that goes with AWS_SECRET_ACCESS_KEY', outweighs: 'likely' },
+    {
+      kind: 'secret',
+      because: 'the name indicates the key ID that goes with AWS_SECRET_ACCESS_KEY',
+      outweighs: 'likely',
+    },
   ],
   ['AWS_SESSION_TOKEN', { kind: 'secret', because: 'the name refers to an AWS credential', outweighs: 'likely' }],
   ['VAULT_SECRET_ID', { kind: 'secret', because: 'the name refers to a Vault credential', outweighs: 'likely' }],

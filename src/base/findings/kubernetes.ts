@@ -27,6 +27,6 @@ export const KUBERNETES = {
   },
   'job-outdated': {
     happened: "a CronJob's copy of the hub's files differs from the current files or from what was applied to Vault",
-    hint: "run the job's command again with `--schedule kubernetes` and apply the manifests; if the job has the newer rules, run `plenum apply`",
+    hint: "regenerate the job's manifests with `--schedule kubernetes` and apply them; if the job's rules are newer than those in Vault, run `plenum apply`",
   },
 } as const

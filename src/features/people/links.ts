@@ -66,7 +66,7 @@ export async function planLinkRemoval(
   return {
     says: unused.map(
       (name) =>
-        `revoke the invite link that ${maker.name} created for ${visible(name)}, and that user's sessions (\`plenum people link ${visible(name)}\` creates a new link)`,
+        `revoke the invite link that ${maker.name} created for ${visible(name)}, and revoke the sessions of ${visible(name)} (\`plenum people link ${visible(name)}\` creates a new link)`,
     ),
     gaps: [
       ...gap(

@@ -145,7 +145,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       {
         says: platforms.map(
           ({ name, mount }) =>
-            `trust auth/${mount} again for ${name}: any stolen identity must already be revoked on that platform`,
+            `trust auth/${mount} again for ${name}: first revoke any stolen identity on the platform that issued it`,
         ),
         // Revoke these roles' tokens, because the roles could still log in while the revocation was in force.
         take: async () =>

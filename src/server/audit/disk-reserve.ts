@@ -26,7 +26,7 @@ export interface DiskReserveOptions {
   readonly report: (notice: Notice) => void
   /** Returns the free bytes on a folder's disk. Defaults to querying the operating system. */
   readonly free?: (folder: string) => number
-  /** Creates the ballast that holds a folder's reserve. By default no space is held. */
+  /** Creates a placeholder file that reserves disk space in a folder. By default, no space is reserved. */
   readonly hold?: ((folder: string, bytes: number) => Ballast) | undefined
 }
 
