@@ -129,40 +129,44 @@ describe('a Vault in plenum.yaml', () => {
     'set shift',
     'sync --dsn sqlite:///airflow.db',
     'sync --undelete',
-    'access review',
-    'agent --schedule systemd',
-    'airflow config helm --setup',
-    'backup --to backups',
     'backup setup',
-    'backup restore --from backups',
-    'ci github --repository example/hub',
     'ci apply',
     'cluster harden',
     'cluster renew',
     'credentials renew',
     'credentials retire airflow',
-    'doctor --fix',
-    'down',
-    'env --out service.env',
     'export connections --out out.json',
     'import finish env-file .env',
     'import undo',
-    'init',
     'monitor setup',
     'people remove analyst',
     'revoke shift',
     'rotate --due',
-    'server generate-root',
     'sync undelete',
-    'trust remove',
     'up',
+  ]
+
+  /** These dry runs do not need Vault in this project, or stop at a missing input before they connect. */
+  const LOCAL_DRY_RUNS = [
+    'access review',
+    'agent --schedule systemd',
+    'airflow config helm --setup',
+    'backup --to backups',
+    'backup restore --from backups',
+    'ci github --repository example/hub',
+    'doctor --fix',
+    'down',
+    'env --out service.env',
+    'init',
+    'server generate-root',
+    'trust remove',
   ]
 
   it('is tested here with every command that has --dry-run', () => {
     const hasDryRun = ({ options = {}, commands = [] }: CommandSpec): boolean =>
       '--dry-run' in options || commands.some(hasDryRun)
     const names = Object.values(COMMANDS).flatMap((spec) => (hasDryRun(spec) ? spec.name : []))
-    expect(new Set(DRY_RUNS.map((line) => line.split(' ')[0]))).toEqual(new Set(names))
+    expect(new Set([...DRY_RUNS, ...LOCAL_DRY_RUNS].map((line) => line.split(' ')[0]))).toEqual(new Set(names))
   })
 
   it.each(['uses', 'uses --duplicates', 'adopt', ...DRY_RUNS.map((line) => `${line} --dry-run`)])(
@@ -173,6 +177,10 @@ describe('a Vault in plenum.yaml', () => {
       expect([status, received]).toEqual([1, []])
     },
   )
+
+  it.each(LOCAL_DRY_RUNS)('receives nothing from %s --dry-run, which ends before connecting', async (line) => {
+    expect(await sentBy(clone(), `${line} --dry-run`)).toEqual([])
+  })
 
   it('receives nothing from doctor, even with --trust', async () => {
     expect(await sentBy(clone({ 'airflow.cfg': cfgWith('airflow') }), 'doctor --no-tools --trust')).toEqual([])
