@@ -29,6 +29,14 @@ it('shows durations in days', () => {
 })
 
 it('the docs have a section for each alert, and a row for each metric', () => {
-  expect(page('alerts').match(/(?<=^## )\w+/gm)).toEqual(rulesText(scope, '').match(/(?<=alert: )\w+/g))
-  for (const name of Object.keys(METRICS)) expect(page('monitoring')).toContain(`\`${name}\``)
+  expect(
+    page('reference/alerts')
+      .match(/(?<=^### )Plenum\w+/gm)
+      ?.toSorted(),
+  ).toEqual(
+    rulesText(scope, '')
+      .match(/(?<=alert: )\w+/g)
+      ?.toSorted(),
+  )
+  for (const name of Object.keys(METRICS)) expect(page('reference/alerts')).toContain(`\`${name}\``)
 })
