@@ -49,8 +49,9 @@ export function parseConnectionJson(connId: string, json: Sensitive<string>): Co
 const KEYS: readonly string[] = [...CONNECTION_FIELDS, 'uri']
 
 /**
- * Describes unknown keys without showing their names, because an unknown key may be part of a secret. For example, YAML
- * parses `{ password: first,rest }` as two keys, so the end of the password becomes the key `rest`.
+ * Describes the unknown keys of a connection for an error message. Their names are not shown, because an unknown key
+ * may be part of a secret. For example, YAML parses `{ password: first,rest }` as two keys, so the end of the password
+ * becomes the key `rest`.
  */
 function describeUnknown(unknown: readonly string[]): string {
   const bare = (key: string): string => key.toLowerCase().replaceAll(/[\s_-]/g, '')
@@ -69,7 +70,7 @@ function inUri(connId: string, record: JsonObject): Connection {
   return { ...parseUnambiguousUri(connId, sensitive(uri)), description: textOf(connId, record, 'description') }
 }
 
-/** Formats a connection as JSON, with the keys of `storedConnection` and without empty fields. */
+/** Formats a connection as JSON, with the same keys that are stored in Vault. Empty fields are omitted. */
 export function formatConnectionJson(connection: Connection): Sensitive<string> {
   return storedConnection(connection).map((stored) => JSON.stringify(stored))
 }

@@ -7,7 +7,7 @@ import { normalizeConnType } from './connection.ts'
 import { isSensitiveName } from './sensitive-names.ts'
 
 export interface FormField {
-  /** A standard field such as `host`, or a single key of `extra`, which may itself contain dots. */
+  /** The name of a standard field such as `host`, or of one key in `extra`. A dot in the name does not mean nesting. */
   readonly name: string
   readonly label: string
   readonly kind: 'text' | 'number' | 'boolean'
@@ -225,8 +225,10 @@ export function formOf(connType: string): ConnectionForm {
 }
 
 /**
- * Checks whether the field at a key path, such as `['password']` or `['extra', 'keytab']`, is secret. Three things
- * count as secret because they could contain anything: a URI, an unknown key, and an `extra` stored as one string.
+ * Checks whether a connection field is secret. The field is given as a path, such as `['password']` or `['extra',
+ * 'keytab']`.
+ *
+ * A URI, an unknown key and an `extra` stored as one string could contain anything, so they always count as secret.
  */
 export function isSecretField(connType: string, [first = '', ...below]: readonly string[]): boolean {
   if (first !== 'extra') return !['conn_type', 'description', 'host', 'port', 'schema', 'login'].includes(first)

@@ -52,8 +52,8 @@ export function normalizeConnType(type: string): string {
 }
 
 /**
- * Describes the normalised type for a message. Does not repeat the input, which could be a secret entered in the wrong
- * field.
+ * Describes how a connection type should be spelled, for use in a message. The text never quotes `type`, which could be
+ * a secret that was entered in the wrong field.
  */
 export function normalizedTypeText(type: string): string {
   return type === 'postgresql' ? 'postgres' : 'the same name with "_" instead of "-"'

@@ -15,8 +15,8 @@
 const TOKENS = /\\.|"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/gs
 
 /**
- * Checks whether the numbers in `json` survive being parsed and serialized by JavaScript. They survive if Python would
- * read the same values afterwards. `json` must be valid JSON.
+ * Checks whether Python would still read the same numbers from `json` after JavaScript has parsed and serialized it.
+ * `json` must be valid JSON.
  */
 export function numbersSurvive(json: string): boolean {
   let isText = false

@@ -21,8 +21,8 @@ export type ExportedConnection = {
 }
 
 /**
- * Converts a stored secret to connection fields. `stored` must have been read with exact numbers. On failure, returns
- * the reason, which never contains a secret value.
+ * Converts a Vault secret to connection fields. The caller must have parsed `stored` without rounding its numbers. On
+ * failure, returns the reason, which never contains a secret value.
  */
 export function exportedConnection(
   connId: string,

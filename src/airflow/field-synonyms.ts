@@ -21,10 +21,12 @@ export function suggestConnectionField(key: string): string | undefined {
 }
 
 /**
- * Returns the key path of the field that has this label in the form for `connType`. For example, `Database` is
- * `['schema']` for Postgres and `['extra', 'database']` for Snowflake. Case, spaces and punctuation are ignored. Common
- * synonyms of a field are accepted too. A synonym is not accepted if the connection type uses the field for something
- * else, or if the type is unknown (`''`).
+ * Finds a connection field by its label in the form for `connType`, and returns the field's path. For example,
+ * `Database` is `['schema']` for Postgres and `['extra', 'database']` for Snowflake. Case, spaces and punctuation are
+ * ignored.
+ *
+ * Common synonyms of a field also match, provided that `connType` is not empty and that this type uses the field for
+ * its usual purpose.
  */
 export function fieldLabelled(connType: string, label: string): readonly string[] | undefined {
   const { fields, hidden, extra, extraLabel, keyPair } = formOf(connType)

@@ -44,7 +44,7 @@ export function checkVariableKey(key: string): IdFinding | undefined {
 
 /**
  * Returns the environment variable that Airflow falls back to if the connection is not in Vault. The name is upper
- * case, so IDs that differ only in case share the same variable.
+ * case, so IDs such as `db` and `DB` share the same variable.
  */
 export function connectionEnvName(id: string): string {
   return `AIRFLOW_CONN_${id.toUpperCase()}`

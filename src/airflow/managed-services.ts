@@ -2,8 +2,8 @@
  * Generates settings for Astro, Amazon MWAA and Cloud Composer, and lists the options that these services manage
  * themselves. Based on the vendors' documentation and source code; no test runs against the real services. Pure.
  *
- * None of these services provides a private file for Airflow, so the backend kwargs, including the secret ID, are
- * passed as a setting.
+ * None of these services can give Airflow a private credentials file. The backend kwargs, including the secret ID, are
+ * therefore passed directly in an Airflow setting.
  */
 import type { Sensitive } from '../base/sensitive/index.ts'
 import { certificatesIn } from './ca-text.ts'

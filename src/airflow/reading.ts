@@ -1,11 +1,14 @@
 /**
- * Predicts what Airflow would read from a secret in Vault. This reproduces both generations of Airflow's VaultBackend
- * without Python, and was checked against provider 4.7.1 on Airflow 2.11.2 and provider 4.8.4 on Airflow 3.3.2.
+ * Predicts what Airflow would read from a secret in Vault, by reproducing Airflow's VaultBackend without Python. The
+ * backend's parsing changed in provider 4.7.2, and both behaviours are covered. They were checked against provider
+ * 4.7.1 on Airflow 2.11.2 and provider 4.8.4 on Airflow 3.3.2.
+ *
+ * The result is `lost` if Airflow could not use the secret.
  *
  * Invariant: the reason for a `lost` result never contains a value. It may contain the names of unknown keys.
  *
- * Some secrets are read differently by Airflow's server model and its Task SDK, or by Airflow 2 and 3. If any of them
- * fails, the result is `lost`, because a hub's tasks must keep working after an upgrade:
+ * Some secrets are read differently by Airflow's server model and its Task SDK, or by Airflow 2 and 3. Tasks must keep
+ * working after an Airflow upgrade, so the result is `lost` even if only one of these would fail:
  * - `extra` is not a JSON object: Airflow 3 raises, while Airflow 2 warns and returns an empty object.
  * - There is a `team_name` key: only the server model of Airflow 3.2 and later accepts it.
  * - `conn_type` is not a string: Airflow raises or passes it on, and no hook is found for it.
@@ -44,7 +47,7 @@ export interface ReadConnection {
   readonly login?: Json | undefined
   readonly password?: Sensitive<string> | undefined
   readonly schema?: Json | undefined
-  /** With the `constructor` generation, a port stored as a string stays a string, which some drivers reject. */
+  /** Provider versions up to 4.7.1 do not convert a string port to a number. Some drivers reject such a port. */
   readonly port?: Json | undefined
   readonly extra?: Sensitive<JsonObject> | undefined
 }
@@ -52,7 +55,7 @@ export interface ReadConnection {
 export type AirflowReading =
   | { readonly kind: 'connection'; readonly connection: ReadConnection }
   | { readonly kind: 'variable'; readonly value: Sensitive<string> }
-  /** Airflow reports that the secret "isn't defined", or fails when it is used. */
+  /** Airflow cannot use the secret: it either reports that the ID "isn't defined" or fails later, on use. */
   | { readonly kind: 'lost'; readonly reason: string }
 
 export function readStoredConnection(
@@ -117,9 +120,9 @@ function readRecord(connId: string, record: JsonObject, generation: ProviderGene
 }
 
 /**
- * Checks whether `uri` is combined with other fields, which Airflow rejects. Airflow's `Connection` constructor rejects
- * the combination only if another field has a non-empty value. The Task SDK rejects it if any other key is still
- * present after `from_json` has removed some of the empty fields.
+ * Checks whether Airflow would reject a connection for having both `uri` and other fields. The `Connection` constructor
+ * allows other fields if they are all empty. The Task SDK is stricter: `from_json` removes only some of the empty
+ * fields, and any key that remains is an error.
  */
 function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration): boolean {
   if (generation === 'constructor') {
@@ -157,7 +160,7 @@ function readFields(connId: string, record: JsonObject, generation: ProviderGene
   }
 }
 
-/** Returns the fields that `from_json` converts, or the reason why it would raise an exception. */
+/** Converts `conn_type` and `port` as Airflow's `from_json` does. If it would raise, returns the reason instead. */
 function readTyped({ conn_type, port }: JsonObject): Pick<ReadConnection, 'connType' | 'port'> | string {
   const number = port === undefined || isFalsy(port) ? 'none' : pythonInt(port)
   if (number === undefined) return 'the "port" field is not a number'

@@ -32,7 +32,10 @@ const RENDERERS: Readonly<Record<SettingsFormat, (settings: readonly AirflowSett
     lines(JSON.stringify(Object.fromEntries(settings.map((one) => [environmentName(one), one.value])), null, 2)),
 }
 
-/** Given settings in the `env` format, returns the path of the backend kwargs file that they refer to, if any. */
+/**
+ * Extracts the path of the backend kwargs file from settings that were rendered as an env file. Returns undefined if
+ * they do not refer to such a file.
+ */
 export function kwargsFileOf(text: string): string | undefined {
   const [, quoted = ''] = /^AIRFLOW__SECRETS__BACKEND_KWARGS_CMD=(.*)$/m.exec(text) ?? []
   const [program, file] = shellWords(shellWords(quoted)?.[0] ?? '') ?? []
@@ -50,7 +53,7 @@ export interface ComposeService {
   readonly host: string | undefined
   /** Whether the container uses the host network, which is required when Vault listens only on loopback. */
   readonly sharesNetwork: boolean
-  /** Describes the services that the output is for. Default: all Airflow services. */
+  /** Which Compose services the snippet is for, as shown in its header comment. Default: all Airflow services. */
   readonly purpose?: string | undefined
   /** The arguments for the `airflow` command. By default, the service's command is not overridden. */
   readonly command?: readonly string[] | undefined

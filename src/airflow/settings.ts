@@ -38,7 +38,9 @@ export interface BackendOptions {
   readonly variablesPath: string | readonly string[]
   /** The mount path of the auth method, relative to `auth/`. */
   readonly authMount: string
-  /** The platform identity to log in with instead of stored credentials. By default, Airflow logs in with AppRole. */
+  /**
+   * If set, Airflow logs in with a token from its platform, such as Kubernetes. By default, it logs in with AppRole.
+   */
   readonly platform?: PlatformIdentity | undefined
   readonly namespace?: string | undefined
   /** The path of a PEM file with CA certificates. Default: the CAs that Python trusts. */
@@ -87,14 +89,14 @@ export interface SettingsOptions extends BackendOptions {
 
 /** Settings for the page that the plugin in python/airflow-plugin adds to Airflow's UI. */
 export interface PageOptions {
-  /** The name of the Vault role that the plugin's page logs in with. */
+  /** The Vault role that Plenum's Airflow plugin logs in with. */
   readonly role: string
   readonly uiUrl: string | undefined
   /** The hub's name and layout, passed to the plugin unchanged. */
   readonly hub: Kwargs
 }
 
-/** The file with the AppRole credentials of the plugin's page. The plugin looks for it next to the kwargs file. */
+/** The file with the AppRole credentials of Plenum's Airflow plugin. It must be next to the backend kwargs file. */
 export const PAGE_LOGIN_FILE = 'page_login.json'
 
 export interface KwargsOptions extends BackendOptions {
@@ -164,10 +166,12 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
 }
 
 /**
- * Returns the plugin's settings. The plugin normally takes Vault's address and certificates from the backend kwargs. It
- * must not connect through an agent, because an agent always reads with Airflow's role. The plugin therefore gets its
- * own kwargs whenever the backend kwargs may point to an agent. This includes pods with a platform login, because they
- * may run an agent as a sidecar.
+ * Returns the settings for Plenum's Airflow plugin.
+ *
+ * The plugin normally takes Vault's address and certificates from the backend kwargs. That does not work if the kwargs
+ * point to `plenum agent`: the agent always reads with Airflow's role, and the plugin needs a different role. The
+ * plugin therefore gets separate kwargs whenever Airflow may be using an agent. This includes pods that log in with
+ * Kubernetes or JWT auth, because they may run an agent as a sidecar.
  */
 function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
   const { platform, agentPort, kwargsFile } = options
@@ -229,7 +233,7 @@ function platformKwargs(options: BackendOptions, { kind, role, tokenFile }: Plat
   )
 }
 
-/** A dummy token. The provider requires a token, but the agent ignores it. */
+/** A dummy Vault token. The provider requires a token, but `plenum agent` ignores it. */
 export const AGENT_TOKEN = 'ignored-by-plenum-agent'
 
 function agentKwargs(options: BackendOptions, port: number): Kwargs {
@@ -288,9 +292,9 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
 }
 
 /**
- * Checks whether this provider version passes its own HTTP session to hvac. The session's `verify` setting overrides
- * both the `verify` kwarg and VAULT_CACERT. The provider does not create the session if the kwargs contain a `session`
- * key.
+ * Checks whether this provider version ignores the `verify` kwarg and VAULT_CACERT. Such versions pass hvac an HTTP
+ * session whose `verify` setting overrides both. Adding a `session` key to the kwargs stops the provider from creating
+ * that session.
  */
 function sessionOverridesVerify(providerVersion: string): boolean {
   const provider = parseVersion(providerVersion, 'provider')

@@ -39,7 +39,7 @@ export function teamProcess(kind: ProcessKind, team: string, airflowVersion: str
   if (!isAtLeast(version, [3, 2, 0])) {
     throw new AirflowSettingsError(
       'airflowVersion',
-      `a separate triggerer per team requires Airflow 3.2. In Airflow ${airflowVersion}, each triggerer runs the deferred tasks of all teams: give it the central settings, and share the entries that those tasks need`,
+      `a separate triggerer per team requires Airflow 3.2. In Airflow ${airflowVersion}, each triggerer runs the deferred tasks of all teams. Give the triggerer the same Vault settings as the scheduler, and share the entries that deferred tasks need`,
     )
   }
   return {

@@ -90,8 +90,8 @@ function urlInQuery(connId: string, text: string): AirflowFormatError | undefine
   const parameter = query.split('&').find((one) => one.includes('://'))
   if (parameter === undefined) return undefined
   const name = /^([\w.-]{1,64})=/.exec(parameter)?.[1]
-  // If the query contains an `@`, the `?` and the parameter name after it may really be part of a password. It may then
-  // be unsafe to show the parameter name.
+  // Decide whether the error may show the parameter name. In `user:pa?ss=x@host`, what looks like a parameter name is
+  // really part of the password. An `@` in the query is the sign of this.
   const isSafe = name !== undefined && (!query.includes('@') || /url|uri|endpoint|proxy|__extra__/i.test(name))
   const what = isSafe ? `the query parameter ${name}` : 'the part after "?"'
   return new AirflowFormatError(
@@ -166,9 +166,9 @@ function keepCase(quoted: string): string {
 }
 
 /**
- * Formats `extra` for the URI's query. Plain query parameters are used if every Airflow version would read them back
- * unchanged. For that, each value must be a string that no version parses as another type. Otherwise `extra` is
- * formatted as JSON in a single parameter.
+ * Formats `extra` for the URI's query. Uses plain parameters (`?key=value`) if every Airflow version would read them
+ * back unchanged. This rules out non-strings, and strings such as `1` or `true` that some versions parse as JSON.
+ * Otherwise `extra` is written as JSON in the `__extra__` parameter.
  */
 function formatExtra(extra: JsonObject): string {
   const entries = Object.entries(extra)

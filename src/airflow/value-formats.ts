@@ -59,7 +59,7 @@ export function connectionProblems({ connType, password, extra }: ReadConnection
   ]
 }
 
-/** Validates a field whose format can only be inferred from its value. */
+/** Validates a field that has no fixed format. The format, such as PEM or a key file, is inferred from the value. */
 export function valueProblems(keys: readonly string[], value: Sensitive<Json>): FormatProblem[] {
   return problemsIn(keys, value.reveal())
 }
@@ -77,7 +77,10 @@ export function fernetKeyProblems(keys: readonly string[], value: Sensitive<Json
   return at(keys, { severity: 'error', text: `is not a valid Fernet key${which}`, hint })
 }
 
-/** Checks whether a Fernet key in `before` is missing from `after`. Airflow may have encrypted data with that key. */
+/**
+ * Checks whether changing the Fernet keys from `before` to `after` removes a key. Airflow could then no longer decrypt
+ * data that was encrypted with the removed key.
+ */
 export function dropsFernetKey(before: Sensitive<string>, after: Sensitive<string>): boolean {
   const kept = after.reveal().split(',').map(fernetKeyIn)
   const old = before.reveal().split(',').map(fernetKeyIn)

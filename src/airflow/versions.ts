@@ -129,8 +129,8 @@ const BEHAVIOUR_CHANGES: Readonly<Record<keyof typeof NAMES, readonly Version[]>
 }
 
 /**
- * Shortens a version such as 2.9.3 to `2.9`, so that it stays correct after a patch upgrade. Returns the full version
- * if the latest patch release reads secrets differently from this version.
+ * Shortens a version such as 2.9.3 to `2.9`, so that it stays correct after a patch upgrade. The short form means "the
+ * latest patch release". If that release reads secrets differently, the full version is returned instead.
  */
 export function briefVersion(text: string, what: keyof typeof NAMES): string {
   const [major, minor, patch] = parseVersion(text, what)

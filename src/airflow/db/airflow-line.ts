@@ -7,7 +7,7 @@ import type { Catalogue } from './catalogue.ts'
 export interface AirflowLines {
   /** The version or range to show to the user, such as `Airflow 3.2` or `Airflow 2.7 to 3.0`. */
   readonly text: string
-  /** Like `text`, but also says how the version was detected. */
+  /** The version and how it was detected, such as `Airflow 3.2 (detected from revision …)`. */
   readonly fact: string
   /** The possible release lines, oldest first: `['2.10', '2.11']`. Empty if the version is unknown. */
   readonly lines: readonly string[]

@@ -1,8 +1,8 @@
 /**
  * Converts a row from any database driver to a `RawRow`.
  *
- * Bytes that are not valid text are never guessed at. The column is listed in `unreadable` and its value is replaced
- * with a digest, which is enough to detect later edits to the row.
+ * If a column contains bytes that are not valid text, Plenum does not guess their encoding. It lists the column in
+ * `unreadable` and replaces the value with a digest, which is enough to detect later edits to the row.
  */
 import { createHash } from 'node:crypto'
 import type { Columns, RawRow, TableName } from './database.ts'
@@ -66,7 +66,7 @@ function cellValue(name: string, cell: unknown, decode: Decode): Cell {
       ? { kind: 'bytes', digest: `sha256:${createHash('sha256').update(cell).digest('hex')}` }
       : { kind: 'value', value: text }
   }
-  // The cell is a SQLite bigint, or a date or other value from a column whose type was changed.
+  // Any other cell is either a SQLite bigint or comes from a column whose type was altered, for example to a date.
   return {
     kind: 'value',
     value: cell instanceof Date ? cell.toISOString() : typeof cell === 'bigint' ? String(cell) : JSON.stringify(cell),

@@ -51,7 +51,7 @@ function isSame(now: RawRow | undefined, before: Columns | undefined): boolean {
 export function rowChanged({ table, rowId, before, after }: RowChange): AirflowDatabaseError {
   const key = (before ?? after)?.[table === 'connection' ? 'conn_id' : 'key']
   const name = typeof key === 'string' ? `${table} ${JSON.stringify(key)} (row ${rowId})` : `${table} row ${rowId}`
-  const text = before === undefined ? 'exists again' : 'was modified after it was read'
+  const text = before === undefined ? 'has been recreated' : 'was modified after it was read'
   return new AirflowDatabaseError('finish-row-changed', `${name} ${text}; nothing was changed`, {
     hint: 'the row was edited in Airflow in the meantime; import again, then run `plenum import finish`',
   })

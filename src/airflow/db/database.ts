@@ -19,7 +19,7 @@ export interface RawRow {
   readonly rowId: number
   /** The conn_id of a connection, or the key of a variable. */
   readonly key: string
-  /** The values of the columns that Plenum supports and this database has, except `id`. */
+  /** The row's values, without `id` and without any columns that Plenum does not support. */
   readonly columns: Columns
   /** The name of the row's team. Used for Airflow 3.1, where the row itself has only a team id. */
   readonly team?: string | undefined

@@ -1,9 +1,8 @@
 /**
- * Defines the emptied row that `import finish` leaves behind. The row is kept so that users can see where the secret
- * went. Its values are cleared so that Airflow cannot fall back to them.
+ * Defines what a row in Airflow's database looks like after `plenum import finish` has emptied it. The row is kept so
+ * that users can see where the secret went. Its values are cleared so that Airflow cannot fall back to them.
  *
- * Invariant: `isEmptied` is true only if a row exactly matches the emptied row. If a user fills in even one field, the
- * row counts as edited.
+ * Invariant: `isEmptied` requires an exact match. If a user later fills in even one field, the row counts as edited.
  */
 import type { Columns, RawRow } from './database.ts'
 import { FLAGS } from './tables.ts'

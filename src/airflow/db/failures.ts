@@ -85,7 +85,10 @@ const MARIADB_CODES: ReadonlyMap<unknown, string> = new Map([
   [4151, 'ER_ACCOUNT_HAS_BEEN_LOCKED'],
 ])
 
-/** Describes the attempted database access, for error messages. `label` is the database's display name. */
+/**
+ * Describes which database was being accessed and how, for use in error messages. `label` is the database's display
+ * name.
+ */
 export interface Attempt {
   readonly label: string
   readonly access: 'read' | 'write'
@@ -163,7 +166,7 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   locked: () => ({
     code: 'import-database-login',
     text: 'the account is locked',
-    hint: "unlock it with ALTER USER … ACCOUNT UNLOCK, or with FLUSH PRIVILEGES after MariaDB's max_password_errors",
+    hint: 'unlock it with ALTER USER … ACCOUNT UNLOCK; if MariaDB blocked it for reaching max_password_errors, run FLUSH PRIVILEGES',
   }),
   expired: () => ({
     code: 'import-database-login',
@@ -222,7 +225,7 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   changed: () => ({
     code: 'finish-row-changed',
     text: 'cannot restore a row, because another row has the same id or name; nothing was changed',
-    hint: 'rename or delete the new entry in Airflow first',
+    hint: 'rename or delete the conflicting connection or variable in Airflow first',
   }),
 }
 

@@ -3,9 +3,9 @@
  * order: the environment, airflow.cfg, a command, the default. In each source, a setting's current name takes
  * precedence over its deprecated names.
  *
- * Values that Airflow reads from its secrets backend (`…_SECRET`) are not resolved, because the settings must be known
- * before that backend can be read. For the database URL this is an error. For the Fernet keys it is reported in
- * `facts`.
+ * A `…_SECRET` setting makes Airflow read the value from its secrets backend. Plenum does not resolve such settings,
+ * because it would need Airflow's settings to read that backend in the first place. A database URL that is set this way
+ * causes an error. Fernet keys that are set this way only add a note to `facts`.
  */
 import { homedir } from 'node:os'
 import { join } from 'node:path'
@@ -58,7 +58,7 @@ export async function airflowHomeSettings(options: AirflowHomeOptions): Promise<
   if (url.kind === 'secret') {
     throw new AirflowDatabaseError(
       'import-airflow-secret-setting',
-      `${url.where} reads the database URL from Airflow's secrets backend`,
+      `cannot read the database URL: ${url.where} points to Airflow's secrets backend`,
       {
         hint: 'specify the database with --dsn and the Fernet keys with --fernet-key-file',
       },

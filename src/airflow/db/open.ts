@@ -3,7 +3,7 @@
  * share, and `engine.ts` defines the engine-specific interface.
  *
  * The table columns are detected once and then reused. They are detected again after any failure, because Airflow's
- * database may be migrated between two passes of a long-running sync.
+ * database may be migrated while `plenum sync` is running.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rawRow } from './cells.ts'

@@ -1,9 +1,9 @@
 /**
  * The PostgreSQL engine, built on `pg`.
  *
- * Each read runs in a read-only transaction, which protects the database from changes. Startup parameters and session
- * settings are not used for this, because a pooler such as PgBouncer (which Airflow's chart can deploy) rejects them or
- * shares them between clients.
+ * Each read runs in a read-only transaction, which protects the database from changes. Making the whole session
+ * read-only would not work behind a pooler such as PgBouncer, which Airflow's chart can deploy. Poolers reject startup
+ * parameters or share session settings between clients.
  */
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import type { Client } from 'pg'

@@ -100,7 +100,7 @@ function noPython({ label }: Attempt): AirflowDatabaseError {
     'import-database-python',
     `${label}: python3 with SQLite support is required but was not found; nothing was changed`,
     {
-      hint: "install python3 or run the command where Airflow runs; Plenum needs it to respect Airflow's locks on the file",
+      hint: "install python3 or run the command where Airflow runs; Plenum writes through Python to respect Airflow's locks on the SQLite file",
     },
   )
 }

@@ -1,7 +1,7 @@
 /**
- * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. The library is never
- * used on the original, because it locks a database by creating a folder next to the file, and other SQLite builds
- * ignore that lock. If the original has changed, the next read makes a new copy.
+ * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. The library never opens
+ * Airflow's own file: it locks a database by creating a folder next to the file, and other SQLite builds ignore that
+ * lock. If Airflow's file has changed, the next read makes a new copy.
  *
  * The copy must not remain on disk. On Linux it is an unlinked file that is accessed through `/proc`, so nothing is
  * left if the process is killed. On other systems it is an ordinary file until it is opened, so killing the process

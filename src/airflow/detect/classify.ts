@@ -18,7 +18,10 @@ import { certainSetting, likelySetting } from './setting-shapes.ts'
 export interface Classification {
   readonly kind: 'secret' | 'configuration' | 'unknown'
   readonly because: string
-  /** The kind of secret. Set only if the kind can be recognised from the value alone and needs its own fix. */
+  /**
+   * The kind of secret, such as a private key. Set only for kinds that can be recognised from the value alone and that
+   * need specific advice on how to fix them.
+   */
   readonly holds?: SecretContent | undefined
 }
 
@@ -35,9 +38,9 @@ export function classifyName(name: string, value: Sensitive<string>): Classifica
 }
 
 /**
- * Finds the secrets in any JSON value. If a name looks like a secret, every value nested under it is classified by that
- * name. Airflow masks nested values in the same way. If a key's own name is not recognised, its value is classified by
- * the name of the parent key.
+ * Finds the secrets in any JSON value. Nested values are normally classified by their own key. The parent's key is used
+ * instead in two cases: if it looks like a secret (Airflow masks nested values in the same way), or if the value's own
+ * key is not recognised.
  */
 export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   if (typeof value !== 'object' || value === null) {

@@ -8,7 +8,7 @@ interface NameMeaning {
   readonly kind: 'secret' | 'configuration'
   readonly because: string
   /**
-   * When the name marks a value as a secret even though the value looks like configuration:
+   * Decides whether a secret-like name overrides a value that looks like configuration:
    * - `all`: always. For example, a webhook URL is itself the secret.
    * - `likely`: unless the value can only be configuration. A password may look like a number or a host.
    * - undefined: never, because the name only mentions a secret (`MAX_TOKENS`).
@@ -50,7 +50,10 @@ const LAST_WORDS = words('key keys auth pin seed hmac cert_key')
 /** Words that mark a key as non-secret when they precede `key`, as in `PUBLIC_KEY` and `CACHE_KEY`. */
 const NON_SECRET_KEY_WORDS = words('public primary foreign sort partition cache object group index routing s3 host')
 
-/** Final words of names that describe a secret instead of containing one, such as `TOKEN_TTL` and `PASSWORD_FILE`. */
+/**
+ * A name that ends in one of these words holds a setting about a secret, not the secret itself. Examples: `TOKEN_TTL`
+ * and `PASSWORD_FILE`.
+ */
 const DESCRIPTIVE_WORDS = words(
   'file path dir directory name url uri host hostname port endpoint server expiry expires expiration ttl lifetime age',
   'length len size type kind algorithm alg method header version count days hours minutes seconds enabled disabled',
@@ -58,8 +61,8 @@ const DESCRIPTIVE_WORDS = words(
   'username id ids prefix suffix field arn role format encoding mode cmd command',
 )
 /**
- * Airflow masks a value if its name has one of these words, because the value may contain credentials. This module
- * ignores these words in names, because the value itself is checked for credentials.
+ * Airflow masks any value whose name has one of these words, in case it contains credentials. Plenum ignores these
+ * words and checks the value itself for credentials instead.
  */
 const MAY_CONTAIN_CREDENTIALS = /prox(?:y|ies)|service_account|dsn/g
 

@@ -15,14 +15,17 @@ interface Shape {
 const MAX_SETTING_LENGTH = 8192
 
 /**
- * Returns the reason if the value can only be configuration (no password would look like it). Otherwise returns
- * undefined.
+ * Checks whether the value can only be configuration, because no password would look like it. Returns a reason such as
+ * "the value is a path", or undefined if no pattern matches.
  */
 export function certainSetting(value: string): string | undefined {
   return settingOf(value, matchCertain)
 }
 
-/** Returns the reason if the value is probably configuration (but could be a password). Otherwise returns undefined. */
+/**
+ * Checks whether the value is probably configuration, although it could be a password. Returns a reason such as "the
+ * value is a number", or undefined if no pattern matches.
+ */
 export function likelySetting(value: string): string | undefined {
   return settingOf(value, matchLikely)
 }

@@ -5,7 +5,8 @@ export const ACCESS = {
     hint: 'pass --audit-log with the audit log file of each node, or the folder that contains it',
   },
   'access-log-gaps': {
-    happened: 'the audit logs do not cover the whole review period, so the review does not report any access as unused',
+    happened:
+      'the audit logs do not cover the whole review period, so the review cannot tell which permissions are unused',
     hint: 'add the missing log files, shorten the period with --since, or allow longer idle periods with --max-silence',
   },
   'access-unseen': {
@@ -22,7 +23,7 @@ export const ACCESS = {
     hint: 'run `plenum access review`',
   },
   'access-record-format': {
-    happened: 'the record of the last access review is damaged, or was written by a newer version of Plenum',
-    hint: 'upgrade Plenum, or delete the record of the last review',
+    happened: 'the saved result of the last access review is damaged, or was written by a newer version of Plenum',
+    hint: 'upgrade Plenum, or delete the saved result of the last review',
   },
 } as const

@@ -2,22 +2,22 @@
 export const APPLY = {
   'plan-drifted': {
     happened:
-      'the entry was changed in Vault outside Plenum, or applying it would revert a field to an earlier value, so `plenum apply` skips it',
+      '`plenum apply` skips the entry, because it was changed in Vault outside Plenum, or because applying it would revert a field to an earlier value',
     fix: 'update `plenum.yaml` or the source of the value to match Vault, or run `plenum apply --overwrite`',
   },
   'plan-sample-value': {
     happened:
-      'warning: a new secret or changed setting comes from a sample file such as `.env.example`, and the environment does not use the embedded server',
+      "warning: a value from a sample file such as `.env.example` would be written to a Vault other than Plenum's embedded server. This applies to new secrets and changed settings",
     fix: 'set the real value as an environment variable, or in a file that is listed before the sample file in `env_files`',
   },
   'revoked-values-unchecked': {
     happened:
-      "warning: the token is not allowed to read the digests of revoked values, so the new value was checked only against the entry's own history",
+      "warning: Plenum could not fully check whether the new value was revoked earlier, because the token is not allowed to read the digests of revoked values. Only the entry's own history was checked",
     fix: 'run `plenum apply` with the `operator` role. If you use a custom token, grant it `read` on `plenum/<hub>/revoked/`',
   },
   'revoked-values-unreadable': {
     happened:
-      'a record of revoked values under `plenum/<hub>/revoked/` is damaged or has a newer format, so Plenum does not write any secrets',
+      'Plenum does not write any secrets, because it cannot check them against revoked values. A record under `plenum/<hub>/revoked/` is damaged or has a newer format',
     fix: 'upgrade Plenum, or restore the previous version of the record with `vault kv rollback`',
   },
   'plan-blocked': {
@@ -30,8 +30,8 @@ export const APPLY = {
   },
   'plan-reference-contested': {
     happened:
-      "a project's own file has a new reference to an environment variable, file or Vault path that another project already uses, and the project has no `allow` list",
-    fix: "use a different name, or add the name to the project's `allow` list in `plenum.yaml` (see [teams.md](access.md#references-in-project-files))",
+      "a project file adds a reference to an environment variable, file or Vault path that another project already uses. Plenum permits this only if the name is on the project's `allow` list, and the project has no such list",
+    fix: "use a different name, or add the name to the project's `allow` list in `plenum.yaml` (see [access.md](access.md#references-in-project-files))",
   },
   'plan-reference-denied': {
     happened: 'the token is not allowed to read the secret that a `vault` reference points to',
@@ -39,8 +39,8 @@ export const APPLY = {
   },
   'plan-reference-unlisted': {
     happened:
-      'warning: teams are isolated, but a project with its own file has no `allow` list, so it can refer to any environment variable or file that no other project uses yet',
-    fix: 'add an `allow` list for the project in `plenum.yaml` (see [teams.md](access.md#references-in-project-files))',
+      'warning: teams are isolated, but a project that is declared in a separate file has no `allow` list. The project can therefore read any environment variable or file that no other project uses yet',
+    fix: 'add an `allow` list for the project in `plenum.yaml` (see [access.md](access.md#references-in-project-files))',
   },
   'plan-shadowed': {
     happened:
@@ -49,27 +49,27 @@ export const APPLY = {
   },
   'verify-lookup': {
     happened:
-      "Airflow's lookup of an entry would fail. This is only a warning if the lookup would fail with a different provider version, or could not be tested from this machine",
+      "Airflow's lookup of an entry would fail. Reported as a warning if the lookup would fail only with a different provider version, or could not be tested from this machine",
     fix: 'run `plenum plan` to see how Vault differs from `plenum.yaml`',
   },
   'verify-role': {
     happened:
-      'a role cannot log in, or has more or fewer permissions than expected. This is only a warning if the role could not be tested from this machine',
+      'a role cannot log in, or has more or fewer permissions than expected. This is a warning instead of an error if the role could not be tested from this machine',
     fix: 'run `plenum up` to fix the roles and issue new credentials',
   },
   'verify-backend': {
     happened:
-      'the Airflow installation specified with `--airflow` gets a different lookup result than Plenum does with the same role',
+      'Plenum and the Airflow installation passed to `--airflow` got different results for the same lookup, although they used the same Vault role',
     fix: 'start Airflow with the settings from `plenum airflow config`, and remove the settings listed in the message',
   },
   'apply-left-to-operator': {
     happened:
       'warning: the token is not allowed to write the Vault configuration that the web UI and its users need. All other changes are still applied',
-    fix: "ask the hub's operator to run `plenum apply` once. In a confined hub, send the output of `plenum admin` to the Vault administrator",
+    fix: "ask the hub's operator to run `plenum apply` once. If the environment sets `confined: true`, send the output of `plenum admin` to the Vault administrator",
   },
   'administrator-needed': {
-    happened: 'the environment is confined, so only the Vault administrator can make this change',
-    fix: 'send the printed commands, or the output of `plenum admin`, to the Vault administrator (see [your-own-vault.md](../operate/existing-vault.md#share-vault-with-other-teams))',
+    happened: 'only the Vault administrator can make this change, because the environment sets `confined: true`',
+    fix: 'send the printed commands, or the output of `plenum admin`, to the Vault administrator (see [existing-vault.md](../operate/existing-vault.md#share-vault-with-other-teams))',
   },
   'apply-no-prompt': {
     happened: 'Plenum needs to prompt for a value, but is not running in a terminal',

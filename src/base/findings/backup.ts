@@ -18,7 +18,7 @@ export const BACKUP = {
   },
   'backup-format': {
     happened:
-      "a backup's metadata, or the record of backups in Vault, is damaged or was written by a newer version of Plenum",
+      "a backup's metadata, or the backup history stored in Vault, is damaged or was written by a newer version of Plenum",
     hint: 'use the version of Plenum that wrote the backup, or use another copy',
   },
   'backup-place': {
@@ -54,7 +54,7 @@ export const BACKUP = {
   },
   'restore-unfinished': {
     happened:
-      'a restore is unfinished, so access that was revoked, removed or retired after the backup was taken may work again',
+      'a restore stopped before it finished. Users and credentials that lost access after the backup was taken may have access again',
     hint: 'run the same `plenum backup restore` command again, or pass --leave-open to accept that the revoked access works again',
   },
   'restore-active-engines': {
@@ -68,7 +68,7 @@ export const BACKUP = {
   },
   'revocation-unlogged': {
     happened:
-      'warning: the change was made, but is not yet recorded with the backups. If Vault were lost, restoring a backup would undo the change',
+      'warning: the change was made, but is not yet in the revocation log at the backup location. If Vault were lost, restoring a backup would undo the change',
     hint: 'run `plenum backup` to copy the revocation log to the backup location',
   },
   'backup-foreign': {
@@ -86,7 +86,7 @@ export const BACKUP = {
   },
   'backup-not-isolated': {
     happened:
-      'the snapshot contains secrets engines that could change live systems, and the temporary server that opens it cannot be isolated on this machine',
+      'Plenum cannot sandbox the temporary server that opens the snapshot on this machine. A sandbox is required, because the snapshot contains secrets engines that could change live systems',
     fix: 'install bubblewrap on Linux, or see [isolation](backups.md#sandbox)',
   },
   'backup-not-opened': {
@@ -104,7 +104,7 @@ export const BACKUP = {
   },
   'backup-unproven': {
     happened:
-      'warning: the backup was stored but not tested, because the key shares, seal, server binary or isolation that a restore test needs is unavailable',
+      'warning: the backup was stored, but the restore test could not run. One of these is unavailable: the key shares, the seal, the server binary or a sandbox',
     fix: 'provide what the message reports as missing, then run `plenum backup prove`',
   },
   'backup-unrecorded': {

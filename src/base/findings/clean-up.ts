@@ -27,7 +27,7 @@ export const CLEANING = {
   },
   'finish-undo-broken': {
     happened: 'the undo record is incomplete, or was written by a newer version of Plenum',
-    fix: "restore earlier versions of the record's parts if Vault still has them, or use the version of Plenum that wrote the record",
+    fix: 'use the version of Plenum that wrote the undo record. If the record is incomplete, restore earlier versions of the Vault secrets that store it, if they still exist',
   },
   'finish-busy': {
     happened: 'another Plenum process is using this undo record',

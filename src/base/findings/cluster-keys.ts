@@ -7,12 +7,12 @@ export const CLUSTER_KEYS = {
   },
   'cluster-node-certificate': {
     happened:
-      "a node's certificate has expired, is for a different host, or is not trusted. This is only a warning if the certificate expires soon or the node has none",
+      "a node's certificate has expired, is for a different host, or is not trusted. This is a warning instead of an error if the certificate expires soon or the node has none",
     fix: 'run `plenum cluster renew`, or fix the address and `ca_cert` in plenum.yaml',
   },
   'cluster-old-ca': {
     happened:
-      'a node still serves a certificate from a CA that has been replaced, so `plenum cluster status` did not send a token',
+      '`plenum cluster status` did not authenticate to a node, because the node still serves a certificate from a CA that has been replaced',
     fix: "copy each node's folder to its machine, then restart the nodes one at a time, ending with the leader",
   },
   'cluster-uninitialised': { happened: 'no node has been initialised', fix: 'run `plenum cluster init`' },
@@ -26,13 +26,13 @@ export const CLUSTER_KEYS = {
   },
   'cluster-keys-unwritten': {
     happened:
-      'a key share or the root token could not be written to its file, so it was printed instead, encrypted for its holder',
+      "a key share or the root token could not be written to its file. Plenum printed it instead, encrypted with the key holder's public key",
     fix: 'save the printed message under the intended file name. It is the only copy',
   },
   'cluster-keys-lost': {
     happened:
       'during initialisation, the response that contains the keys was lost, or the node failed while generating them',
-    fix: 'run `plenum cluster init` again. If the cluster turns out to be initialised already, create a new cluster and promote any existing entries to it. A partly initialised node needs an empty data folder',
+    fix: 'run `plenum cluster init` again. If the cluster is already initialised, create a new cluster and copy any existing entries to it with `plenum promote`. If a node is only partly initialised, give it an empty data folder',
   },
   'cluster-keys-closed': {
     happened: 'none of the specified private keys can decrypt the key share or root token',
@@ -57,7 +57,7 @@ export const CLUSTER_KEYS = {
   },
   'cluster-audit-devices': {
     happened:
-      'the cluster has no audit device, and `plenum cluster harden` requires one. This is only a warning if the cluster has a single audit device',
+      'the cluster has no audit device, and `plenum cluster harden` requires one. A cluster with just one audit device gets a warning',
     fix: 'declare the same two audit devices in the configuration file of every OpenBao node, or run `vault audit enable`',
   },
   'cluster-not-hardened': {
@@ -66,7 +66,7 @@ export const CLUSTER_KEYS = {
   },
   'cluster-sign-in': {
     happened: "a password, a login session or a scheduled job's credentials are missing, or the cluster rejected them",
-    fix: 'run `plenum login --admin`. If the password is lost, see [cluster-keys.md](servers.md#generate-a-new-root-token)',
+    fix: 'run `plenum login --admin`. If the password is lost, see [servers.md](servers.md#generate-a-new-root-token)',
   },
   'cluster-root-alive': {
     happened: 'warning: a root token is still valid',
@@ -75,10 +75,10 @@ export const CLUSTER_KEYS = {
   'cluster-root-refused': {
     happened:
       'the initial root token is no longer valid, or the cluster allows only a logged-in administrator to generate a new one',
-    fix: 'run `plenum login --admin`. If no one can log in, see [cluster-keys.md](servers.md#generate-a-new-root-token)',
+    fix: 'run `plenum login --admin`. If no one can log in, see [servers.md](servers.md#generate-a-new-root-token)',
   },
   'cluster-backup': {
-    happened: 'a restore test failed. This is only a warning if backups are missing, old or untested',
+    happened: 'a restore test failed (error), or backups are missing, old or untested (warning)',
     fix: 'run `plenum backup --prove`',
   },
 }

@@ -15,23 +15,23 @@ export const COMMAND = {
   },
   'address-untrusted': {
     happened:
-      'files in this folder specify a Vault or database address that you have not yet trusted for this folder, so no credentials were sent to it',
+      'Plenum did not send credentials to a Vault or database address, because the address comes from files in this folder and you have not approved it yet',
     fix: 'if you [trust the folder](cli.md#trusted-folders), confirm the prompt in a terminal or pass `--trust`',
   },
   'teams-interruption': {
     happened:
-      'running tasks would lose access to their secrets, because the plan skips the `teams: moving` step, renames a team, removes a team that shares entries, or requires new settings on the workers. Nothing was changed',
-    fix: 'follow the steps in the hint (see [teams.md](../guides/team-isolation.md)), or pass `--at-once` to apply the plan anyway',
+      'nothing was changed, because running tasks would lose access to their secrets. This happens if a plan skips the `teams: moving` step, renames a team, removes a team that shares entries, or requires new settings on the workers',
+    fix: 'follow the steps in the hint (see [team-isolation.md](../guides/team-isolation.md)), or pass `--at-once` to apply the plan anyway',
   },
   'teams-older-versions': {
     happened:
-      "warning: an earlier release of Plenum allowed this team's pipeline to read the original of a shared entry, including versions from before the entry was shared",
+      "warning: this team's pipeline can read versions of a shared entry from before it was shared. Its policy was written by an earlier release of Plenum, and grants access to the entry in the owning team's folder",
     fix: "ask the hub's operator to run `plenum apply` without `--project`",
   },
   'teams-same-id': {
     happened:
       "warning: a new entry has the same id as an entry in another team's folder, so each team will have a separate entry with that id",
-    fix: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [teams.md](access.md#id-conflicts-between-teams))",
+    fix: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [access.md](access.md#id-conflicts-between-teams))",
   },
   'teams-whole-hub-first': {
     happened:
@@ -71,7 +71,7 @@ export const COMMAND = {
   },
   'login-refused': {
     happened: 'Vault or the identity provider rejected the login, or the login could not be completed',
-    fix: 'check the username, password and environment. Five failed attempts lock the user out for 15 minutes (see [people.md](../guides/team.md#log-in))',
+    fix: 'check the username, password and environment. Five failed attempts lock the user out for 15 minutes (see [team.md](../guides/team.md#log-in))',
   },
   'own-login': {
     happened:
@@ -87,7 +87,7 @@ export const COMMAND = {
     fix: "ask the hub's operator for a new link (`plenum people link NAME`)",
   },
   'login-not-revoked': {
-    happened: 'the login was removed from this machine, but Vault did not revoke its token',
+    happened: 'your saved token was deleted from this machine, but Vault did not revoke it',
     fix: "wait for the token to expire, or ask the hub's operator to run `plenum people link NAME`, which revokes your sessions",
   },
   'operator-credentials-missing': {
@@ -135,7 +135,7 @@ export const COMMAND = {
   },
   'server-config': {
     happened: '`plenum server` cannot start, because its configuration file has a syntax error or an unsupported key',
-    fix: 'fix the file at the line and column in the message. See [server.md](servers.md#server-configuration) for an example',
+    fix: 'fix the file at the line and column in the message. See [servers.md](servers.md#server-configuration) for an example',
   },
   'up-detached-failed': {
     happened: 'the background process exited before the server was ready',

@@ -1,7 +1,7 @@
 /** Error codes for `plenum credentials` and for expiry warnings. */
 export const CREDENTIALS = {
   'credentials-ending': {
-    happened: 'a secret ID or certificate has expired or expires soon, or the token is not allowed to replace it',
+    happened: 'a secret ID or certificate has expired or expires soon, or your Vault token is not allowed to renew it',
     fix: 'run `plenum credentials renew` or `plenum cluster renew`. You may need to run `plenum login --admin` first',
   },
   'credentials-replaced': {
@@ -15,7 +15,7 @@ export const CREDENTIALS = {
     fix: 'run `plenum airflow config astro`, `mwaa` or `composer` again, then load the new file with the printed commands',
   },
   'credentials-remaining': {
-    happened: 'warning: the role has other secret IDs that were not replaced from this machine and are still valid',
+    happened: 'warning: the role still has other valid secret IDs, besides those that this machine replaced',
     fix: 'revoke each secret ID that is no longer needed with `plenum credentials retire --accessor ACCESSOR`',
   },
   'credentials-locked': {

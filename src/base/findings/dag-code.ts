@@ -16,7 +16,7 @@ export const DAG_CODE = {
   },
   'dag-replaces-connection-in-environment': {
     happened:
-      'a DAG file writes a connection, variable or secret to `os.environ`. Once the same id exists in Vault, every DAG that does this uses the value from Vault instead of its own',
+      'a DAG file writes a connection, variable or secret to `os.environ`. Vault takes precedence over environment variables, so Airflow ignores this value once the same id exists in Vault',
     fix: 'specify the connection in `default_args` instead',
   },
   'dag-reads-variable-at-parse-time': {

@@ -9,11 +9,11 @@ export const DATABASE = {
     fix: 'write each `%` as `%%`, or specify the database with `--dsn`',
   },
   'import-airflow-secret-setting': {
-    happened: 'Airflow gets its database URL from its secrets backend, and Plenum does not look it up there',
+    happened: "the database URL is stored in Airflow's secrets backend, which Plenum does not query for settings",
     fix: 'specify the database with `--dsn`, and the Fernet keys with `--fernet-key-file`',
   },
   'import-command': {
-    happened: 'a command in an Airflow `…_CMD` setting failed, or `plenum adopt` was not allowed to run it',
+    happened: 'a command in an Airflow `…_CMD` setting failed, or you did not approve running it',
     fix: 'run the command manually as the user that runs Plenum, and fix any errors that it reports',
   },
   'import-fernet-key': {
@@ -51,7 +51,7 @@ export const DATABASE = {
   },
   'import-database-read-only': {
     happened: 'the database does not accept writes, because it is a replica or is set to read-only',
-    fix: 'connect to the primary server. For a clean-up, pass it with `--write-dsn`',
+    fix: "connect to the primary server. To clean up after an import, pass the primary's URL with `--write-dsn`",
   },
   'import-database-tables': {
     happened: "the database does not contain Airflow's tables",

@@ -6,7 +6,7 @@ export const DOCTOR = {
   },
   'airflow-does-not-read-vault': {
     happened: 'the project has a plenum.yaml, but none of its files configures Airflow to read from Vault',
-    hint: 'run `plenum adopt` to connect Airflow to Vault, and leave the values where they are until then. If Airflow is configured elsewhere (for example, after `--wired`), add `# plenum: ignore airflow-does-not-read-vault -- REASON` at the top of plenum.yaml',
+    hint: 'run `plenum adopt` to connect Airflow to Vault, and do not remove any secrets from the project until then. If Airflow is configured outside this project (for example, you used `--wired`), add `# plenum: ignore airflow-does-not-read-vault -- REASON` at the top of plenum.yaml',
   },
   'settings-lost-to-quoting': {
     happened:
@@ -94,7 +94,7 @@ export const DOCTOR = {
   },
   'empty-entry-hides-variable': {
     happened: 'an empty environment variable overrides the Airflow variable in the database',
-    hint: 'remove the environment variable, or in a compose file list only its name, so that it is omitted when unset',
+    hint: 'remove the environment variable. In a compose file, you can instead list its name without a value, so that Compose omits it when it is unset',
   },
   'password-changed-by-dollar': {
     happened: 'a `$` in a password is expanded as a variable, so the service receives a different password',
@@ -134,7 +134,7 @@ export const DOCTOR = {
     hint: 'fix the problem in the message, or pass `--no-tools` to skip external tools',
   },
   'doctor-no-reason': {
-    happened: 'a comment that suppresses a finding has no reason, so it is ignored',
+    happened: 'a `plenum: ignore` comment has no effect, because it does not give a reason',
     hint: 'add a reason to the comment: `# plenum: ignore CODE -- the reason`',
   },
   'doctor-no-airflow': {

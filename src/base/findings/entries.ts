@@ -44,8 +44,8 @@ export const ENTRIES = {
   },
   'entry-ambiguous': {
     happened:
-      'two teams each have an entry with this id, and your login can change both, so the id is ambiguous. Nothing was changed',
-    fix: "use the web UI or the team's own login, or rename one of the entries (see [teams.md](access.md#id-conflicts-between-teams))",
+      'the id is ambiguous: two teams each have an entry with this id, and you have permission to change both. Nothing was changed',
+    fix: 'use the web UI, log in with access to only one of the teams, or rename one of the entries (see [access.md](access.md#id-conflicts-between-teams))',
   },
   'entry-decided-elsewhere': {
     happened:
@@ -67,7 +67,8 @@ export const ENTRIES = {
     fix: 'first update the `vault` references or `airflow.options` that point to the entry',
   },
   'entry-unfinished': {
-    happened: "the change was saved, but Plenum's metadata, a copy of the entry or the catalog was not updated",
+    happened:
+      "the change was saved, but a follow-up step failed: updating Plenum's metadata, a copy of the entry, or the catalog of entries",
     fix: 'run `plenum apply`',
   },
   'entry-history-lost': {
@@ -77,13 +78,13 @@ export const ENTRIES = {
   },
   'export-incomplete': {
     happened:
-      '`plenum export` skipped an entry, because your login cannot read it, it is missing from Vault, Airflow cannot parse it, or the format cannot represent it. All other entries were exported',
+      '`plenum export` skipped an entry and exported the rest. An entry is skipped if you are not allowed to read it, it is missing from Vault, Airflow cannot parse it, or the format cannot represent it',
     fix: 'follow the hint for each skipped entry, or limit the export to specific ids or a `--project`',
   },
   'export-partial-view': {
     happened:
-      'your login cannot see everything in a Vault folder that several projects share, so `plenum export --project` may have missed entries that are not declared in plenum.yaml',
-    fix: 'pass the ids of the missing entries, or export with a login that has access to the whole hub',
+      '`plenum export --project` may have missed entries that are not declared in plenum.yaml. Several projects share the Vault folder, and you are not allowed to see everything in it',
+    fix: 'pass the ids of the missing entries, or export with a token that has access to the whole hub',
   },
   'export-refused': {
     happened:

@@ -18,7 +18,7 @@ export const FILES = {
   },
   'import-compose-file': {
     happened:
-      'a file that the compose file refers to cannot be read. This is only a warning if the file belongs to a Compose `config`, which is not imported',
+      'a file that the compose file refers to cannot be read. This is a warning instead of an error if the file belongs to a Compose `config`, which is not imported',
     fix: 'make the file available and import again. If a `config` contains a secret, write the secret to Vault manually',
   },
   'import-compose-external': {
@@ -40,7 +40,7 @@ export const FILES = {
   },
   'import-compose-differs': {
     happened: 'several services set the same variable to different values',
-    fix: "no action is needed for a variable that only the service's own program uses, because each service keeps its value. For an Airflow connection or variable, use the same value everywhere, or a separate id for each value",
+    fix: 'for an Airflow connection or variable, use the same value in every service, or a separate id for each value. Other environment variables need no action, because each service keeps its own value',
   },
   'import-compose-command': {
     happened: 'a service runs a command that adds connections or variables to Airflow',

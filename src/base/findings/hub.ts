@@ -2,17 +2,17 @@
 export const HUB = {
   'hub-address': {
     happened:
-      'a Vault address is not an http or https URL, `listen` is not an IPv4 address with a port or is set for a server that Plenum does not run, or `airflow_credentials_dir` is not an absolute path',
+      'an address or path is invalid. A Vault address must be an http or https URL. `listen` must be an IPv4 address with a port, and is allowed only for a server that Plenum runs. `airflow_credentials_dir` must be an absolute path',
     fix: 'write the address like `https://host:8200` (without `/v1`, a query or a fragment), `listen` like `172.17.0.1:8200`, and `airflow_credentials_dir` like `/etc/plenum`',
   },
   'hub-agent': {
     happened:
       'the `agent` setting has an invalid duration, uses the same port twice, or assigns a port to a name that is not a read-only role',
-    fix: 'see [agent.md](credentials.md#the-agent) for the format of `agent`',
+    fix: 'see [credentials.md](credentials.md#the-agent) for the format of `agent`',
   },
   'hub-airflow-auth': {
     happened:
-      '`airflow_auth` or an item in `team_auth` is invalid. It must set exactly one of `kubernetes` and `jwt`, the declared provider version must support that login method, and it must not allow everyone, no one or another team to log in',
+      '`airflow_auth` or an item in `team_auth` is invalid. It must set exactly one of `kubernetes` and `jwt`, and the declared provider version must support that method. It is also rejected if it would let everyone, no one or another team log in',
     fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#kubernetes-and-jwt-login-for-airflow))',
   },
   'hub-auth': {
@@ -26,7 +26,7 @@ export const HUB = {
   },
   'hub-clear-secret': {
     happened:
-      'a secret is written in plaintext in the file: a password, a value with a name that suggests a secret, a URL with a password, or a private key. This is only a warning if the value merely looks like a secret, such as a GitHub token',
+      'a secret is written in plaintext in the file: a password, a value with a name that suggests a secret, a URL with a password, or a private key. This is a warning instead of an error if the value merely looks like a secret, such as a GitHub token',
     fix: 'replace the value with a reference, such as `{ env: … }`. If the value is not a secret, use `{ literal: … }`',
   },
   'hub-conn-type': {
@@ -49,12 +49,12 @@ export const HUB = {
   },
   'hub-env-file': {
     happened:
-      'an env file cannot be read, and it may define an environment variable that is missing. This is only a warning if a line in the file is ignored because it is not an assignment',
+      'an env file cannot be read, and a required environment variable is not set anywhere else. Also reported, as a warning, for a line that is ignored because it is not an assignment',
     fix: 'fix the path, which is relative to the folder that contains `plenum.yaml`. Write each line as `NAME=value`',
   },
   'hub-external': {
     happened:
-      'an external entry declares fields even though Plenum never writes it, or `external` is set to something other than `true`',
+      'an entry with `external: true` also declares fields, or `external` has a value other than `true`. Plenum never writes external entries, so they cannot have fields',
     fix: 'remove the fields, or remove `external`',
   },
   'hub-file-unreadable': {
@@ -85,7 +85,7 @@ export const HUB = {
   },
   'hub-not-text': {
     happened:
-      '`plenum.yaml`, or a file or environment variable that it refers to, is not valid text. Plenum accepts UTF-8, UTF-16 with a byte order mark, or the specified `encoding`. This is only a warning if a line in an env file is ignored because it is not UTF-8',
+      '`plenum.yaml`, or a file or environment variable that it refers to, is not valid text. Plenum accepts UTF-8, UTF-16 with a byte order mark, or the specified `encoding`. In an env file, a line that is not UTF-8 is skipped with a warning',
     fix: 'save the file as UTF-8. For a binary file such as a keytab, use `{ file: …, encoding: base64 }`',
   },
   'hub-number': {
@@ -95,7 +95,7 @@ export const HUB = {
   },
   'hub-option': {
     happened:
-      'an item under `airflow.options` is not an Airflow option, is needed before Airflow can reach Vault, or refers to a secret that does not exist or has no `value` field. Also reported if `airflow.ui_url` is invalid or includes a path. This is only a warning if Airflow might not read the option from Vault',
+      'an item under `airflow.options` is invalid. Each item must be an Airflow option that is not needed before Airflow can reach Vault, and must refer to an existing secret with a `value` field. An option that Airflow might not read from Vault gets a warning. This code is also used if `airflow.ui_url` is invalid or includes a path',
     fix: 'map the option to a secret that has a `value` field. For example, set `core.fernet_key: platform/fernet_key` and declare the secret `fernet_key: { value: { env: … } }` in project `platform`',
   },
   'hub-path-below': {
@@ -129,7 +129,7 @@ export const HUB = {
   },
   'hub-rotate': {
     happened:
-      "a `rotate` rule is incomplete, applies to a value that is managed elsewhere, or sets `command` or `admin` in a project's own file, where they are not allowed",
+      'a `rotate` rule is incomplete, or applies to a value that is managed elsewhere. Also reported if a rule in a project file sets `command` or `admin`, which are allowed only in `plenum.yaml`',
     fix: 'fix the `rotate` rule as described in the hint',
   },
   'hub-port': {
@@ -138,8 +138,8 @@ export const HUB = {
   },
   'hub-override': {
     happened:
-      "an environment's overrides refer to an unknown project, use a key other than `connections`, `variables` and `secrets`, or are in a file that cannot be read. This is only a warning if `null` removes something that is not declared",
-    fix: 'see [environments.md](pipelines.md#overrides) for the format of overrides',
+      "an environment's overrides refer to an unknown project, use a key other than `connections`, `variables` and `secrets`, or are in a file that cannot be read. This is a warning instead of an error if `null` removes something that is not declared",
+    fix: 'see [pipelines.md](pipelines.md#overrides) for the format of overrides',
   },
   'hub-project-file': {
     happened:
@@ -148,7 +148,7 @@ export const HUB = {
   },
   'hub-reference': {
     happened:
-      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. This is only a warning if a value looks like a file reference with an encoding but is not treated as one, or contains `${NAME}`, which Plenum does not expand',
+      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. Two cases are warnings: a value contains `${NAME}`, which Plenum does not expand, or a value looks like `{ file: …, encoding: … }` but is not treated as a reference',
     fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#value-sources)). If the value is not a reference, use `{ literal: … }`',
   },
   'hub-same-path': {
@@ -157,8 +157,8 @@ export const HUB = {
   },
   'hub-share': {
     happened:
-      '`shared` or `share_with` is malformed or refers to an unknown project, or a `vault` reference points to a value that is not shared with its project. This is only a warning if sharing has no effect because the hub does not set `teams`',
-    fix: 'see [teams.md](access.md#shared-entries) for how to share entries',
+      '`shared` or `share_with` is malformed or refers to an unknown project, or a `vault` reference points to a value that is not shared with its project. This is a warning instead of an error if sharing has no effect because the hub does not set `teams`',
+    fix: 'see [access.md](access.md#shared-entries) for how to share entries',
   },
   'hub-teams': {
     happened:
@@ -167,7 +167,7 @@ export const HUB = {
   },
   'hub-too-large': {
     happened:
-      "`plenum.yaml` is larger than 16 MB, or a file that it refers to is larger than 64 MB. This is only a warning if a value is larger than 1 MB, which is Vault's usual limit",
+      "`plenum.yaml` is larger than 16 MB, or a file that it refers to is larger than 64 MB. A value larger than 1 MB, which is Vault's usual limit, gets a warning",
     fix: 'check that the path points to the right file. Store very large values elsewhere, and put only their location in Vault',
   },
   'hub-type': {
@@ -190,12 +190,12 @@ export const HUB = {
   },
   'hub-vault-path': {
     happened:
-      'a Vault mount or path is invalid. This is only a warning if a path starts with the mount name or `data/`, which should be omitted',
+      'a Vault mount or path is invalid. This is a warning instead of an error if a path starts with the mount name or `data/`, which should be omitted',
     fix: 'use names that consist of letters, digits, `_`, `.` and `-`, separated by single slashes',
   },
   'hub-version': {
     happened:
-      'a version is malformed or too old. This is only a warning if Plenum does not recognise the version of Airflow or its provider, and treats it as the closest known version',
+      'a version is malformed or too old. This is a warning instead of an error if Plenum does not recognise the version of Airflow or its provider, and treats it as the closest known version',
     fix: 'set `version: 1` for the file format. For Airflow and its provider, specify 2.0 or later in quotes, such as `"3.3"`',
   },
   'hub-yaml': {

@@ -10,7 +10,7 @@ export const IMPORTING = {
   },
   'import-other-team': {
     happened:
-      "teams are isolated, and an import rule assigns an entry to one project, but another project's own file already declares the same id",
+      "an import rule assigns an entry to one project, but another project's file already declares the same id. This is not allowed while teams are isolated",
     fix: "remove the other project's declaration, or change the rule",
   },
   'import-team-opened': {
@@ -88,7 +88,7 @@ export const IMPORTING = {
   },
   'import-sops': {
     happened:
-      'nothing was imported, because a file is encrypted with SOPS and `sops` is not on PATH or could not decrypt it. This is only a warning if a line has a different value with `sops exec-env` than in the decrypted .env file',
+      'nothing was imported, because a file is encrypted with SOPS and `sops` is not on PATH or could not decrypt it. Also reported, as a warning, if `sops exec-env` and the decrypted .env file give different values for the same line',
     fix: 'install sops and give it access to a key that can decrypt the file. Run `sops decrypt FILE` to see the error',
   },
   'import-not-a-value': {

@@ -7,12 +7,12 @@ export const KUBERNETES = {
   },
   'kubectl-failed': {
     happened:
-      '`kubectl` failed, because the cluster is not responding, the context is wrong, or your login lacks a permission',
+      '`kubectl` failed, because the cluster is not responding, the context is wrong, or your Kubernetes user lacks a permission',
     hint: 'check `kubectl config current-context`, or choose another context with --kube-context',
   },
   'verify-release': {
     happened:
-      "a workload or service account in the cluster does not match the hub's roles and settings. This is only a warning if it could not be checked or if it weakens team isolation",
+      "a workload or service account in the cluster does not match the hub's roles and settings. Reported as a warning if the check could not run, or if the mismatch only weakens team isolation",
     hint: 'merge the output of `plenum airflow config helm` into your Helm values, then upgrade the release',
   },
   'auth-setup-refused': {

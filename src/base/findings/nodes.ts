@@ -3,7 +3,7 @@ export const NODES = {
   'cluster-unworkable': {
     happened:
       'the options describe a cluster that cannot work, or conflict with the cluster that is already configured in the folder. Nothing was written',
-    fix: 'check the options against [cluster.md](servers.md#cluster-configuration). To use a different seal or server type, use a new folder',
+    fix: 'check the options against [servers.md](servers.md#cluster-configuration). To use a different seal or server type, use a new folder',
   },
   'cluster-config-broken': {
     happened: 'with this configuration, a node cannot start or take over as leader, or credentials expire too early',
@@ -15,7 +15,8 @@ export const NODES = {
     fix: 'fix the line shown in the message',
   },
   'cluster-certificate-not-served': {
-    happened: 'a node is not serving the certificate from its folder, or the `--deploy` command failed',
+    happened:
+      "a node is serving a different certificate than the one in the node's folder, or the `--deploy` command failed",
     fix: 'copy `node.pem` to the node, then run `plenum cluster renew` again',
   },
   'cluster-not-configured': {

@@ -2,7 +2,7 @@
 export const PEOPLE = {
   'ui-needs-tls': {
     happened: 'the web UI would be served to other machines over plain HTTP, or a link to it would use plain HTTP',
-    fix: 'serve the web UI with `--tls-cert`, `--tls-key` and an https `--url` (see [people.md](../guides/team.md))',
+    fix: 'serve the web UI with `--tls-cert`, `--tls-key` and an https `--url` (see [team.md](../guides/team.md))',
   },
   'ui-hub-changed': {
     happened: 'the Vault, hub or mount in plenum.yaml has changed since `plenum ui` started',
@@ -46,6 +46,6 @@ export const PEOPLE = {
   'people-needs-administrator': {
     happened:
       "the token is not allowed to list the cluster's administrators, or to change the OIDC role or identity groups. The `operator` role does not have these permissions",
-    fix: "run the command with an administrator's token in `VAULT_TOKEN` (see [people.md](access.md#oidc-groups))",
+    fix: "run the command with an administrator's token in `VAULT_TOKEN` (see [access.md](access.md#oidc-groups))",
   },
 }

@@ -18,7 +18,8 @@ export const PIPELINES = {
     fix: 'run the command in a clone that contains the `--base` commit and can reach `origin`',
   },
   'pipeline-limit': {
-    happened: 'GitHub or GitLab cannot store, mask or isolate something that the pipeline needs',
+    happened:
+      'the pipeline exceeds a limit of GitHub or GitLab. For example, a secret cannot be stored, masked or isolated as required',
     fix: 'follow the hint. See [pipelines.md](pipelines.md#limits-of-github-and-gitlab) for the limits',
   },
   'pipeline-outdated': {
@@ -33,7 +34,7 @@ export const PIPELINES = {
   'pipeline-setup': {
     happened:
       'the hub or its repository is missing something that the pipeline needs, or an existing pipeline file would be overwritten',
-    fix: 'follow the hint. See [pipelines.md](../guides/environments-and-ci.md#set-up-a-pipeline) for all setup steps',
+    fix: 'follow the hint. See [environments-and-ci.md](../guides/environments-and-ci.md#set-up-a-pipeline) for all setup steps',
   },
   'pipeline-variable': {
     happened: 'a variable that the job needs is empty or unset, or the workflow does not pass it to the job',

@@ -12,25 +12,27 @@ export const REVOKING = {
   'revocation-of-self': {
     happened:
       'the revocation would remove the permissions of the token that is running the command. Nothing was changed',
-    fix: 'log in as another administrator (see [emergency.md](backups.md#revoke-the-operator-role))',
+    fix: 'log in as another administrator (see [backups.md](backups.md#revoke-the-operator-role))',
   },
   'revocation-denied': {
-    happened: 'the token is not allowed to write the policies that would block the revoked access. Nothing was changed',
+    happened:
+      'revoking access requires changing Vault policies, which the token is not allowed to do. Nothing was changed',
     fix: 'run the command with the `operator` role',
   },
   'revocation-in-force': {
     happened:
-      'a revocation is in effect, so Plenum does not update the affected policies or issue new credentials for the revoked name',
+      'Plenum does not update policies or issue new credentials for this name, because its access is blocked by `plenum revoke`',
     fix: 'when the emergency is over, run `plenum revoke NAME --lift`',
   },
   'revocation-pending': {
-    happened: 'a revocation in a confined hub is unfinished, or your login cannot check whether one is pending',
-    fix: 'ask the Vault administrator to run the script, then run `plenum revoke NAME` again. To cancel the revocation, pass `--lift` (see [your-own-vault.md](existing-vault.md#revoke-access))',
+    happened:
+      'a revocation is unfinished, or your token is not allowed to check for unfinished revocations. With `confined: true`, the Vault administrator has to complete each revocation',
+    fix: 'ask the Vault administrator to run the script from `plenum revoke`, then run `plenum revoke NAME` again. To cancel the revocation, pass `--lift` (see [existing-vault.md](existing-vault.md#revoke-access))',
   },
   'revocation-too-early': {
     happened:
       'lifting the revocation would restore access for credentials or tokens that may have been stolen. Nothing was changed',
-    fix: 'follow the steps in the message, or pass `--at-once` to accept the risk (see [emergency.md](../operate/incidents.md#lift-a-revocation))',
+    fix: 'follow the steps in the message, or pass `--at-once` to accept the risk (see [incidents.md](../operate/incidents.md#lift-a-revocation))',
   },
   'revocation-format': {
     happened: 'the `# revoked by plenum` line in a policy was edited, or was written by a newer version of Plenum',

@@ -1,8 +1,8 @@
-/** Error codes for rotating a secret, both at its provider and in Vault. */
+/** Error codes for rotating a secret, both in Vault and in the database or service that the secret is for. */
 export const ROTATION = {
   'rotation-no-rule': {
     happened: 'the entry has no `rotate` rule',
-    fix: 'add the lines shown in the error to the entry (see [rotation.md](../guides/rotation.md))',
+    fix: 'add a `rotate` rule to the entry, as shown in the error (see [rotation.md](../guides/rotation.md))',
   },
   'rotation-provider': {
     happened:
@@ -10,7 +10,7 @@ export const ROTATION = {
     fix: 'fix the problem in the message and run the command again, or cancel the rotation with `--abandon`',
   },
   'rotation-stale': {
-    happened: 'a restored value no longer works: its provider (the database or service that it logs in to) rejects it',
+    happened: 'a restored secret is no longer accepted by the database or service that it is for',
     fix: 'restore a version that works, or rotate the entry',
   },
   'rotation-busy': {
@@ -26,7 +26,7 @@ export const ROTATION = {
     fix: 'undo the change, or keep it and cancel the rotation with `--abandon`',
   },
   'rotation-record': {
-    happened: 'the rotation record in Vault is damaged, or was written by a newer version of Plenum',
-    fix: 'upgrade Plenum, or restore the last version of the record that Plenum wrote',
+    happened: "the entry's rotation state in Vault is damaged, or was written by a newer version of Plenum",
+    fix: 'upgrade Plenum, or roll the rotation state back to the last version that Plenum wrote',
   },
 }

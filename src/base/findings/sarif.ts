@@ -5,7 +5,10 @@
 import { explain } from './catalogue.ts'
 import type { Finding } from './finding.ts'
 
-/** Broader than `Finding`, because `plenum doctor` also reports notes and codes from other tools. */
+/**
+ * A finding to include in the SARIF log. The type is broader than `Finding`, because `plenum doctor` also reports
+ * notes, and codes from other tools.
+ */
 type Result = Pick<Finding, 'text' | 'hint' | 'at'> & {
   readonly code: string
   readonly severity: Finding['severity'] | 'note'

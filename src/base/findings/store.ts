@@ -20,7 +20,7 @@ export const STORE = {
   },
   'store-vanished': {
     happened:
-      "the environment's embedded store has disappeared from this machine. This is an error if the store is set with `store` and contained values that are not in any file. Otherwise it is a warning",
+      "the embedded server's data for this environment has disappeared from this machine. This is an error if `plenum.yaml` sets `store` and some of the lost values cannot be recreated from files. Otherwise it is a warning",
     fix: '[restore a backup](../operate/backup.md#restore-an-embedded-store), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
@@ -35,7 +35,7 @@ export const STORE = {
   },
   'store-unmoved': {
     happened:
-      'warning: `plenum.yaml` sets `store`, but the data has not been moved yet, so Plenum still uses it from `.plenum`',
+      'warning: `plenum.yaml` sets `store`, but the data has not been moved to that store yet. Plenum still uses the data in `.plenum`',
     fix: 'stop the server, then run `plenum init` to move the data',
   },
   'store-foreign': {
@@ -69,7 +69,7 @@ export const STORE = {
   'snapshot-damaged': {
     happened:
       'the snapshot is incomplete or was modified, or the file is not a snapshot. The server responds with 400 and changes nothing',
-    fix: 'use another copy of the snapshot. To verify a copy, see [snapshots.md](backups.md#check-a-snapshot)',
+    fix: 'use another copy of the snapshot. To verify a copy, see [backups.md](backups.md#check-a-snapshot)',
   },
   'snapshot-foreign': {
     happened:

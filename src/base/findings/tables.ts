@@ -2,14 +2,16 @@
 import { type Explanation, GROUPS } from './catalogue.ts'
 
 /**
- * Returns the page with regenerated tables. Each group's table goes at the end of the section whose heading matches the
- * group's title. Headings and notes are unchanged.
+ * Regenerates the tables in the text of `docs/reference/errors.md`. Each group's table goes at the end of the section
+ * whose heading matches the group's title. Headings and notes are unchanged.
  */
 export function withTables(page: string): string {
   const sections = page.split(/^(?=## )/m)
   const missing = GROUPS.filter(({ title }) => !sections.some((section) => titleOf(section) === title))
   if (missing.length > 0)
-    throw new Error(`the page is missing these headings: ${missing.map(({ title }) => title).join(', ')}`)
+    throw new Error(
+      `docs/reference/errors.md is missing these headings: ${missing.map(({ title }) => title).join(', ')}`,
+    )
   const made = sections.map((section) => {
     const group = GROUPS.find(({ title }) => title === titleOf(section))
     return group === undefined ? section : `${notesOf(section)}\n\n${tableOf(group.codes)}\n\n`

@@ -20,7 +20,7 @@ export const TESTING = {
   },
   'testing-failure': {
     happened:
-      'a test called `failNext` with invalid options, such as a status below 400 or options that specify no failure',
+      'a test called `failNext` with invalid options: for example, the status is below 400, or no kind of failure is specified',
     fix: 'set `status` (400 to 599), `breaks` or `delayMs`. `times` must be at least 1',
   },
   'testing-call': {

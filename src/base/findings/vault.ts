@@ -10,7 +10,7 @@ export const VAULT = {
     hint: 'check the server, or increase VAULT_CLIENT_TIMEOUT',
   },
   'vault-tls': {
-    happened: 'the TLS handshake failed, or only one of the client and the server uses TLS',
+    happened: 'the TLS handshake failed, or one side uses HTTPS and the other uses plain HTTP',
     fix: "specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`. If the cause is a host name, validity period or client certificate instead, the message says so",
     hint: "check the environment's `address`, `ca_cert`, `client_cert` and `client_key` in plenum.yaml; VAULT_ADDR, VAULT_CACERT and similar variables take precedence",
   },
@@ -25,7 +25,7 @@ export const VAULT = {
   'vault-denied': {
     happened:
       'Vault responded with 403: the token is missing or no longer valid, or its policies do not allow the request',
-    hint: 'run `plenum whoami` to check your login, its source and its roles\nif the login has expired, run `plenum login`, or replace VAULT_TOKEN if it is set',
+    hint: 'run `plenum whoami` to see which token is used and which roles it has\nif the token has expired, run `plenum login`, or replace VAULT_TOKEN if it is set',
   },
   'vault-bad-request': {
     happened:
@@ -56,7 +56,7 @@ export const VAULT = {
   },
   'vault-namespace-ignored': {
     happened:
-      'a namespace is set, but the community edition of HashiCorp Vault ignores namespaces. This is only a warning if the hub already exists in the root namespace',
+      'a namespace is set, but the community edition of HashiCorp Vault ignores namespaces. This is a warning instead of an error if the hub already exists in the root namespace',
     fix: "unset `VAULT_NAMESPACE`, and remove the environment's `namespace` from `plenum.yaml`",
   },
   'vault-versions-expire': {

@@ -5,8 +5,8 @@
 import { z } from 'zod'
 
 /**
- * Plenum's files have at most one object, array or comma per eight characters. Denser input such as `[{},{},…]` takes
- * 20 times its size in memory.
+ * Files that Plenum writes have at most one object, array or comma per eight characters. Denser input is rejected,
+ * because parsing JSON such as `[{},{},…]` takes 20 times its size in memory.
  */
 const MIN_CHARACTERS_PER_VALUE = 8
 /** The number of values allowed on top of the size-based limit, so that small files can be denser. */
@@ -30,7 +30,8 @@ export function parseStoredJson(text: string): unknown {
 }
 
 /**
- * Like `z.array`, but stops at the first invalid item. `z.array` creates an issue of about 1 KB for every invalid item.
+ * Like `z.array`, but stops at the first invalid item to save memory. `z.array` would allocate about 1 KB of error
+ * details for every invalid item.
  */
 export function listOf<T>(item: z.ZodType<T>): z.ZodType<T[]> {
   return z.custom<unknown[]>(Array.isArray).transform((items, context) => {

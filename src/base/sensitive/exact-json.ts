@@ -9,7 +9,8 @@ import { DEFAULT_JSON_LIMITS, ExactNumber, type JsonValue, parseJson, stringifyJ
 
 const UNLIMITED = Number.POSITIVE_INFINITY
 /**
- * Only the depth is limited, because serialisation is recursive. Callers have already limited the size of the input.
+ * Limit only the nesting depth, which protects the recursive serialiser from a stack overflow. Callers have already
+ * limited the size of the input.
  */
 const LIMITS = {
   depth: DEFAULT_JSON_LIMITS.depth,

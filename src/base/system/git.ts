@@ -44,9 +44,9 @@ export interface GitResult {
 const SAFE_SETTINGS = ['core.fsmonitor=false', 'core.hooksPath=/dev/null', 'log.showSignature=false']
 
 /**
- * Runs a git subcommand safely. The repository's filters are disabled for `status`, which is the only allowed
- * subcommand that runs filters implicitly. They are not disabled for `cat-file --filters`, which requests them
- * explicitly.
+ * Runs a git subcommand in an untrusted repository. `git status` would implicitly run the repository's filter programs,
+ * so they are disabled for it. No other allowed subcommand runs filters unless the caller asks for them, as with
+ * `cat-file --filters`.
  */
 export function git(command: GitCommand, args: readonly string[], options: GitOptions): GitResult {
   if (command !== 'status') return runGit([command, ...args], options)

@@ -1,16 +1,19 @@
 /**
  * Stops a program and all processes that it started.
  *
- * The program usually has no process group of its own. Node can create a process group only together with a new
- * session, and a new session would detach the program from the terminal (/dev/tty, Ctrl-Z). Descendants are therefore
- * found by their parent PIDs. An orphaned process is recognised by an environment variable, unless the process has left
- * the session, as daemons deliberately do.
+ * Signalling a process group is not enough, because the program usually does not have its own group. Node can create a
+ * group only together with a new session, which would detach the program from the terminal (/dev/tty, Ctrl-Z).
+ * Descendants are therefore found by their parent PIDs, and orphans by the PLENUM_EXEC_ID variable that they inherited.
+ * Orphans that have left the session, as daemons deliberately do, are not matched.
  */
 import { CommandError } from '../findings/failure.ts'
 import { waitUntil } from './wait-until.ts'
 import { hasVariable, isChangingProgram, listProcesses, type RunningProcess } from './process-table.ts'
 
-/** The environment variable that marks a program's processes. Its value is unique for each run. */
+/**
+ * The environment variable that identifies a program's processes, which all inherit it. Its value is unique for each
+ * run.
+ */
 export const RUN_VARIABLE = 'PLENUM_EXEC_ID'
 
 const INTERVAL_MS = 50

@@ -11,7 +11,7 @@ export interface RunOptions {
   readonly cwd?: string
   /** Standard input. Pass secrets here, because other users can see command-line arguments. */
   readonly input?: string
-  /** Default: no limit. */
+  /** The time limit for the program. Default: no limit. */
   readonly timeoutMs?: number
   /** The size limit for each captured stream. Default: 256 MiB. */
   readonly maxBytes?: number
