@@ -47,7 +47,7 @@ export interface ServerOptions {
   readonly userLockout?: boolean | undefined
   /** The lockout threshold and duration. Default: five failures and 15 minutes, as in Vault. */
   readonly userLockoutSettings?: UserLockoutSettings | undefined
-  /** The resources of this process that audit devices may use. The store's folder is always excluded. */
+  /** Options for audit devices. `keepOut` cannot be set, because the server sets it to the store's folder. */
   readonly auditPlace?: Omit<AuditEnvironment, 'keepOut'> | undefined
   /**
    * The default lease TTL and the maximum lease TTL, in seconds. If omitted, each is 768 hours, as in Vault. An omitted
@@ -67,9 +67,9 @@ export interface ServerOptions {
   readonly random?: ((bytes: number) => Buffer) | undefined
   /** Receives server events for logging. By default they are discarded. */
   readonly report?: Report | undefined
-  /** Access to the host program's log, for `sys/loggers`. Default: none. */
+  /** Lets `sys/loggers` read and change the log levels of the program that embeds the server. Default: none. */
   readonly loggers?: LoggersPort | undefined
-  /** The version of the host program, for `sys/plenum/status`. */
+  /** The version of the program that embeds the server, for `sys/plenum/status`. */
   readonly version?: string | undefined
   /** How long requests in progress may take to finish during shutdown, in ms. Default 10,000. */
   readonly stopWithinMs?: number | undefined
@@ -87,7 +87,8 @@ export interface EmbeddedServer extends LocalServer {
   /** The first of `addresses`. */
   readonly address: string
   /**
-   * The address for `port`, followed by one per listener, such as `http://127.0.0.1:8200` or `unix:///run/plenum.sock`.
+   * The addresses that the server listens on, such as `http://127.0.0.1:8200` or `unix:///run/plenum.sock`. The address
+   * for the `port` option comes first, followed by one for each item in `listeners`.
    */
   readonly addresses: readonly string[]
   readonly core: Core

@@ -25,7 +25,10 @@ import { MAX_UPLOAD_BYTES, uploadOf } from './upload.ts'
 export const MAX_BODY_BYTES: number = 32 * 1024 * 1024
 
 export interface Incoming {
-  /** The HTTP method. LIST, SCAN and HELP appear under their real names. */
+  /**
+   * The HTTP method that the client sent. This includes LIST, SCAN and HELP, which `foreign-verbs.ts` hides from Node's
+   * parser.
+   */
   readonly method: string
   /** The request target, including the query string. */
   readonly url: string

@@ -76,8 +76,8 @@ export class ClientGone extends Error {
 }
 
 /**
- * Decodes a body as JSON regardless of its content type. The exception is a body that is declared as a form and does
- * not look like JSON. An empty body yields no data.
+ * Decodes a body as JSON, whatever its Content-Type says. If the body does not look like JSON and the Content-Type says
+ * that it is a form, it is decoded as a form instead. An empty body yields no data.
  */
 export function decodeBody(bytes: Buffer | 'too-large' | 'crowded', contentType: string): Body {
   if (bytes === 'too-large') return TOO_LARGE

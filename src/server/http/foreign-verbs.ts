@@ -104,8 +104,8 @@ class TakenConnection extends Duplex {
   }
 
   /**
-   * Returns the foreign verb of the connection's first request. Only the first call returns the verb, and later calls
-   * return `undefined`.
+   * Returns the method (LIST, SCAN or HELP) that the client sent in this connection's first request. Later calls return
+   * `undefined`.
    */
   takeVerb(): ForeignVerb | undefined {
     const verb = this.#verb
@@ -150,15 +150,17 @@ class TakenConnection extends Duplex {
 }
 
 /**
- * Returns the foreign verb that the client actually sent, if any. Call it once per request, when the request arrives.
+ * Returns LIST, SCAN or HELP if that is the method that the client actually sent. Call this function once per request,
+ * when the request arrives.
  */
 export function takeForeignVerb(socket: object): ForeignVerb | undefined {
   return socket instanceof TakenConnection ? socket.takeVerb() : undefined
 }
 
 /**
- * Takes over connections that send foreign verbs. `refuse` responds to any other unparsable input and closes the
- * connection. `event` is the server event that announces a new HTTP connection (`secureConnection` for TLS).
+ * Makes the server accept the methods LIST, SCAN and HELP. For any other input that Node cannot parse, `refuse` sends a
+ * response and closes the connection. `event` is the server event that announces a new HTTP connection
+ * (`secureConnection` for TLS).
  */
 export function acceptForeignVerbs(
   server: Server,
@@ -192,7 +194,8 @@ export function acceptForeignVerbs(
     refuse(error, socket)
   }
   server.on('clientError', (error: ParseError, socket: Duplex) => {
-    // After a parse error, further data is either garbage or belongs to the next parser.
+    // This connection already had a parse error. Any further data is either garbage or will be read by the new parser
+    // that takes over the socket.
     if (waiting.has(socket)) return
     const found = error.code === 'HPE_INVALID_METHOD' ? foreignRequest(error) : undefined
     if (found === undefined) {
@@ -221,15 +224,15 @@ export function acceptForeignVerbs(
 }
 
 /**
- * The `waiting` callback for a connection that has been replaced. It must not be a closure. The first connection lives
- * as long as the socket does, and so does its entry in `waiting`. A closure in that entry would refer to the next
- * connection, and would therefore keep every later connection in memory.
+ * The `waiting` callback for a connection that has been replaced. Using a closure here would leak memory: a socket's
+ * first connection stays in `waiting` for as long as the socket lives. Its closure would refer to the next connection,
+ * and so keep every later connection alive.
  */
 const NOOP = (): void => undefined
 
 /**
- * Checks whether the rejected request line starts with a foreign verb. If so, returns the verb and all data received
- * from the start of the line onward. In the returned data, the foreign verb is replaced with a verb that Node accepts.
+ * Checks whether the rejected request line starts with LIST, SCAN or HELP. If so, returns that verb and all data
+ * received from the start of the line onward. In the returned data, the verb is replaced with one that Node accepts.
  */
 function foreignRequest({ rawPacket, bytesParsed }: ParseError): { verb: ForeignVerb; first: Buffer } | undefined {
   if (rawPacket === undefined || bytesParsed === undefined) return undefined

@@ -92,7 +92,7 @@ export function enableHttp2(server: SecureServer, options: Http2Options): Http2H
   http2Server.on('session', (session) => {
     sessions.add(session)
     session.once('close', () => sessions.delete(session))
-    // The handshake was still in progress when the server began to stop.
+    // Close a session whose TLS handshake finished after the server began to stop.
     if (closing) session.close()
     const connection: Connection = {
       session,

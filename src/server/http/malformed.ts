@@ -1,6 +1,6 @@
 /**
- * Reports requests that are rejected before they reach the API. Audit devices never see them, so they go to the server
- * log.
+ * Reports requests that are rejected before they reach the API. Audit devices never see these requests, so the reports
+ * go to the server log.
  *
  * Invariant: a client that sends only malformed requests cannot flood the log. Reports are rate-limited, and suppressed
  * ones are counted.

@@ -7,7 +7,10 @@ import { parseQuery } from './query.ts'
 
 /** The request line and headers as received, from any transport. */
 export interface Head {
-  /** The HTTP method. LIST, SCAN and HELP appear under their real names. */
+  /**
+   * The HTTP method that the client sent. This includes LIST, SCAN and HELP, which `foreign-verbs.ts` hides from Node's
+   * parser.
+   */
   readonly method: string
   /** The request target, including the query string. */
   readonly url: string

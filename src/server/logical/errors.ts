@@ -59,7 +59,10 @@ export function wrapped(text: string): string {
   return `1 error occurred:\n\t* ${text}\n\n`
 }
 
-/** Creates a 400 error with an unwrapped message, for a request that an engine understands but rejects. */
+/**
+ * Creates a 400 error for a request that an engine understands but rejects. The message is sent as is, without the `1
+ * error occurred` prefix.
+ */
 export function invalidRequest(text: string, options?: { readonly cause?: unknown }): LogicalError {
   return new LogicalError('invalid-request', text, 'bare', options)
 }
@@ -95,7 +98,10 @@ export function unsupportedOperation(): LogicalError {
 export function badWrappingToken(): LogicalError {
   return invalidRequest('wrapping token is not valid or does not exist')
 }
-/** Creates a 500 error with a wrapped message, for errors that Vault does not classify (`role "x" does not exist`). */
+/**
+ * Creates a 500 error, which is what Vault returns for errors that it does not classify (`role "x" does not exist`).
+ * The message gets the `1 error occurred` prefix.
+ */
 export function internalError(text: string): LogicalError {
   return new LogicalError('internal', text, 'wrapped')
 }

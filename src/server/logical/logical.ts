@@ -52,8 +52,8 @@ export interface TokenEntry {
 }
 
 /**
- * The result of a successful login. The pipeline creates the token from it, so login handlers never return `auth`
- * blocks themselves (S19).
+ * The result of a successful login. Login handlers never build an `auth` block themselves: they return this grant, and
+ * the request pipeline creates the token from it (S19).
  */
 export interface AuthGrant {
   /**
@@ -239,7 +239,7 @@ export interface Backend {
 
 export interface Handle {
   (request: LogicalRequest): LogicalResponse | Promise<LogicalResponse>
-  /** The handler's routes, for path help and the OpenAPI document. If omitted, the backend has neither. */
+  /** The handler's routes. If omitted, the backend has no path help and is left out of the OpenAPI document. */
   readonly routes?: readonly PathShape[]
 }
 

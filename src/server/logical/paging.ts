@@ -3,8 +3,8 @@ import type { JsonObject } from '../../base/json/json.ts'
 import { intField, stringField } from './fields.ts'
 
 /**
- * Reads `after` and `limit`. A returned limit of 0 means no limit. It is returned if the requested limit is 0, a
- * negative number or `max`. The value `max` asks for as many entries as the policy allows.
+ * Reads `after` and `limit`. If the requested limit is 0, negative or `max`, the returned limit is 0, which means no
+ * limit. Clients send `max` to ask for as many entries as their policy allows.
  */
 export function pageFields(data: JsonObject): { readonly after: string; readonly limit: number } {
   const limit = data['limit'] === 'max' ? 0 : (intField(data, 'limit') ?? 0)

@@ -28,7 +28,8 @@ export function parameterWarnings(
   const names = Object.keys(data)
   // Fast path: most requests have no fields.
   if (names.length === 0) return NO_WARNINGS
-  // The pipeline itself reads and sets the pagination fields of a list (`pagination_limit`).
+  // Never warn about the pagination fields of a list request. The request pipeline itself reads and sets them to
+  // enforce a policy's `pagination_limit`.
   const isPage = (name: string): boolean =>
     (operation === 'list' || operation === 'scan') && Object.hasOwn(PAGE_FIELDS, name)
   const ignored = names.filter((name) => !declared.has(name) && !isPage(name))

@@ -21,10 +21,7 @@ export const DEFAULT_USER_LOCKOUT: UserLockoutConfig = {
   disabled: false,
 }
 
-/**
- * The lockout settings of a mount whose lockout has not been tuned. 0 and `false` mean that the server configuration
- * applies.
- */
+/** The initial lockout settings of a mount. 0 and `false` mean that the server configuration applies. */
 export const UNTUNED_USER_LOCKOUT: UserLockoutConfig = { threshold: 0, duration: 0, counterReset: 0, disabled: false }
 
 /** The auth methods that support lockout, because they can identify who is logging in. */

@@ -239,8 +239,8 @@ class RuleAcl implements Acl {
   }
 
   /**
-   * Returns true if a `+` pattern grants access under the mount. Another rule may deny the whole mount. If that rule
-   * takes precedence over a pattern, the pattern is ignored.
+   * Returns true if a `+` pattern grants access under the mount. A pattern is ignored if a rule with higher precedence
+   * denies the whole mount.
    */
   #segmentsReachBelow(mount: string): boolean {
     const cover = this.#prefixTable.longestOf(mount)

@@ -71,8 +71,8 @@ function parseRulePath(path: string, at: Position): PathPattern | PathTemplate {
   try {
     const template = parseTemplate(path)
     if (template === undefined) return parsePattern(path)
-    // The values substituted into a template are never empty and never contain wildcards. If the path is valid with one
-    // sample value, it is therefore valid with every value.
+    // Validate the templated path by filling in a sample value. One sample is enough, because real values are never
+    // empty and never contain wildcards.
     parsePattern(template.parts.map((part) => ('literal' in part ? part.literal : 'x')).join(''))
     return template
   } catch (error) {

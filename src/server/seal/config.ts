@@ -55,7 +55,7 @@ export function isNewerSealConfig(bytes: Uint8Array): boolean {
   return typeof version === 'number' && version > VERSION
 }
 
-/** `undefined` when the bytes are not a seal configuration of this version. */
+/** Returns `undefined` if the bytes are not a seal configuration in the current format version. */
 export function decodeSealConfig(bytes: Uint8Array): SealConfig | undefined {
   const value = parseRecord(Buffer.from(bytes).toString('utf8'))
   if (value === undefined || value['version'] !== VERSION || value['type'] !== 'shamir') return undefined

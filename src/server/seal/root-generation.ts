@@ -39,8 +39,8 @@ export interface RootGenerationStep extends RootGenerationStatus {
 export interface RootGeneration {
   status(): RootGenerationStatus
   /**
-   * Starts an attempt. If no one-time password is passed, a password is generated. This call returns it, and it cannot
-   * be retrieved later.
+   * Starts an attempt. If `otp` is `undefined`, generates a one-time password and returns it. That password cannot be
+   * retrieved later.
    */
   start(otp: string | undefined): RootGenerationStatus & { readonly otp: string }
   /** Starts an attempt whose token is encrypted for a PGP key instead of with a one-time password. */
@@ -107,8 +107,8 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
     const { required, pgpFingerprint } = status()
     attempt = undefined
     try {
-      // Test the PGP key before creating the root token. An expired key cannot encrypt the token. Without this test, an
-      // expired key would leave behind a root token that no one had received.
+      // Test the PGP key before creating the root token. Otherwise, if the key had expired, encryption would fail and
+      // leave behind a root token that no one received.
       if (cover.kind === 'pgp') await cover.recipient.encrypt(Buffer.alloc(otpLength))
       const encodedToken = await encode(await createRoot(), cover)
       const done = { started: true, nonce, progress: required, required, otpLength, pgpFingerprint }

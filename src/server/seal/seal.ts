@@ -285,8 +285,8 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     relationOf(other) {
       const records = [SEAL_CONFIG_KEY, ROOT_KEY_KEY].map((key) => ({ ours: lower.get(key), theirs: other.get(key) }))
       if (configIn(other) === undefined || records.some(({ theirs }) => theirs === undefined)) return 'none'
-      // Rekeying replaces the root key and therefore changes the root key record. If two stores have identical records,
-      // they must have the same shares.
+      // Identical records mean that the two stores have the same shares, because every rekey changes the root key
+      // record.
       return records.every(({ ours, theirs }) => isEqual(ours, theirs)) ? 'same' : 'other'
     },
     forget() {

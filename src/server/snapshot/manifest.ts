@@ -62,7 +62,7 @@ export function sumsText(sums: Readonly<Record<typeof META | typeof STATE, strin
 function foreign(): SnapshotError {
   return new SnapshotError(
     'snapshot-foreign',
-    'this snapshot is from a Vault or OpenBao cluster and can only be restored to one. Nothing was changed. To copy the secrets from that cluster, run `plenum import vault`',
+    'this snapshot is from a Vault or OpenBao cluster, so the embedded server cannot restore it. Nothing was changed. To copy the secrets from that cluster, run `plenum import vault`',
   )
 }
 

@@ -24,7 +24,7 @@ export interface Archive {
 
 /** The size limit for every file except `state.bin`, and for the trailing zeros. */
 const MAX_SMALL_FILE_SIZE = 64 * 1024
-/** The batch size for passing on entries. The store syncs to disk once per batch. */
+/** How many bytes of entries are passed to `add` at a time. The store syncs to disk once per batch. */
 const READ_BATCH_BYTES = 4 * 1024 * 1024
 
 /**

@@ -75,7 +75,10 @@ const NO_SPACE: ReadonlySet<unknown> = new Set([
 /** If the disk has fewer free bytes than this, a partial write is reported as a full disk. */
 const DISK_FULL_THRESHOLD = 4 * 1024 * 1024
 
-/** Converts a failed write into a `StoreError`. lmdb provides the real cause as a promise on its error. */
+/**
+ * Converts a failed write into a `StoreError`. The error that lmdb throws is generic: the real cause comes from a
+ * promise that is attached to it.
+ */
 export async function writeFailure(error: unknown, folder: string): Promise<StoreError> {
   const cause = await reasonOf(error)
   const code = typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined

@@ -17,7 +17,7 @@ export type StoreErrorCode =
 
 export class StoreError extends CodedError<StoreErrorCode> {}
 
-/** Thrown when a storage is used after `close`, which is a bug in the caller. */
+/** Thrown when a `Storage` is used after `close`, which is a bug in the caller. */
 export class StorageClosedError extends Error {
   readonly code = 'storage-closed'
   constructor() {

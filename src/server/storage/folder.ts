@@ -98,7 +98,7 @@ function prepare(folder: string, lock: Lock): StoreFolder {
   const format = readFormat(folder)
   const { isNew, version, isDamageAccepted } = format
   if (isNew) replaceFile(join(folder, FORMAT_FILE), formatText('new'))
-  // If the folder contains a replacement, a process crashed before it could install that replacement.
+  // Remove `replacement/`, which is left behind if a process crashes while it is replacing the store's data.
   removeReplacement(folder)
   const file = checkData(folder, format)
   const isSummed = hasSum(format)
@@ -228,7 +228,7 @@ function sizeOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? -1
 }
 
-/** Removes the folder in which a replacement is prepared, if it exists. */
+/** Removes the store's `replacement/` subfolder, if it exists. */
 export function removeReplacement(folder: string): void {
   rmSync(replacementOf(folder), { recursive: true, force: true })
 }

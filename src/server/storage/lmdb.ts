@@ -61,9 +61,9 @@ export function openLmdbStorage(options: { readonly folder: string }): PhysicalS
 function storageOn(opened: Database, folder: string, held: StoreFolder): PhysicalStorage {
   const pendingWrites = new Set<Promise<unknown>>()
   const frozen = new Set<FrozenStore>()
-  /** The most recent replacement. Only one can be active at a time. */
+  /** The most recent result of `prepareReplacement`. Only one replacement can be active at a time. */
   let replacement: Replacement | undefined
-  /** `undefined` while a replacement is being installed. */
+  /** `undefined` while the data file is being replaced, for example by a snapshot restore. */
   let database: Database | undefined = opened
   let group = groupCommits(opened)
   let pendingBytes = 0

@@ -54,7 +54,7 @@ function take(path: string, mine: string, shown: string): void {
   try {
     while (!linkNew(draft, path)) {
       const held = readLock(path)
-      // The lock was released between the two calls, so try again.
+      // The holder released the lock just after the attempt to create it failed, so try again.
       if (held === undefined) continue
       refuseIfAlive(held, shown)
       replace(path, held, draft, mine, shown)

@@ -15,14 +15,20 @@
 import type { Storage, Write } from './storage.ts'
 import { listInSlices } from './in-slices.ts'
 
-/** Thrown when a value and its mark do not match, or use an unsupported format. */
+/**
+ * Thrown when a value does not match its mark (the separately stored copy of its revision number), or when either has
+ * an unsupported format.
+ */
 export class MarkedEntryError extends Error {
   readonly code = 'marked-entry'
 }
 
 export interface MarkedOptions {
   readonly storage: Storage
-  /** The key prefixes for values and marks. Each ends in `/`, and neither may be nested in the other. */
+  /**
+   * The key prefixes for the values and for the copies of their revision numbers (`marks`). Each prefix ends in `/`,
+   * and neither may be nested in the other.
+   */
   readonly values: string
   readonly marks: string
   /** Unix milliseconds. */
@@ -42,8 +48,8 @@ export class MarkedEntries {
   }
 
   /**
-   * Returns true if a value or mark exists. Neither is validated, so that a damaged entry can still be replaced or
-   * deleted.
+   * Returns true if the value or its separately stored revision number exists. Neither is validated, so that a damaged
+   * entry can still be replaced or deleted.
    */
   has(path: string): boolean {
     const { storage, values, marks } = this.#options
@@ -52,14 +58,14 @@ export class MarkedEntries {
 
   /** @throws {MarkedEntryError} */
   get(path: string): Buffer | undefined {
-    // A commit may become visible after the value is read and before the mark is read. If the two do not match, retry
-    // once.
+    // The value and its separately stored revision number take two reads, and a commit may happen in between. If they
+    // do not match, retry once.
     const pair = this.#pair(path)
     const { value, mark } = matches(pair) ? pair : this.#pair(path)
     if (value === undefined && mark === undefined) return undefined
     if (value === undefined || mark === undefined || revisionOf(value) !== revisionOf(mark)) {
       throw new MarkedEntryError(
-        'a stored entry does not match its revision mark, so one of them was lost or rolled back: restore the store from a backup, or overwrite or delete the entry',
+        'a stored entry does not match the revision number recorded for it, so data was lost or rolled back: restore the store from a backup, or overwrite or delete the entry',
       )
     }
     return value.subarray(HEADER_BYTES)

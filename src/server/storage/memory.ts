@@ -18,7 +18,7 @@ export function createMemoryStorage(content: readonly StoredEntry[] = []): Physi
   /** Values are replaced but never mutated, so existing references to them stay valid. */
   let entries = new Map<string, Uint8Array>()
   let root = newFolder()
-  /** Changes whenever a replacement is installed, which invalidates frozen views. */
+  /** Changes whenever the store's contents are replaced. This invalidates the views that `freeze` returned earlier. */
   let identity = {}
   let closed = false
 

@@ -38,7 +38,10 @@ export interface Replacement {
 
 export interface PhysicalStorage extends Storage {
   freeze(): FrozenStore
-  /** Starts a replacement. Only one can be active at a time. @throws {StoreError} */
+  /**
+   * Starts preparing new contents for the store. Only one replacement can be active at a time.
+   * @throws {StoreError}
+   */
   prepareReplacement(): Replacement
 }
 

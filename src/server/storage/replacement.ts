@@ -16,7 +16,10 @@ import { makePrivateFolder } from './files.ts'
 import { removeReplacement, replacementOf, requireDiskSpace, unreadable } from './folder.ts'
 import type { Replacement } from './physical.ts'
 
-/** Starts a replacement. `exchange` must close the store's database, call `swap`, and then reopen the database. */
+/**
+ * Starts preparing a new data file for the store. `exchange` is called to install the file: it must close the store's
+ * database, call `swap`, and then reopen the database.
+ */
 export function prepareReplacement(folder: string, exchange: (swap: () => void) => Promise<void>): Replacement {
   const place = replacementOf(folder)
   requireDiskSpace(folder, 0)

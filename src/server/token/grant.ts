@@ -1,7 +1,7 @@
 import type { AuthGrant } from '../logical/logical.ts'
 import type { TokenSettings } from './token-settings.ts'
 
-/** Builds a login's grant from the token settings of a role or user. */
+/** Builds the result of a successful login from the token settings of a role or user. */
 export function grantOf(
   settings: TokenSettings,
   login: Pick<AuthGrant, 'displayName' | 'metadata'> & Partial<Pick<AuthGrant, 'boundCidrs'>>,

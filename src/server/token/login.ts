@@ -1,4 +1,4 @@
-/** Converts a login handler's grant into the token to create (S3, S19). Pure. */
+/** Derives the properties of a new token from the result of a successful login (S3, S19). Pure. */
 import { invalidRequest } from '../logical/errors.ts'
 import type { AuthGrant } from '../logical/logical.ts'
 import type { NewToken } from './new-token.ts'

@@ -180,7 +180,8 @@ export class TokenStore {
       if (before.numUses === 0) return before
       const last = before.numUses === 1
       const after = { ...before, numUses: last ? SPENT : before.numUses - 1 }
-      // On the last use, also write the revocation marker, so that the token is removed even after a crash.
+      // On the last use, also write `revoking/<id>`. If the server crashes, the next startup finds that key and removes
+      // the token.
       await this.#records.replace(before, after, last ? [markWrite(revokingKey(id))] : [])
       return after
     })
@@ -348,7 +349,10 @@ export class TokenStore {
     this.#renewals.clear()
   }
 
-  /** Removes what remains of a token and its descendants, then deletes the revocation marker. */
+  /**
+   * Removes what remains of a token and its descendants, then deletes the `revoking/<id>` key that marks the revocation
+   * as unfinished.
+   */
   async #removeBelow(id: string): Promise<void> {
     await this.#records.removeTrees([id])
     await this.#records.commit([{ kind: 'delete', key: revokingKey(id) }])

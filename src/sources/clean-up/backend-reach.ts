@@ -48,7 +48,7 @@ export function connectsToServer(
   return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? defaultAddress))
 }
 
-/** Checks whether the hub's folders are the only place from which the backend reads entries of this kind. */
+/** Checks whether the backend reads entries of this kind from the hub's paths in Vault and from nowhere else. */
 export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKind): boolean {
   const folders = backendFolders(kwargs).filter((one) => one.kind === kind)
   const isHubs = ({ mount, path, isVersioned }: (typeof folders)[number]): boolean =>
@@ -57,9 +57,11 @@ export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKi
 }
 
 /**
- * Returns the entries in `stored` that a process can find with the backend settings `own`. With team isolation, one
- * process is not expected to find every entry. For a process that reads the hub's folders, the result therefore also
- * includes the entries that any process in `all` finds.
+ * Returns the entries in `stored` that an Airflow process can find. `own` contains the backend settings of that
+ * process, and `all` those of every process.
+ *
+ * With team isolation, a process is not expected to find other teams' entries. If it reads only from the hub's paths in
+ * Vault, an entry therefore counts as found as long as some process finds it.
  */
 export function reachableEntries(
   stored: Store,

@@ -92,7 +92,7 @@ function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target
       )
       if (!isTaken) continue
       toRemove.delete(item)
-      kept.push({ name, text: 'a remaining entry uses the value through a YAML alias' })
+      kept.push({ name, text: 'another part of the file still uses the value through a YAML alias' })
     }
   }
   return kept

@@ -62,7 +62,7 @@ export function editDotenv(
       statements.filter(({ name }) => !paths.has(name)).map(({ valueStart, end }) => text.slice(valueStart, end)),
     )
     for (const name of paths.keys())
-      if (mentioned.has(name)) keep(name, 'a remaining line refers to the variable with ${…}')
+      if (mentioned.has(name)) keep(name, 'another line still refers to the variable with ${…}')
   }
   const toRemove = statements.filter(({ name, isSet }) => isSet && paths.has(name))
   const edits = toRemove.map((statement) => editOf(text, statement, paths.get(statement.name) ?? '', mode))

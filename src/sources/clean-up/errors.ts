@@ -4,7 +4,7 @@ import { CodedError } from '../../base/findings/coded-error.ts'
 export type FinishErrorCode =
   /** A file changed after the plan was made. Thrown by `FileAccess.replace`. */
   | 'finish-file-changed'
-  /** The undo record contains rows, but no database was specified. */
+  /** The undo record contains rows from Airflow's database, but no database was specified. */
   | 'finish-no-database'
   /** The undo record's rows came from a different database than the one specified. */
   | 'finish-other-database'

@@ -1,11 +1,11 @@
 /**
- * Executes a clean-up plan: writes the undo record, updates the database in one transaction, then edits the files one
- * by one.
+ * Executes a clean-up plan. First saves an undo record in Vault, which contains everything that will be removed. Then
+ * updates the database in one transaction, and edits the files one by one.
  *
  * Nothing is changed until the undo record has been read back from Vault. Each row and file is then compared with the
- * record. If the row or file is still in its original state, it is changed. If it is already in the planned state, it
- * counts as done. In any other state, it is skipped and reported. As a result, `continueFinish` can resume a run that
- * was interrupted at any point. Running a clean-up twice has the same effect as running once.
+ * undo record. If the row or file is still as it was when the plan was made, it is changed. If it already has the
+ * planned content, it counts as done. In any other state, it is skipped and reported. As a result, `continueFinish` can
+ * resume a run that was interrupted at any point. Running a clean-up twice has the same effect as running once.
  */
 import type { DatabaseIdentity } from '../../airflow/db/index.ts'
 import { FinishError } from './errors.ts'
@@ -22,8 +22,8 @@ export interface FinishPorts {
   /** The database, opened with write access. Undefined if the plan has no rows. */
   readonly database: RowStore | undefined
   /**
-   * Whether the database was moved or restored to another server after the undo record was written. Moving or restoring
-   * a database changes its identity.
+   * Set by `--restored`: the database was moved or restored to another server after the undo record was written.
+   * Without this option, such a database is rejected as a different one.
    */
   readonly isRestored?: boolean | undefined
   readonly signal?: AbortSignal | undefined
@@ -126,7 +126,7 @@ export async function requireSameDatabase(
     'finish-other-database',
     `the rows in undo record ${index.id} came from ${whose}, not from ${here.label}`,
     {
-      hint: `specify the original database, or choose another record (\`plenum import undo list\` shows each record's database). If this is the same database after a move or restore, pass --restored`,
+      hint: `specify the database that the rows came from, or choose another undo record (\`plenum import undo list\` shows each record's database). If this is the same database after a move or restore, pass --restored`,
     },
   )
 }
@@ -144,7 +144,7 @@ export function noDatabase({ id, source }: UndoRecord): FinishError {
     'finish-no-database',
     `undo record ${id} (${source}) contains database rows, but no database was specified`,
     {
-      hint: 'specify the database, using a database user with write access',
+      hint: "specify Airflow's database, and connect as a user with write access",
     },
   )
 }

@@ -19,9 +19,12 @@ import type { LookupChange } from './lookups.ts'
 export interface FinishInput {
   readonly entries: readonly ImportedEntry[]
   readonly isProven: (entry: ImportedEntry) => boolean
-  /** Returns an entry's Vault path, such as `secret/airflow/connections/x`, for the comment that replaces its line. */
+  /**
+   * Returns an entry's Vault path, such as `secret/airflow/connections/x`. The path goes into the comment that replaces
+   * the removed line.
+   */
   readonly pathOf: (entry: ImportedEntry) => string
-  /** The importer results that the entries were selected from. */
+  /** Everything that the import read from its sources. `entries` was selected from these results. */
   readonly imported: readonly Reading[]
   readonly key: FingerprintKey
   readonly texts?: FinishTexts | undefined
@@ -33,7 +36,7 @@ export interface FinishTexts {
   readonly mode: TextMode
   /** The current content of the files returned by `filesToEdit`, by absolute path. */
   readonly files: ReadonlyMap<string, TextFile>
-  /** Runs the importers on the text sources again, using `files` instead of the files on disk. */
+  /** Parses the source files again, using the content in `files` instead of the content on disk. */
   readonly reread: (files: ReadonlyMap<string, TextFile>) => readonly Reading[]
   /**
    * Other files that may use `${NAME}` to refer to variables in the edited files. For example, a compose file may use
@@ -43,7 +46,7 @@ export interface FinishTexts {
 }
 
 export interface FinishRows {
-  /** The current content of all rows. */
+  /** The current rows in Airflow's database. */
   readonly now: readonly RawRow[]
   readonly read: (row: RawRow) => RowReading
   /** Returns a row's columns after the clean-up, or undefined if the row is to be deleted. */
@@ -66,8 +69,8 @@ export interface FileEdit {
 export type SkippedLocationReason = 'not-proven' | 'changed' | 'gone' | 'kept' | 'still-read'
 
 /**
- * A source location that is not cleaned up. The reasons `gone` and `still-read` need no action. All other reasons need
- * the user's attention.
+ * A row or line that the clean-up leaves unchanged. The reasons `gone` and `still-read` need no action. All other
+ * reasons need the user's attention.
  */
 export interface SkippedLocation {
   readonly kind: ImportedEntry['kind']
@@ -93,7 +96,9 @@ export interface FinishPlan {
   readonly left: readonly SkippedLocation[]
 }
 
-/** A source location of an entry that was verified to be in Vault, with the entry's Vault path. */
+/**
+ * A location that an entry was imported from, and the entry's Vault path. The entry has been verified to be in Vault.
+ */
 export interface VerifiedLocation {
   readonly entry: ImportedEntry
   readonly origin: Origin
@@ -148,7 +153,10 @@ export interface ValueConsumers {
   readonly services: readonly ServiceReader[]
   /** Maps each environment variable that code reads directly to the file that reads it. */
   readonly code: ReadonlyMap<string, string>
-  /** The name patterns passed with `--moved`. The programs that used the matching variables now read from Vault. */
+  /**
+   * The name patterns passed with `--moved`. With this flag, the user confirms that every program now reads the
+   * matching variables from Vault.
+   */
   readonly moved: readonly string[]
   /** The lookups that would return a different result after the clean-up. Default: none. */
   readonly changes?: readonly LookupChange[]

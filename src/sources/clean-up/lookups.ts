@@ -111,7 +111,7 @@ export function isSameData(one: Sensitive<JsonObject>, other: Sensitive<JsonObje
 }
 
 /**
- * Returns a case-insensitive key for an entry, because one environment variable serves every capitalization of an id.
+ * Returns a case-insensitive key for an entry, because Airflow reads both `my_db` and `My_DB` from AIRFLOW_CONN_MY_DB.
  */
 export function caselessKey({ kind, id }: { readonly kind: string; readonly id: string }): string {
   return `${kind}:${id.toUpperCase()}`

@@ -24,8 +24,8 @@ const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
 }
 
 /**
- * Files of this kind may embed scripts, commands or Python code. This function finds the variables that the embedded
- * code mentions. Maps each variable to the file that mentions it.
+ * Finds the variables that are mentioned by scripts, commands or Python code embedded in chart values or compose files.
+ * Maps each variable to the file that mentions it.
  */
 export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof NO_USE): Map<string, string> {
   const noUse = new RegExp(NO_USE[kind].join('|'), 'gm')
@@ -41,13 +41,13 @@ export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof N
 }
 
 /**
- * Finds the first file that passes one of the keys in `parts` to a pod, and returns a message that names this file.
- * Returns undefined if there is no such file.
+ * Finds the first file that passes one of the Secret or ConfigMap keys in `parts` to a pod, and returns a message that
+ * names this file. Returns undefined if there is no such file.
  */
 export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): string | undefined {
   for (const { holder, name: key } of parts) {
     const user = holder === undefined ? undefined : files.find((file) => needsKey(file, holder, key))
-    if (user !== undefined) return `${user.path} needs the key ${key} of ${holder}`
+    if (user !== undefined) return `${user.path} needs the key ${key} of the Secret or ConfigMap ${holder}`
   }
   return undefined
 }

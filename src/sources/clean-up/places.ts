@@ -1,13 +1,13 @@
 /**
- * Decides whether Plenum cleans up a location in a file automatically, and provides instructions for the locations that
- * must be cleaned up manually. Pure.
+ * Decides whether Plenum can remove an imported value from its source file automatically. If not, provides instructions
+ * for removing the value manually. Pure.
  */
 import { kindOf } from '../read/compose/file-kind.ts'
 import type { Origin, SourceKind } from '../read/found.ts'
 
 export type Editor = 'dotenv' | 'compose' | 'values'
 
-/** Returns the editor that handles the origin's file, or undefined if Plenum does not edit the file. */
+/** Returns the editor for the file that a value was imported from, or undefined if Plenum does not edit that file. */
 export function editorOf({ source, place }: Origin): Editor | undefined {
   if (place.kind !== 'lines') return undefined
   if (source === 'env-file') return 'dotenv'
@@ -16,7 +16,7 @@ export function editorOf({ source, place }: Origin): Editor | undefined {
   return /\.(?:ya?ml|json)$/i.test(place.file) ? 'compose' : 'dotenv'
 }
 
-/** Returns the instructions for cleaning up an origin manually. */
+/** Returns the instructions for manually removing a value from the source that it was imported from. */
 export function instruction({ source, place }: Origin): string {
   if (place.kind === 'lines' && source === 'compose' && kindOf(place.file) === 'dockerfile') {
     return 'remove the line, rebuild the image and rotate the secret: ENV and ARG values remain in every image that was already built'

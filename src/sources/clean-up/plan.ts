@@ -67,8 +67,8 @@ function removableLocations({ entries, isProven, pathOf, imported, readers, text
   readonly left: readonly SkippedLocation[]
 } {
   const left: SkippedLocation[] = []
-  // One variable may have been imported as several entries, one for each spelling of its id. The variable is removed
-  // only if all of those entries are verified.
+  // One environment variable may have been imported as several entries, such as `my_db` and `MY_DB`. The variable is
+  // removed only if all of those entries are verified.
   const unverified = new Set<string | undefined>()
   const proven: ImportedEntry[] = []
   for (const entry of entries) {
@@ -89,7 +89,8 @@ function removableLocations({ entries, isProven, pathOf, imported, readers, text
       if (unverified.has(locationKey(origin))) return []
       const reader = readBy({ entry, origin })
       if (reader === undefined) return [{ entry, origin, path: pathOf(entry) }]
-      // When a `.env` is next to a compose file, two importers find the same location. Report that location only once.
+      // When a `.env` is next to a compose file, the `env-file` and `compose` importers both find the same line. Report
+      // that line only once.
       const key = locationKey(origin) ?? origin.where
       if (!reported.has(key))
         left.push({ ...skippedLocation({ entry, origin }, 'still-read', reader.text), name: reader.name })

@@ -1,5 +1,6 @@
 /**
- * Determines whether a program still reads a value from its original location instead of from Vault. Pure.
+ * Determines whether a program still reads a value from the source that it was imported from, instead of from Vault.
+ * Pure.
  *
  * Airflow reads its connections and variables from Vault. Other programs do not read from Vault: a Postgres container,
  * Airflow's entrypoint, a service that runs alongside Airflow, and code that reads the environment directly. The
@@ -28,8 +29,9 @@ export interface StillRead {
 export type StillReadOf = (place: Pick<VerifiedLocation, 'entry' | 'origin'>) => StillRead | undefined
 
 /**
- * Builds a function that checks whether a location is still in use. `imported` contains the importer results that the
- * entries were selected from, and `files` may include chart values and compose files.
+ * Builds a function that checks whether any program still reads a value from its old source. `imported` is everything
+ * that the import read. `files` may include chart values and compose files, which are searched for scripts that use the
+ * value.
  */
 export function stillReadOf(
   imported: readonly Reading[],

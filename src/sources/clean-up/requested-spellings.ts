@@ -11,8 +11,8 @@ export interface LookupContext {
 }
 
 /**
- * Returns the spellings in which code may request each id. Uncertain spellings are included. An unnecessary spelling
- * merely creates an unused entry, whereas a missing spelling makes a task fail.
+ * Returns the capitalizations in which code may request each id, such as `my_db` and `MY_DB`. Uncertain ones are
+ * included: an unnecessary one merely creates an unused entry, whereas a missing one makes a task fail.
  */
 export function requestedSpellings(defined: readonly Lookup[], { code, uses, processes }: LookupContext): DagSpellings {
   const ids = defined.map(({ id }) => id)
@@ -34,8 +34,8 @@ export function requestedSpellings(defined: readonly Lookup[], { code, uses, pro
     // Hooks request their default connection even if the code never mentions it.
     if (isSpelled && kind === 'connection' && /_default$/i.test(id)) add(id.toLowerCase(), 'Airflow')
     for (const use of patterns.filter((one) => one.kind === kind)) {
-      // This use may simply pass on an id that it received. The id's exact spelling then appears elsewhere in the code,
-      // provided that the code does not change the id's case.
+      // A lookup such as `Variable.get(name)` may simply forward an id that is written out elsewhere in the code. It
+      // then needs no additional spelling, unless the file changes the id's case.
       const isPassedThrough = isSpelled && !/[a-z]/i.test(use.id)
       const text = texts.get(use.file) ?? ''
       if (matchesText(use.id, id.toLowerCase()) && (!isPassedThrough || /\.(?:lower|casefold)\b/.test(text)))
@@ -62,7 +62,10 @@ export function computedNames({ code, uses, processes }: LookupContext): Lookup[
   return [...names].flatMap((id) => (distinct.some((one) => matchesText(one, id)) ? { kind: 'environment', id } : []))
 }
 
-/** Returns a lookup for each requested spelling of each id. An id that is never requested keeps its own spelling. */
+/**
+ * Returns a lookup for each capitalization in which the code requests an id. If the code never requests an id, the id
+ * is looked up as it is defined.
+ */
 export function lookupsOf(defined: readonly Lookup[], asked: DagSpellings): Lookup[] {
   return defined.flatMap(({ kind, id }) =>
     [...(asked.get(id.toUpperCase())?.keys() ?? [id])].map((spelled) => ({ kind, id: spelled })),

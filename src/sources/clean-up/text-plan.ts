@@ -50,7 +50,11 @@ export function planTexts(
   const planned = planUntilStable(goals, imported, now, texts)
   if (planned === undefined) {
     const rest = goals.map(({ place }) =>
-      skippedLocation(place, 'kept', 'removing the value would change how the rest of the files are interpreted'),
+      skippedLocation(
+        place,
+        'kept',
+        'removing the value would change the meaning of other content in the source files',
+      ),
     )
     return { ...NOTHING, left: [...left, ...rest] }
   }
@@ -165,14 +169,14 @@ function isTargeted({ origin: { place } }: FoundEntry, goals: readonly Goal[], i
 }
 
 /**
- * Returns the goal for removing a value that was overridden until an edit exposed it. The goal's line numbers refer to
- * the file as it was before the edit.
+ * Removing a definition can expose another one that it overrode. Returns a `Goal` that removes the exposed definition
+ * too. Its line numbers refer to the file as it was before any edits.
  */
 function goalUnder(found: FoundEntry, goals: readonly Goal[], planned: PlannedFiles, imported: ImportedValues): Goal[] {
   const { place } = found.origin
   const above = place.kind === 'lines' ? goals.find(({ name }) => name === place.name) : undefined
-  // A goal in chart values already lists all of its locations in `parts`, so removing it cannot expose an overridden
-  // value.
+  // In chart values, all definitions of a variable are removed together (see `parts`), so no overridden value can be
+  // exposed.
   if (place.kind !== 'lines' || above === undefined || above.editor === 'values') return []
   const hunks = [...planned].find(([file]) => file.path === place.file)?.[1].hunks ?? []
   const drift = hunks.reduce(
@@ -235,8 +239,9 @@ function isTree({ path }: TextFile): boolean {
 }
 
 /**
- * Removes duplicate goals. Several services may share one entry through an anchor, and `.env` files are edited by
- * variable name.
+ * Removes duplicates from the list of definitions to remove. Duplicates arise when several services share a definition
+ * through a YAML anchor. In a `.env` file, definitions with the same name are duplicates too, because they are removed
+ * by name.
  */
 function distinct(goals: readonly Goal[]): Goal[] {
   return [
@@ -299,7 +304,7 @@ function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: Re
       const file = setters.get(variable)
       return file === undefined
         ? []
-        : [`the value of ${onOneLine(name)} came from ${variable}, which is still set in ${file.shown}`]
+        : [`the value of ${onOneLine(name)} came from the variable ${variable}, which is still set in ${file.shown}`]
     })
   })
 }

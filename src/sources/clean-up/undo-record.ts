@@ -193,7 +193,7 @@ export function decodeRecord(value: Json): UndoRecord {
   if (record.number('format') !== FORMAT) {
     const text = "this version of Plenum does not support the undo record's format"
     throw new FinishError('finish-undo-broken', text, {
-      hint: 'use the version of Plenum that wrote the record, or a newer one',
+      hint: 'use the version of Plenum that wrote the undo record, or a newer one',
     })
   }
   return {
@@ -302,7 +302,7 @@ class RecordParser {
   refuse(key?: string): never {
     const where = key === undefined ? this.#name : `${this.#name}, ${key}`
     throw new FinishError('finish-undo-broken', `cannot read the undo record: invalid data at ${where}`, {
-      hint: 'check whether Vault still has an older version of the record',
+      hint: 'check whether Vault still has an older version of the undo record',
     })
   }
 }

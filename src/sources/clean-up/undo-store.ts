@@ -70,7 +70,10 @@ export type UndoListed =
   | { readonly kind: 'record'; readonly index: UndoIndex }
   | { readonly kind: 'incomplete'; readonly id: string }
 
-/** The size of each part in bytes, chosen to stay under 400 kB after base64 encoding and Vault's overhead. */
+/**
+ * An undo record is split into parts of this many bytes, so that each stays under 400 kB after base64 encoding and
+ * Vault's overhead.
+ */
 const PART_BYTES = 288_000
 const MAX_CONCURRENCY = 4
 const INDEX = 'index'
@@ -112,8 +115,8 @@ export async function writeUndo(
   const path = indexPath(store, record.id)
   const there = await readSecret(store.client, store.mount, path)
   if (there.kind !== 'found') await put(store, path, encodeIndex(index), 0)
-  // The stored parts must match the parts of this record, because otherwise `put` would have thrown. The index may have
-  // been updated since it was first written, so compare only the record size.
+  // An index already exists, so check that it describes this undo record. Compare only the size, because the index
+  // changes as the clean-up progresses. `put` has already checked that the stored content matches.
   else if (decodeIndex(there.data.reveal(), record.id).bytes !== bytes.length) throw taken(path)
 }
 
@@ -272,6 +275,6 @@ function isTexts(value: Json | undefined): value is readonly string[] {
 
 function broken(id: string): never {
   throw new FinishError('finish-undo-broken', `undo record ${id} is incomplete or corrupt`, {
-    hint: "check whether Vault still has older versions of the record's parts",
+    hint: 'check whether Vault still has older versions of the secrets in which the undo record is stored',
   })
 }

@@ -1,8 +1,9 @@
 /**
- * Undoes a clean-up by restoring the files and then the rows, skipping anything that has changed since the clean-up.
+ * Undoes a clean-up by restoring the files and then the database rows, skipping anything that has changed since the
+ * clean-up.
  *
- * An undo is safe to repeat, including after an interruption, because restored content is left alone. The record is
- * marked `undone` once everything is restored. Until then, the undo can be retried.
+ * An undo is safe to repeat, including after an interruption, because restored content is left alone. The undo record
+ * is marked `undone` once everything is restored. Until then, the undo can be retried.
  */
 import { noDatabase, type FinishPorts, requireSameDatabase, type SkippedChange } from './execute.ts'
 import { FinishError } from './errors.ts'

@@ -20,8 +20,8 @@ export interface ValuesTarget extends Target {
 }
 
 /**
- * Returns the edits for each file. `files` must include the targets' files and any other files that may refer to the
- * targets' keys.
+ * Returns the edits for each file. `files` must include the files that define the variables to remove, and any other
+ * files that may refer to the same Secret or ConfigMap keys.
  */
 export function editValues(
   files: readonly TextFile[],
@@ -57,10 +57,11 @@ function obstacleOf(
   )
   if (refused[0] !== undefined) return refused[0].text
   const expanding = after.find(({ bytes }) => bytes.includes(`$(${name})`))
-  if (expanding !== undefined) return `another variable in ${expanding.shown} refers to this one`
+  if (expanding !== undefined) return `another variable in ${expanding.shown} refers to this variable with $(…)`
   for (const { holder, name: key } of parts) {
     const user = holder === undefined ? undefined : after.find((file) => usesKey(file, holder, key))
-    if (user !== undefined) return `another setting in ${user.shown} needs the key ${key} of ${holder}`
+    if (user !== undefined)
+      return `another setting in ${user.shown} needs the key ${key} of the Secret or ConfigMap ${holder}`
   }
   return undefined
 }

@@ -74,8 +74,8 @@ export interface OwnClient extends Step {
 
 export interface DagFacts {
   /**
-   * The paths of the DAG files, the plugins, and the modules that they import. The other lists in this type describe
-   * these files and the templates. `uses` covers scripts as well as these files and the templates.
+   * The paths of the DAG files, the plugins, and the modules that they import. The other lists in this type cover these
+   * files and any template files. `uses` also covers scripts.
    */
   readonly files: readonly string[]
   readonly uses: readonly Use[]

@@ -25,7 +25,7 @@ export function takesConnection(name: string): boolean {
 }
 
 /**
- * Checks whether a string looks like an id. URLs, templates and sentences are rejected. Such strings may contain a
+ * Checks whether a string looks like an id. URLs, templates and sentences are rejected, because they may contain a
  * secret.
  */
 export function isId(text: string): boolean {

@@ -1,6 +1,7 @@
 /**
- * Collects the facts in one Python file, each with its enclosing scope, and records which scopes call or import which
- * others. Whether a scope runs at parse time or in a task is determined later, once all files have been read.
+ * Collects one Python file's uses of connections, variables and secrets, each with its enclosing scope. Also records
+ * the calls and imports between scopes. Whether a scope runs at parse time or in a task is determined later, once all
+ * files have been read.
  */
 import type { Leak, OwnClient, Use } from './facts.ts'
 import { argument, inSameScope, type Follower, type Value } from './follow.ts'

@@ -1,6 +1,6 @@
 /**
- * Parses Python files and retains only the extracted facts. In a large project, a second thread parses half of the
- * files.
+ * Parses Python files and retains only the results of `pythonFacts`. In a large project, a second thread parses half of
+ * the files.
  */
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
@@ -98,7 +98,7 @@ export async function readBatch({
     const module = imported.has(path) ? kept.memo(path) : parsed(path)
     const placeOf = placesIn(path, module.text)
     const error = module.errorAt === undefined ? undefined : placeOf(module.errorAt)
-    // Clone the facts, because a string slice would keep the whole file's text in memory.
+    // Clone the result, because its strings are slices that would keep the whole file's text in memory.
     read.set(path, structuredClone({ ...pythonFacts(code, module, placeOf), top: module.top.key, error }))
   }
   return read

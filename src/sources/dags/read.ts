@@ -1,6 +1,7 @@
 /**
- * Extracts facts from a project's DAG code, file by file. When Airflow loads a file, the file's top level runs at parse
- * time. Any code that the top level reaches through calls and imports also counts as running at parse time.
+ * Finds how a project's DAG code uses connections, variables and secrets, file by file. When Airflow loads a file, the
+ * file's top level runs at parse time. Any code that the top level reaches through calls and imports also counts as
+ * running at parse time.
  */
 import type { CodeFile, DagFacts, Use } from './facts.ts'
 import { placesIn } from './positions.ts'

@@ -14,7 +14,7 @@ export interface Survey {
   readonly loaded: ReadonlySet<string>
   /** Scripts that create connections or variables. They are not included in `code`. */
   readonly scripts: ReadonlySet<string>
-  /** The files that contain a relevant keyword, or import a file that does. */
+  /** The files that are worth parsing: each matches `RELEVANT_KEYWORD`, or imports a file that does. */
   readonly telling: ReadonlySet<string>
   /** The modules that read variables or connections, anywhere in the project. */
   readonly airflowModules: readonly string[]

@@ -30,13 +30,16 @@ function referencesOf(code: Follower, here: Value, step: Call | Item, depth: num
 
 interface OpenStep {
   readonly step: Call | Item
-  /** The ids that the step resolves to without a caller's arguments. */
+  /** The ids that `step` looks up, with `*` for any part that is unknown without the caller's arguments. */
   readonly open: readonly string[]
 }
 
 const openStepsOf = new WeakMap<Scope, (readonly OpenStep[])[]>()
 
-/** Returns the steps in a function whose id cannot be fully resolved without a caller's arguments. */
+/**
+ * Returns the calls and subscripts in a function that look up a partly unknown id. The caller's arguments may supply
+ * the rest of the id.
+ */
 function openSteps(code: Follower, scope: Scope, depth: number): readonly OpenStep[] {
   if (scope.parameters.length === 0) return []
   const byDepth = openStepsOf.get(scope) ?? []

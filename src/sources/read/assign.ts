@@ -1,9 +1,9 @@
 /**
  * Assigns each imported entry to a project. The first of these that matches wins: a rule on the command line, the map
- * file, a project name in the id, the DAGs that mention the id. All other entries go to the holding project.
+ * file, a project name in the id, the DAGs that mention the id. All other entries go to a fallback project (`holding`).
  *
  * Invariant: evidence that points to two projects is ignored. A wrong assignment would expose a secret to the wrong
- * client, whereas entries in the holding project are reported and can be moved later.
+ * client, whereas entries in the fallback project are reported and can be moved later.
  *
  * Project names match as whole words: `trading` matches `project_trading_api` and `Trading-API`, but not `tradings`. If
  * one name is part of another (`trading` and `trading-eu`), the longer one wins.

@@ -99,13 +99,13 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
       found,
       'declared',
       'plenum.yaml already declares a source for this value',
-      'declare the entry as external to import it',
+      'to import the value, declare the entry as `external` in plenum.yaml',
     )
   }
   const claimed = declared.find(({ isByTeam }) => isByTeam === true)
   const ruled = claimed && options.assign(candidate.targets[0].id, found.kind, found.id)
   if (ruled !== undefined && 'pattern' in ruled && ruled.project !== claimed?.project) {
-    const text = `the entry is assigned to ${ruled.project} (${reasonOf(ruled)}), but is declared in the project file of ${claimed?.project}`
+    const text = `the entry is assigned to project ${ruled.project} (${reasonOf(ruled)}), but project ${claimed?.project} declares it in its project file`
     const rule = `--project ${shellQuote(`${candidate.targets[0].id}=${claimed?.project}`)}`
     return refuse(
       found,
@@ -200,8 +200,8 @@ function place(found: FoundEntry, spellings: Spellings, options: EvaluateEntryOp
 }
 
 /**
- * Assigns a service secret with the id `<project>/<name>`. The project comes from the id, unless a command-line rule or
- * the map file overrides it.
+ * Assigns a service secret to a project. By default the project comes from the secret's id, `<project>/<name>`. A
+ * command-line rule or the map file can override it.
  */
 function placeSecret(found: FoundEntry, { assign }: EvaluateEntryOptions): EntryEvaluation {
   const slash = found.id.indexOf('/')

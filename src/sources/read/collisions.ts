@@ -12,7 +12,10 @@ import type { Origin, SourceKind } from './found.ts'
 import type { Declared, EntryKind } from './selection.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
-/** An entry that can be compared: a single candidate, or an entry assembled from several candidates. */
+/**
+ * An entry whose value can be compared with others that have the same id. It may have been assembled from several
+ * source values.
+ */
 export interface Comparable {
   readonly kind: EntryKind
   readonly id: string
@@ -73,7 +76,7 @@ export interface IdConflict {
   readonly others: readonly string[]
 }
 
-/** The ids that an entry needs: its own id first, then other spellings that get the same value. */
+/** The ids under which an entry will be stored: its main id first, then any other capitalizations of that id. */
 export interface Claim {
   readonly kind: EntryKind
   readonly ids: readonly string[]
@@ -119,7 +122,7 @@ function idOf(address: string): string {
   return address.slice(address.indexOf(':') + 1)
 }
 
-/** Returns the parent addresses: `variable:a` and `variable:a/b` for `variable:a/b/c`. */
+/** Returns the `kind:id` of each parent path: `variable:a` and `variable:a/b` for `variable:a/b/c`. */
 function above(address: string): string[] {
   const all: string[] = []
   for (let end = address.indexOf('/'); end !== -1; end = address.indexOf('/', end + 1)) all.push(address.slice(0, end))

@@ -1,8 +1,7 @@
 /**
- * Builds the custom_metadata of an imported entry. Plenum's own marks are added later. The metadata contains the
- * entry's description, because a variable's data has no field for one. It contains the entry's team, because a
- * variable's data has no field for that either, and Airflow does not read a team name from Vault. It also contains any
- * custom metadata that the entry had in a source Vault.
+ * Builds the custom_metadata of an imported entry. It contains the description and team, because a variable's data has
+ * no fields for them and Airflow does not read a team name from Vault. It also contains any custom metadata that the
+ * entry had in a source Vault. Plenum's own keys, such as `managed-by`, are added later.
  *
  * Vault allows 64 keys of up to 128 bytes, with values of 1 to 512 bytes of printable characters. The description and
  * team are truncated to fit. Metadata from a source Vault is never truncated: a key that does not fit is dropped.
@@ -22,8 +21,8 @@ export interface EntryMetadata {
 }
 
 /**
- * Vault's limit of 64 keys, minus the keys for Plenum's marks. One more key is reserved for use while an entry's older
- * versions are being written.
+ * Vault's limit of 64 keys, minus the keys that Plenum adds, such as `managed-by`. One more key is reserved for use
+ * while an entry's older versions are being written.
  */
 const MAX_KEYS = MAX_METADATA_KEYS - OWN_KEYS.length - 1
 

@@ -93,7 +93,7 @@ function addressOf(name: string): Address | undefined {
   if (team !== undefined) {
     notes.push({
       kind: 'normalised',
-      text: `with multi_team enabled, this entry belongs to team ${team}; without it, Airflow reads it under the id ${`_${groups?.['team']}___${written}`.toLowerCase()}`,
+      text: `with multi_team enabled, this entry belongs to team ${team}; otherwise, Airflow reads the entry under the id ${`_${groups?.['team']}___${written}`.toLowerCase()}`,
     })
   }
   return { kind, name, id: written.toLowerCase(), team, notes }

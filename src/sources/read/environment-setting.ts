@@ -48,7 +48,7 @@ function backendFinding(name: string, where: string, option: string): Finding {
     code: 'import-setting-backend',
     where,
     id: name,
-    text: `${name} makes Airflow read ${option} from its secrets backend; the option is not imported, and with Plenum's settings Airflow will not find it in the backend`,
+    text: `${name} makes Airflow read the option ${option} from its secrets backend. Plenum does not import this option, so Airflow will not find it after switching to Plenum's backend settings`,
     hint: `add ${option} under airflow.options in plenum.yaml, and point it to the secret that contains the value`,
   }
 }

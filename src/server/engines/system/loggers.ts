@@ -1,6 +1,6 @@
 /**
  * `sys/loggers`: changes the log level of each server component. A change lasts until the server stops or reloads its
- * configuration. Requires sudo. Available only if the host program has a log.
+ * configuration. Requires sudo. Available only if the program that embeds the server has set up logging.
  */
 import { invalidRequest, type Field, type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'

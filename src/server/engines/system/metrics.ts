@@ -76,7 +76,7 @@ function metricsOf(facts: FactsPort, { stored, expiring }: TokenCount): readonly
     gauge('vault.core.mount_table.num_entries', mounts, logical, { type: 'logical' }),
     gauge('vault.core.mount_table.num_entries', mounts, auth, { type: 'auth' }),
     gauge('vault.token.count', 'Live service tokens, counted once a minute.', stored),
-    gauge('vault.expire.num_leases', 'Tokens that expire, counted once a minute.', expiring),
+    gauge('vault.expire.num_leases', 'Number of tokens that have an expiry, counted once a minute.', expiring),
     gauge('vault.identity.num_entities', 'Number of identity entities.', facts.entities()),
     gauge('vault.runtime.sys_bytes', 'Resident memory of the process, in bytes.', rss),
     gauge('vault.runtime.alloc_bytes', 'Heap memory in use, in bytes.', heapUsed),

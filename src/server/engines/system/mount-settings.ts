@@ -1,8 +1,9 @@
 /**
  * Parses mount settings from requests and formats them for responses. Pure.
  *
- * Enabling and tuning accept the same fields, and omitted fields keep their values. As in Vault, the mount object shows
- * TTLs as stored (0 means that the system value applies), while the tune response shows the effective TTLs.
+ * Enabling and tuning accept the same fields, and omitted fields keep their values. As in Vault, reading a mount
+ * returns its TTLs as stored (0 means that the system value applies), while reading its tune endpoint returns the
+ * effective TTLs.
  */
 import { type Field, type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { boolField, durationField, objectField, stringField, stringListField } from '../../logical/fields.ts'
@@ -62,7 +63,7 @@ export function tuningFields(family: MountFamily): Fields {
     },
     listing_visibility: {
       type: 'string',
-      about: '`unauth` lists the mount to unauthenticated clients. `hidden` is the same as the default.',
+      about: '`unauth` makes the mount visible to unauthenticated clients. `hidden`, the default, does not.',
     },
     audit_non_hmac_request_keys: {
       type: 'list',
@@ -216,7 +217,7 @@ function checkVersion(before: string, after: string): void {
   if (kvVersion(after) < before) throw invalidRequest(`cannot downgrade mount from version ${before}`)
 }
 
-/** Returns the config fields common to the mount object and the tune response, omitting those that are unset. */
+/** Returns the config fields that both `mountObject` and `tuningObject` include. Unset fields are omitted. */
 function shownConfig(config: MountConfig): JsonObject {
   const lists: readonly (readonly [string, readonly string[]])[] = [
     ['audit_non_hmac_request_keys', config.auditNonHmacRequestKeys],

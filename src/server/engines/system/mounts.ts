@@ -68,7 +68,8 @@ function tuneRoute(host: SystemHost, below: string, family: Family): Route {
           isUpgraded = now.type === 'kv' && changes.options?.['version'] !== now.options?.['version']
           return changes
         })
-        // The upgrade has already finished, but return Vault's warning because clients and users expect it.
+        // Vault warns that a KV upgrade is in progress. Here the upgrade has already finished, but clients and users
+        // expect the warning.
         return { kind: 'none', warnings: isUpgraded ? [UPGRADED] : [] }
       },
     },

@@ -19,14 +19,15 @@ export interface EditOptions {
    */
   readonly variables?: ReadonlySet<string>
   /**
-   * The variables, connections and environment variables whose value contains Jinja. That Jinja would not be rendered
-   * if the value were read through a template.
+   * The variables, connections and environment variables whose value contains Jinja. Airflow renders a template only
+   * once, so that Jinja would stay unrendered if the value were read with `{{ var.value.x }}`.
    */
   readonly holdJinja?: ReadonlySet<string>
   /** The files that may read environment variables, with comments stripped. Default: all files, unmodified. */
   readonly readers?: readonly CodeFile[]
   /**
-   * Returns true for a read that must not be edited. The value that such a read fetches is not moved to Vault either.
+   * Returns true for a call such as `Variable.get(…)` that must not be edited. The value that it reads is not moved to
+   * Vault either.
    */
   readonly stays?: (read: Use) => boolean
   /** Ids that are already used for other values. An edit never asks for a new entry under one of these ids. */
@@ -51,7 +52,7 @@ export type NeededEntry = { readonly id: string; readonly files: readonly string
   | { readonly kind: 'variable'; readonly source: ValueSource }
 )
 
-/** The location of a read in the original code. */
+/** The location, before editing, of code that reads a value. */
 export interface ReadLocation {
   readonly path: string
   /** The 1-based line number. */

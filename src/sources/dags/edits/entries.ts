@@ -11,7 +11,7 @@ import { groupBy } from '../../../base/collections/groups.ts'
 export interface Candidate extends Move {
   readonly path: string
   readonly read: Read
-  /** The source code of the read. */
+  /** The expression that reads the value, as source code. */
   readonly text: string
 }
 
@@ -21,14 +21,15 @@ export interface Target {
   readonly field?: NeededField['field']
 }
 
-/** All reads of one value. */
+/** All the places in the code that read one value. */
 export type Value = readonly [Candidate, ...Candidate[]]
 
 const PART =
   /^([a-z]\w*?)_(host|hostname|port|user|username|login|password|passwd|pass|pwd|db|db_name|dbname|database|schema|account|api_key|api_secret|api_passphrase|secret_key|key|secret|passphrase)$/
 /**
- * Maps each connection field to name suffixes, in order of preference. If several values in a group match a field, the
- * value whose suffix is listed first fills the field. Values that fill no field go into `extra`.
+ * Maps each connection field to the variable name suffixes that can fill it: `db_user` becomes the `login`, for
+ * example. If several variables match a field, the suffix listed first wins. Variables that fill no field go into
+ * `extra`.
  */
 const FIELDS = {
   host: ['host', 'hostname'],
@@ -98,8 +99,8 @@ const fitsConnection = (value: Value): boolean =>
   )
 
 /**
- * Returns the password and the values that are read in the same function as the password. Returns an empty list if they
- * do not form a connection.
+ * Picks the values that make up one connection: a password, and the values that are read in the same function as that
+ * password. Returns an empty list if they do not form a connection.
  */
 function readTogether(alike: readonly Value[]): Value[] {
   const parts = alike.map(partOf)

@@ -1,6 +1,6 @@
 /**
- * Determines how to move a read so that it runs inside a task. The result is plain data, so it stays valid after the
- * syntax tree is freed.
+ * Determines how to move a read, such as a top-level `Variable.get(…)`, so that it runs inside a task. The result is
+ * plain data, so it stays valid after the syntax tree is freed.
  */
 import type { Node } from '../parser.ts'
 import { buildsDag, fullName, isBound, mentionsOf, type Module } from './module.ts'
@@ -24,7 +24,10 @@ import {
   topOf,
 } from './tree.ts'
 
-/** A read inside a task: either an existing read, or a copy of a top-level assignment. */
+/**
+ * A place where a task will read a value. Either the task already reads it there, or a top-level assignment is copied
+ * into the task.
+ */
 export type TaskSite = {
   /** The offset of the enclosing task function. */
   readonly scope: number
@@ -143,8 +146,8 @@ function isInOwnProcess(project: Project, module: Module, use: Node): boolean {
 }
 
 /**
- * Checks two things about a statement. It must run unconditionally when its file or DAG loads, and removing it must not
- * leave its block empty.
+ * Checks that a statement runs unconditionally when its file or DAG loads, and that removing it would not leave its
+ * block empty.
  */
 function standsAlone(module: Module, statement: Node): boolean {
   const opensDag = (node: Node): boolean =>

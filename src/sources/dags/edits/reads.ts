@@ -1,4 +1,7 @@
-/** Parses self-contained reads: calls to a known function with a literal key and, optionally, a literal default. */
+/**
+ * Parses simple reads such as `Variable.get("key", "default")`. The function must be a known one, and the key and any
+ * default must be literals.
+ */
 import type { Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { fullName, isBound, type Module } from './module.ts'

@@ -3,31 +3,34 @@
  * change that code manually.
  */
 export const REASONS = {
-  accepted: 'Not edited: a comment suppresses the finding for this read.',
+  accepted: 'Not edited: a comment in the code suppresses this finding.',
   syntax: 'Not edited: the file has a syntax error.',
   generated:
     'Not edited: the file is generated, or is one of many nearly identical files. Change the generator instead.',
-  form: 'Not edited: this kind of read cannot be rewritten safely, for example because its key or default is computed.',
+  form: 'Not edited: the code that reads the value cannot be rewritten safely, for example because the key or default is computed.',
   shape: 'Not edited: the value is needed at parse time. Store it in a file or a regular deployment setting.',
   operator: 'Not edited: the operator argument may not support templates. Read the value inside the task.',
   text: 'Not edited: a template always produces a string, but this code may need another type. Read the value inside the task.',
   rendered:
-    'Not edited: the value may contain Jinja or name a template file, which Airflow would no longer render if the value itself came from a template.',
+    'Not edited: the value may contain Jinja or name a template file. Airflow would stop rendering it if it were read through {{ … }}.',
   jinja: 'Not edited: the DAG may use custom template rendering. Read the value inside the task.',
-  assigned: 'Not edited: the Python variable is assigned more than once, conditionally, or on a line with other code.',
+  assigned:
+    'Not edited: the Python variable is assigned more than once, or its assignment is conditional or shares a line with other code.',
   exported:
     'Not edited: other code may use this Python variable. Turn it into a function and call the function inside the tasks.',
-  unused: 'Not edited: the value is never used. Delete the read unless it is meant to check that the value exists.',
+  unused:
+    'Not edited: the value is never used. Delete the code that reads it, unless that code is meant to check that the value exists.',
   outside:
     'Not edited: the function may run outside a task, such as at parse time or in a script, a test or another Python environment.',
   shared: 'Not edited: several calls share the same object and may modify it.',
-  caught: 'Not edited: the code catches the error for a missing value, and Airflow would raise a different error.',
-  written: 'Not edited: the project also writes this value, so moving the read could change its result.',
+  caught:
+    'Not edited: the code catches the error for a missing value, and the edited code would raise a different error.',
+  written: 'Not edited: the project also writes this value, so reading it elsewhere could give a different result.',
   child: 'Not edited: a library or another program may read the same environment variable.',
   value: 'Not edited: no value was found to store in Vault.',
   taken: 'Not edited: the id that this value would get in Vault is already in use.',
   elsewhere:
-    'Not edited: the same name is used in code that cannot be edited, and two copies of the secret could get out of sync.',
+    'Not edited: other code uses the same name and cannot be edited. Editing only this code would leave two copies of the secret, which could get out of sync.',
   replaced:
     'Not edited: other code may rely on this environment variable. Refer to the connection or value directly where it is used.',
   broken: 'Not edited: the edit would cause a syntax error.',

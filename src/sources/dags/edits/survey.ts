@@ -1,4 +1,7 @@
-/** Examines each read that `readDagCode` found, and determines where the read can be moved or why it must stay. */
+/**
+ * Examines each place where DAG code reads a value, as found by `readDagCode`. Determines where that code can be moved,
+ * or why it must stay.
+ */
 import type { CodeFile, Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { defaultConnection } from './default-connection.ts'

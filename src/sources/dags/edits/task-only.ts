@@ -24,7 +24,7 @@ export function taskFunctionOf(project: Project, module: Module, node: Node): No
 
 /**
  * Checks whether the node runs directly in the task process. If a task passes a function to other code, that function
- * may run in a pool or on Spark workers instead.
+ * may run in a worker pool or on Spark instead.
  */
 export function runsInTask(project: Project, module: Module, node: Node): boolean {
   const [scope] = scopesOf(node)

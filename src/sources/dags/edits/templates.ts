@@ -86,8 +86,8 @@ export function jinjaOf({ kind, name, isJson, fallback }: Read, { steps, quote }
 }
 
 /**
- * Extends a use to include accesses such as `CFG["a"]["b"]` and `conn.host`. Returns the outermost node and the
- * accessed keys.
+ * Follows the subscripts and attributes applied to a value, as in `CFG["a"]["b"]` and `conn.host`. Returns the
+ * outermost node and the accessed keys.
  */
 function accessChainOf(read: Read, use: Node): { value: Node; steps: string[] } {
   let value = use

@@ -218,7 +218,7 @@ function noKey(column: string): Problem {
     severity: 'error',
     code: 'import-row-encrypted',
     text: `the ${column} column is encrypted, but no Fernet key is available`,
-    hint: 'pass a file that contains the value of [core] fernet_key with --fernet-key-file',
+    hint: 'save the value of [core] fernet_key in a file, and pass that file with --fernet-key-file',
   }
 }
 

@@ -50,7 +50,9 @@ function readEntry(entry: Entry, kind: ExportKind, file: Entries, variables: Var
 function factsOf({ shown }: TextFile, all: Entries, kind: ExportKind, { wrapped }: VariableFile): string[] {
   const facts = [`${shown}: ${plural(all.entries.length, kind.replace(/s$/, ''))} as ${FORMAT_LABELS[all.format]}`]
   if (kind === 'variables' && wrapped > 0) {
-    facts.push(`${shown}: ${wrapped} with a description (Airflow 2 would import it as part of the value)`)
+    facts.push(
+      `${shown}: ${wrapped} with a description (Airflow 2 would import the description as part of the variable's value)`,
+    )
   }
   return facts
 }

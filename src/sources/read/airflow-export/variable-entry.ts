@@ -113,7 +113,7 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
   if (kind === 'json') {
     notes.push(
       lossy(
-        'the export reformatted this JSON value, so its original whitespace, number and string formatting and duplicate keys are lost (stored as Airflow would import it)',
+        'the export reformatted this JSON value, so its original formatting (whitespace, numbers, strings) and any duplicate keys are lost; the value is stored as Airflow would import it',
       ),
     )
   } else if (!file.keepsQuotes) {

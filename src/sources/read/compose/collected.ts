@@ -31,8 +31,8 @@ export class ComposeCollector {
   readonly #values = new Map<string, Values>()
 
   /**
-   * Adds a setting as an entry or a finding. `user` is the display name of the service, build or hook that has the
-   * setting. `traceOf` supplies the origin of the value when the setting is only a name.
+   * Adds an environment variable as an entry to import, or as a finding. `user` is the display name of the service,
+   * build or hook that sets it. If the variable is listed without a value, `traceOf` says where its value comes from.
    */
   add(user: string, setting: Setting, traceOf: TraceOf = () => NO_TRACE): void {
     const { name, written, spot } = setting
@@ -145,8 +145,8 @@ function notesOf({ name, written, hides, whereOf }: Setting): Note[] {
     const where = whereOf(variable)
     const text =
       where === undefined
-        ? `the value contains ${variable} from the environment of this command`
-        : `the value contains ${variable} from ${where}`
+        ? `the value uses the variable ${variable} from the current environment`
+        : `the value uses the variable ${variable} from ${where}`
     notes.push({ kind: 'dialect', text })
   }
   return notes

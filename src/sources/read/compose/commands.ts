@@ -22,7 +22,7 @@ export function commandFindings(service: string, { node, spot }: Command): reado
     code: 'import-compose-command',
     where: `${file.shown}:${at}`,
     id: undefined,
-    text: `service ${service} adds connections or variables with a command, which Plenum does not import`,
+    text: `service ${service} runs a command that adds connections or variables, and Plenum cannot import them from the command`,
     hint: 'import the Airflow database after the command has run, then remove the command',
   }))
 }

@@ -94,7 +94,11 @@ function expanded(written: string, env: EnvSource): Expanded {
     },
   )
   // The message omits the text between the braces, because it may be part of the secret.
-  if (isForeign) return { kind: 'refused', text: 'only the editor can resolve a ${…} in the value' }
+  if (isForeign)
+    return {
+      kind: 'refused',
+      text: 'the value contains a ${…} that only the editor running the dev container can resolve',
+    }
   if (isMissing) return { kind: 'refused', text: 'the value refers to an environment variable that is not set' }
   return { kind: 'text', text, used, trace: mergeTraces(traces) }
 }

@@ -32,7 +32,7 @@ export function documentsOf(file: TextFile, findings: Finding[]): readonly YamlM
       where: file.shown,
       id: undefined,
       text: `the file has ${documents.length} YAML documents, which are merged as in current versions of docker compose`,
-      hint: 'merge them into one document, because older versions of compose read only the first',
+      hint: 'merge the YAML documents into one, because older versions of compose read only the first',
     })
   }
   return documents.flatMap((root) => {

@@ -185,7 +185,8 @@ function problem(code: ProblemCode, spot: ComposeLocation, text: string): Findin
 
 const PROBLEM_HINTS = {
   'import-compose-include': 'list all compose files of the project on the command line, in order',
-  'import-compose-extends': 'fix the service name or the path; the service was read without its base service',
+  'import-compose-extends':
+    'fix the service name or file path under `extends`; the service was read without the settings that it would inherit',
   'import-compose-file': 'create the file, or remove the reference to it',
 }
 

@@ -1,5 +1,5 @@
 /**
- * Parses one service of a compose file into a `Service`, and interpolates the variables of its scope.
+ * Parses one service of a compose file into a `Service`, expanding `${NAME}` references.
  *
  * Invariant: an invalid key or item is reported as a finding, and the rest of the service is still read.
  */
@@ -154,8 +154,8 @@ function setting(
 }
 
 /**
- * Reads the image name. Reports no findings, because Plenum needs the name for nothing more than detecting which
- * program runs. Docker itself reports an invalid name.
+ * Reads the image name, which Plenum uses only to detect what the service runs. An invalid name is left for Docker to
+ * report.
  */
 function readImage(reader: ServiceContext, item: YamlItem | undefined): Service['image'] {
   const text = filledIn(reader, item)

@@ -176,8 +176,8 @@ function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBL
 }
 
 /**
- * Creates the entry. The entry has no line range, so `import finish` does not edit its lines. Removing the line that
- * supplies the value would make the item in `secrets` invalid.
+ * Creates the entry for a compose secret or config. The line range is left out on purpose, so that `import finish` does
+ * not remove the line that supplies the value. Without that line, the item in `secrets` would be invalid.
  */
 function object(
   { kind, name, spot }: Resource,

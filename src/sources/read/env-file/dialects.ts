@@ -40,7 +40,10 @@ export function dialectNotes(written: string): Note[] {
 const NOTHING = { get: (): undefined => undefined }
 const SINGLE = 'python-dotenv expands ${NAME} even inside single quotes, but Plenum imports the text as written'
 
-/** Returns the value as python-dotenv parses it. Uses the name `K`, which every parser accepts. */
+/**
+ * Returns the value as python-dotenv parses it. The variable's name is replaced with `K`, a name that every parser
+ * accepts.
+ */
 function pythonValue({ rest }: Assignment): string | undefined {
   return parseDotenv(`K=${rest}`, NOTHING).values.get('K')?.value.reveal()
 }

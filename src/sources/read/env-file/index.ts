@@ -113,7 +113,7 @@ function notesOf({ shown }: TextFile, { earlier, references }: DotenvValue, writ
   const taken = references.filter(({ from }) => from === 'environment').map(({ name }) => name)
   if (taken.length > 0) {
     const names = [...new Set(taken)].join(', ')
-    notes.push({ kind: 'dialect', text: `the value contains ${names} from the environment of this command` })
+    notes.push({ kind: 'dialect', text: `the value uses ${names} from the current environment` })
   }
   // The note omits the names of unset variables, because they may be part of the secret.
   if (references.some(({ from }) => from === 'nowhere')) notes.push({ kind: 'dialect', text: UNSET_REFERENCE_NOTE })

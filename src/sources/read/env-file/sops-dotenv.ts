@@ -39,6 +39,6 @@ const QUOTED = {
   hint: 'if the quotes are part of the value, fix the value with `plenum set`',
 }
 const UNQUOTED = {
-  text: 'imported as `sops exec-env` passes it; a decrypted .env file would give a different value because of " #", \\n, ${…} or spaces',
+  text: 'imported as `sops exec-env` reads it; a .env parser would read the decrypted value differently, because it contains " #", \\n, ${…} or spaces',
   hint: 'if Airflow uses a decrypted .env file, import that file instead: `sops decrypt FILE | plenum import env-file - --yes`',
 }
