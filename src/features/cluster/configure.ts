@@ -68,7 +68,8 @@ export async function planClusterFiles(options: ConfigOptions): Promise<ClusterF
   const path = clusterPath(options)
   const before = readDescription(path)
   const ignored = readIfExists(join(path, '.gitignore'))
-  // The folder may already contain seal keys, copied from a lost cluster so that the new one can open its backups.
+  // The folder may already contain seal keys. Users copy them from a lost cluster, so that the new cluster can decrypt
+  // the old backups.
   const present = existsSync(path) ? readdirSync(path) : []
   const isUsed = present.some((name) => !SEAL_KEY_FILE.test(name))
   if (before === undefined && ignored !== IGNORED && isUsed)
@@ -125,7 +126,7 @@ export function previewClusterFiles({ path, cluster, files }: ClusterFiles, opti
       const file = shown(resolve(path, name))
       return { new: [`write ${file}`], replaced: [`replace ${file}, saving it as ${file}.before`], none: [] }[change]
     }),
-    ...roles.map((role) => `add the new CA to the credential folder of ${role}`),
+    ...roles.map((role) => `add the new CA to the credential folder of role ${role}`),
   ]
 }
 

@@ -1,9 +1,9 @@
 /**
  * Generates the contents of the key and certificate files in a cluster's folder, reusing the files that already exist.
  *
- * Invariant: once the folder describes a cluster, the seal key and the CA are replaced only on request. A clone of the
- * hub contains neither the seal key nor the CA, and generating new ones there would lock everyone out. A new seal key
- * goes into a new file, so no seal key is ever lost.
+ * Invariant: the seal key and the CA of an existing cluster are replaced only on request, even if their files are
+ * missing. The files are always missing in a fresh git clone, and regenerating them would lock everyone out. A new seal
+ * key goes into a new file, so no seal key is ever lost.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -79,10 +79,10 @@ function hintIfMissing({ seal }: ClusterDescription, name: string, { newSealKey 
   if (name === 'ca.key')
     return 'keys are not stored in git: run this on the machine where the cluster was configured. If the key is lost, pass --new-ca; every node and client then needs the new certificates'
   if (seal.kind !== 'static' || ![seal.keyFile, seal.previous?.keyFile].includes(name)) return undefined
-  const putBack = 'keys are not stored in git: copy your saved key to that path'
+  const putBack = 'keys are not stored in git: restore the missing file from your copy of the key'
   // With --new-seal-key, the "previous" key is the one that currently decrypts the data.
   if (name === seal.keyFile || newSealKey === true) return putBack
-  return `this is the previous seal key: copy your saved key to that path. If all nodes are lost, or all have restarted with key ${seal.keyId}, you can instead remove "previous" from cluster.json; backups taken before key ${seal.keyId} then cannot be opened`
+  return `the missing file is the previous seal key: restore it from your copy. If all nodes are lost, or all have restarted with key ${seal.keyId}, you can instead remove "previous" from cluster.json. Backups taken before key ${seal.keyId} was added then cannot be decrypted`
 }
 
 /**

@@ -36,7 +36,7 @@ export interface LocalClusterOptions extends ClusterOptions, ProcessEnvOptions {
 }
 
 export interface LocalNode extends ClusterNode {
-  /** False if the node was already running (for `up`) or already stopped (for `down`). */
+  /** Whether this command started or stopped the node. False if the node was already in the requested state. */
   readonly changed: boolean
 }
 
@@ -112,7 +112,7 @@ export function previewStop(options: LocalClusterOptions): string[] {
     const pid = runningPid(folder, node)
     if (pid !== undefined) return `stop ${node.name} (PID ${pid}), keeping its data`
     const file = join(homeOf(folder, node), 'server.pid')
-    return existsSync(file) ? `remove the stale ${shown(file)}` : []
+    return existsSync(file) ? `remove the stale PID file ${shown(file)}` : []
   })
 }
 

@@ -1,6 +1,6 @@
 /**
- * Renews the nodes' certificates, one node at a time. The certificate that a node serves is compared with the
- * certificate in its folder, so a second run can resume without any stored progress. A node keeps its private key, so a
+ * Renews the nodes' certificates, one node at a time. An interrupted run can resume without stored progress, because
+ * each run compares the certificate that a node serves with the one in its folder. A node keeps its private key, so a
  * renewal replaces a single file and is atomic.
  */
 import { X509Certificate } from 'node:crypto'

@@ -31,8 +31,8 @@ export interface Succession {
 }
 
 /**
- * Returns a reason why the audit logs fail to prove that the old secret ID is unused. Returns undefined if they prove
- * it. `here` lists this machine's addresses.
+ * Returns undefined if the audit logs prove that the old secret ID is no longer used. Otherwise returns the reason to
+ * keep that secret ID. `here` lists this machine's addresses.
  */
 export function auditLogGap(
   uses: Uses,
@@ -44,7 +44,8 @@ export function auditLogGap(
     return 'the available audit logs do not cover the whole time since it was issued'
   const [before, after] = [uses.of(role, old.metadata), uses.of(role, current.metadata)]
   const far = [...(before?.addresses ?? [])].find((address) => !here.includes(address))
-  if (far !== undefined) return `it was used from ${far || 'an unknown address'}, where Plenum cannot detect a restart`
+  if (far !== undefined)
+    return `it was used from ${far || 'an unknown address'}, and Plenum cannot tell whether that client has restarted`
   if (after === undefined) return 'the new secret ID has not been used yet'
   return before !== undefined && before.last >= after.last
     ? 'it was used more recently than the new secret ID'

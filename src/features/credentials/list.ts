@@ -59,13 +59,17 @@ export function selectHoldings(holdings: readonly Holding[], roles: readonly str
   const names = holdings.map(({ credential }) => credential.role)
   const unknown = roles.find((role) => !names.includes(role))
   if (unknown !== undefined)
-    throw new CommandError('credentials-missing', `this machine has no credentials for ${JSON.stringify(unknown)}`, {
-      hint:
-        names.length === 0
-          ? 'run `plenum up` to issue them'
-          : `roles with credentials on this machine: ${names.join(', ')}`,
-      status: 2,
-    })
+    throw new CommandError(
+      'credentials-missing',
+      `this machine has no credentials for role ${JSON.stringify(unknown)}`,
+      {
+        hint:
+          names.length === 0
+            ? 'run `plenum up` to issue them'
+            : `roles with credentials on this machine: ${names.join(', ')}`,
+        status: 2,
+      },
+    )
   return holdings.filter(({ credential }) => roles.length === 0 || roles.includes(credential.role))
 }
 

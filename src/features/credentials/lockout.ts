@@ -1,7 +1,8 @@
 /**
- * Reports AppRole lockouts. Vault locks a role after a few logins with a retired secret ID, and then rejects the role's
- * valid secret IDs too. When Plenum enables the auth method itself, it disables lockout. An auth method that already
- * existed may have other users. On such a method, Plenum reports locked roles but leaves lockout enabled.
+ * Reports AppRole lockouts. Vault locks a role after a few login attempts with a revoked secret ID, and then rejects
+ * the role's valid secret IDs too. When Plenum enables the auth method itself, it disables lockout. If the auth method
+ * already existed, other applications may depend on it, so Plenum leaves lockout enabled and only reports the locked
+ * roles.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'
@@ -56,7 +57,7 @@ export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole
 export function lockedProblem({ role, unlock }: LockedRole): Problem {
   return {
     code: 'credentials-locked',
-    message: `Vault has locked out ${role} after failed logins: none of its secret IDs will work until the lockout expires`,
+    message: `Vault has locked out role ${role} after failed logins: none of its secret IDs will work until the lockout expires`,
     hint: `restart any client that still uses a retired secret ID, then run \`${unlock}\` as an administrator`,
   }
 }

@@ -12,8 +12,8 @@ export interface AirflowProcess {
   /** The start time in Unix ms, by this machine's clock. */
   readonly startedAt: number
   /**
-   * Checks whether the process reads its settings from `folder` itself, not from a copy. False if this user cannot read
-   * the process's environment.
+   * Checks whether the process reads its settings directly from `folder`, rather than from a copy. Returns false if the
+   * current user cannot read the process's environment.
    */
   reads(folder: string): boolean
 }

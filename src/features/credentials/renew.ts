@@ -39,8 +39,8 @@ export interface RenewedCredentials extends Retirement {
   readonly issued: readonly string[]
   readonly kept: readonly string[]
   /**
-   * The roles that are revoked, or whose credentials the token cannot see or replace. For each of these roles, Plenum
-   * has reported a warning that explains the fix.
+   * The roles that could not be renewed, because the role is revoked or the token lacks permission. Plenum has already
+   * reported a warning with the fix for each role.
    */
   readonly denied: readonly string[]
 }
@@ -51,7 +51,7 @@ function manualRenewalHint({ target, run, environment }: OpenHub): string {
   if (target.kind === 'embedded') return 'run `plenum down`, then `plenum up` to issue new credentials'
   return readCredentials(run.credentials(environment, TIMER.renew)) === undefined
     ? AS_OPERATOR
-    : "run `plenum login --admin`, then `plenum cluster harden`, which renews all credentials and updates the scheduled job's access to new roles"
+    : 'run `plenum login --admin`, then `plenum cluster harden`. This renews all credentials and gives the scheduled renewal job access to any new roles'
 }
 
 /** @throws {CommandError | VaultError} */
@@ -81,12 +81,16 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
         const revoking = pending.find((one) => one.roles.includes(name))
         if (revoking !== undefined) {
           const { message, hint, code } = pendingProblem(revoking)
-          deny(`cannot issue new credentials for ${role}, because ${message}`, hint, code)
+          deny(`cannot issue new credentials for role ${role}, because ${message}`, hint, code)
           continue
         }
         if (info === undefined && (await isRoleRevoked(client, name, signal))) {
           const hint = 'run `plenum revoke` to see when the revocation can be lifted'
-          deny(`cannot issue new credentials for ${role}, because it is revoked`, hint, 'revocation-in-force')
+          deny(
+            `cannot issue new credentials for role ${role}, because the role is revoked`,
+            hint,
+            'revocation-in-force',
+          )
           continue
         }
         if (info !== undefined && preview === undefined)
@@ -106,7 +110,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           continue
         }
         if (!fresh && info === undefined) {
-          deny(`cannot issue a new secret ID for ${role} while it is revoked`, 'lift the revocation first')
+          deny(`cannot issue a new secret ID for role ${role} while the role is revoked`, 'lift the revocation first')
           continue
         }
         const isPage = declared?.purpose.kind === 'page'
@@ -117,8 +121,9 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
         } else if (isUndelivered(holding) || (fresh && declared !== undefined && isReader(declared.purpose)))
           preview(`update Airflow's settings in ${shown(folder)}`)
         else if (isPage && fresh)
-          preview(`copy the new secret ID of ${role} to the credential folder of Airflow's API server`)
-        // If this run writes the secret ID into the settings, no client can have loaded it yet.
+          preview(`copy the new secret ID of role ${role} to the credential folder of Airflow's API server`)
+        // Do not consider retiring the old secret ID in the run that writes the new one into the settings. No client
+        // can have loaded the new one yet.
         if (info !== undefined && !fresh && !(preview !== undefined && isUndelivered(holding))) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
           justReplaced.push({ role, why: 'running clients still use it' })
@@ -131,7 +136,10 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
   })
 }
 
-/** Returns the endpoint to write into Airflow's settings. Ignores an undeclared VAULT_ADDR, such as a port-forward. */
+/**
+ * Returns the endpoint to write into Airflow's settings. VAULT_ADDR is ignored unless plenum.yaml lists that address,
+ * because it may be temporary, such as a port-forward.
+ */
 async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
   return isDeclared(hub, endpoint) ? endpoint : endpointOf(hub, { ...hub.env.all(), VAULT_ADDR: undefined })
 }

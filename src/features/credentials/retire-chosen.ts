@@ -57,9 +57,9 @@ export async function retireSecretIds(
       if (unseen.length > 0 && isComplete !== true)
         throw new CommandError(
           'vault-denied',
-          `this token is not allowed to list the secret IDs of ${unseen.join(', ')}`,
+          `this token is not allowed to list the secret IDs of these roles: ${unseen.join(', ')}`,
           {
-            hint: "nothing was changed; run this command as the hub's operator",
+            hint: 'nothing was changed; run this command with the `operator` role',
           },
         )
       // Do not echo the input, because the user may have passed the secret ID itself.
@@ -75,10 +75,10 @@ export async function retireSecretIds(
         const used = last === undefined ? 'no use found in the available audit logs' : `last used ${isoMinute(last)}`
         const isLast = secretIds.every((other) => other.name !== name || chosen.includes(other))
         return [
-          `permanently revoke secret ID ${accessor} of ${role}${batchSeconds === undefined ? ' and its tokens' : ''}`,
+          `permanently revoke secret ID ${accessor} of role ${role}${batchSeconds === undefined ? ' and the tokens issued with it' : ''}`,
           `  issued ${isoMinute(createdAt)} by ${describeIssuer(one)}; ${used}`,
           ...(isLast
-            ? [`  ${role} has no other secret ID: every client that logs in with this role WILL STOP WORKING`]
+            ? [`  role ${role} has no other secret ID: every client that logs in with this role WILL STOP WORKING`]
             : []),
           ...(held.includes(accessor)
             ? [`  this machine uses this secret ID: run \`plenum credentials renew ${role}\` first`]
@@ -86,7 +86,7 @@ export async function retireSecretIds(
           ...(batchSeconds === undefined
             ? []
             : [
-                `  its batch tokens cannot be revoked, and work for up to ${Math.ceil(batchSeconds / 60)} more minutes`,
+                `  batch tokens issued with this secret ID cannot be revoked, and work for up to ${Math.ceil(batchSeconds / 60)} more minutes`,
               ]),
         ]
       })
@@ -108,7 +108,7 @@ export async function retireSecretIds(
           'revocation-denied',
           'the secret IDs were revoked, but this token is not allowed to revoke the tokens issued with them',
           {
-            hint: "those tokens work until they expire; to revoke all of a role's tokens, run `plenum revoke ROLE` as the operator",
+            hint: "the tokens work until they expire; to revoke all of a role's tokens, log in with the `operator` role and run `plenum revoke ROLE`",
           },
         )
       }
@@ -138,7 +138,7 @@ function leaveTokensToAdministrator(hub: OpenHub, chosen: readonly HubSecretId[]
   if (marks.length === 0) return
   throw new CommandError(
     'administrator-needed',
-    'the secret IDs were revoked, but their tokens still work, because a confined token cannot revoke them',
+    "the secret IDs were revoked, but their tokens still work: with `confined: true` in plenum.yaml, only Vault's administrator can revoke tokens",
     {
       hint: `the tokens will expire on their own; to revoke them now, ask Vault's administrator to run:\n${script(hub, [revokeTokens('meta', marks)])}`,
     },

@@ -1,7 +1,7 @@
 /**
- * Destroys the secret IDs that this machine has replaced. This requires either evidence that their clients have
- * restarted, or the user's confirmation. A secret ID that was issued elsewhere is never destroyed. A replaced secret ID
- * is kept until all files contain a working replacement.
+ * Destroys old secret IDs after this machine has renewed them. This requires either evidence that the clients have
+ * restarted, or the user's confirmation. A secret ID that was issued on another machine is never destroyed. An old
+ * secret ID is kept until all credential files contain a working replacement.
  */
 import { statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
@@ -84,7 +84,7 @@ export async function retireOnEvidence(
       reasons.add(reason)
       if (reason !== undefined) continue
       if (preview === undefined) await destroy(hub, client, [{ holding, old }], options)
-      else preview(`permanently revoke the old secret ID of ${role} (issued ${isoMinute(old.createdAt)})`)
+      else preview(`permanently revoke the old secret ID of role ${role} (issued ${isoMinute(old.createdAt)})`)
     }
     for (const why of reasons)
       if (why === undefined) result.retired.push(role)
@@ -94,8 +94,8 @@ export async function retireOnEvidence(
 }
 
 /**
- * Checks whether programs other than Plenum use the credential. Only Plenum uses the secret IDs of the `operator` role
- * and of the renewal job. These secret IDs also expire, so the user needs no reminder to retire them.
+ * Checks whether programs other than Plenum use the credential. Returns false for the `operator` role and the renewal
+ * job. Their old secret IDs expire on their own, so the user needs no reminder to retire them.
  */
 export function hasOtherReaders({ declared, credential }: Holding): boolean {
   return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew
@@ -124,7 +124,7 @@ export function retireCredentials(
           if (holding.info === undefined || isUndelivered(holding))
             throw new CommandError(
               'credentials-ending',
-              `the credential files of ${role} do not contain a new, working secret ID`,
+              `the credential files of role ${role} do not contain a new, working secret ID`,
               {
                 hint: 'run `plenum credentials renew` first, and restart the clients that read those files',
               },
@@ -134,7 +134,7 @@ export function retireCredentials(
           const used = last === undefined ? 'no use found in the available audit logs' : `last used ${isoMinute(last)}`
           retiring.push({ holding, old })
           says.push(
-            `permanently revoke the old secret ID of ${role} (issued ${isoMinute(old.createdAt)}, ${used})`,
+            `permanently revoke the old secret ID of role ${role} (issued ${isoMinute(old.createdAt)}, ${used})`,
             '  clients that still use it will fail at their next login, until they are restarted with the new secret ID',
             ...servicesOf(holding.files).map(
               (service) =>
@@ -171,29 +171,31 @@ async function warnOfOthers(
   if (all === 'hidden')
     return warn(
       observer,
-      `${role} may have other secret IDs, but this token is not allowed to list them`,
-      "use an operator's token to list them all",
+      `role ${role} may have other secret IDs, but this token is not allowed to list them`,
+      'use a token with the `operator` role to list all secret IDs',
       'credentials-remaining',
     )
   for (const { accessor, createdAt, metadata } of all ?? [])
     if (accessor !== info?.accessor)
       warn(
         observer,
-        `another secret ID of ${role} still works, issued ${isoMinute(createdAt)} by ${describeIssuer(issuerIn(metadata))}`,
+        `another secret ID of role ${role} still works, issued ${isoMinute(createdAt)} by ${describeIssuer(issuerIn(metadata))}`,
         `if it is no longer needed, run \`plenum credentials retire --accessor ${accessor}\``,
         'credentials-remaining',
       )
 }
 
-/** Returns the replaced secret IDs that still work. Those that no longer work are removed from the local record. */
+/**
+ * Returns the replaced secret IDs that still work. Also removes the invalid ones from this machine's list of replaced
+ * secret IDs.
+ */
 async function replacedOf(
   client: VaultClient,
   holding: Holding,
   { signal, preview }: EvidenceOptions,
 ): Promise<SecretIdInfo[]> {
   const { name, files, info } = holding
-  // After an interrupted renewal, the record may list the current secret ID as replaced, so exclude the current secret
-  // ID from the list.
+  // Exclude the current secret ID. An interrupted renewal may have recorded it as replaced.
   const recorded = readRecord(files).replaced.filter(({ accessor }) => accessor !== info?.accessor)
   if (recorded.length === 0) return []
   const alive = await listSecretIds(client, AUTH_MOUNT, name, signal)

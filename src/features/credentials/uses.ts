@@ -1,7 +1,7 @@
 /**
- * Reads the audit logs to find when and from where each secret ID was last used. Plenum stores a serial in each secret
- * ID's metadata. Vault copies that metadata into the secret ID's tokens and logs it in plaintext. The serial therefore
- * appears in the audit record of every request made with those tokens.
+ * Reads the audit logs to find when and from where each secret ID was last used. Plenum identifies a secret ID by a
+ * serial number in its metadata. Vault copies that metadata into every token issued with the secret ID, and logs it in
+ * plaintext. The serial number therefore appears in the audit record of every request made with those tokens.
  */
 import { namePrefix } from '../../hub/index.ts'
 import { readHubLogs } from '../../core/audit-log/find.ts'
@@ -19,11 +19,11 @@ export interface Use {
 export interface Uses {
   /** The time of the first log record. Undefined if there are no records. */
   readonly since: number | undefined
-  /** True if no node's log or log file is missing, and every line could be read. */
+  /** True if the audit logs are complete: all files of all nodes are present, and every line could be read. */
   readonly isWhole: boolean
   /**
-   * Returns the usage of the secret ID with this `metadata`, or of the whole role if `metadata` is omitted. If several
-   * of a role's secret IDs have no serial, they are treated as a single secret ID.
+   * Returns the usage of the secret ID with this `metadata`, or of the whole role if `metadata` is omitted. Secret IDs
+   * without a serial number in their metadata cannot be told apart, so their usage is combined per role.
    */
   of(role: string, metadata?: Readonly<Record<string, string>>): Use | undefined
 }

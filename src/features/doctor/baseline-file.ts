@@ -1,4 +1,4 @@
-/** Reads and writes the baseline of a project. */
+/** Reads and writes a project's baseline: the file of known findings that `plenum doctor` hides. */
 import { existsSync, lstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { baselineText, type DoctorFinding, withoutKnown } from './model/index.ts'
@@ -14,7 +14,10 @@ export interface BaselineOptions {
    */
   readonly baseline?: string | false | undefined
   readonly writeBaseline?: boolean | undefined
-  /** Does not write the baseline, and returns `isOutdated` instead. Default: false. */
+  /**
+   * If true, the baseline file is not written, and the result's `isOutdated` says whether it would change. Default:
+   * false.
+   */
   readonly dryRun?: boolean | undefined
 }
 

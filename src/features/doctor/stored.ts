@@ -1,7 +1,7 @@
 /**
  * Reads the names, but not the values, of what is stored in Vault and in Airflow's database. Connects only to an
- * address that the caller passes. An address in the project's files is never used, because the server at that address
- * would receive the user's token.
+ * address that the caller passes. An address in the project's files is never used, because that could send the user's
+ * token to an untrusted server.
  */
 import { openAirflowDatabase, parseDsn } from '../../airflow/db/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'

@@ -93,7 +93,8 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
           ...forOtherEnvironments(
             session,
             edits,
-            (other) => `the entry will be missing in ${other} until you run \`plenum add ${kind} ${id} -e ${other}\``,
+            (other) =>
+              `the entry will be missing in environment ${other} until you run \`plenum add ${kind} ${id} -e ${other}\``,
           ),
         ],
         undo: `plenum remove ${nameOf(session, entry)}`,
@@ -127,7 +128,9 @@ export async function requireFreePath(session: Session, entry: Entry): Promise<E
     const prefix = entry.kind === 'secret' ? '' : (newIdsOf(hub, entry.project ?? '') ?? '')
     if (!(cause instanceof CommandError) || cause.code !== 'entry-denied' || entry.id.startsWith(prefix)) throw cause
     const hasRole = (await roleFor(session, entry.project, 'write')) !== undefined
-    const next = hasRole ? "use an id with that prefix, or ask the hub's operator to add this entry" : cause.hint
+    const next = hasRole
+      ? 'use an id with that prefix, or ask someone with the `operator` role to add this entry'
+      : cause.hint
     throw new CommandError(cause.code, cause.message, {
       hint: `project members can add ids that start with ${prefix}\n${next}`,
       cause,

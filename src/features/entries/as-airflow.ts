@@ -1,6 +1,6 @@
 /**
  * Reads a Vault path using one of Airflow's roles. If the user cannot log in with that role, Plenum evaluates the
- * role's policy locally instead. It then reads the field names with the user's own token.
+ * role's policy locally, and reads the secret's field names with the user's own token.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import type { HubAccess, HubRole } from '../../hub/index.ts'
@@ -21,7 +21,7 @@ import { connect } from '../../core/runtime/connect.ts'
 export type RoleReadResult = Content | 'refused' | 'hidden' | undefined
 
 export interface RoleReader {
-  /** Explains why the read cannot be done exactly as Airflow does it. Undefined if it can. */
+  /** Set if Plenum cannot read exactly as Airflow does. Explains why. */
   readonly limit: string | undefined
   ask(place: Pick<Entry, 'kind' | 'path'>): Promise<RoleReadResult>
   close(): Promise<void>
@@ -71,7 +71,7 @@ async function byPolicy(session: Session, { name }: HubRole): Promise<RoleReader
   const text = await unlessDenied(() => readPolicy(session.client, name, session.signal))
   const acl = text === 'hidden' ? undefined : compileAcl([parsePolicy(name, text ?? '')], undefined, Date.now())
   return {
-    limit: `your token cannot log in as ${name}${acl === undefined ? ' or read its policy' : ", so the role's policy was evaluated locally"}`,
+    limit: `your token cannot be used to log in as role ${name}${acl === undefined ? " or to read the role's policy" : ", so the role's policy was evaluated locally"}`,
     async ask(place) {
       const request = {
         path: `${session.mount}/data/${place.path}`,

@@ -61,7 +61,7 @@ export function declareEntries(
     }
     const notes = others.map(
       (other) =>
-        `${other} will also need a value: run \`plenum promote --from ${hub.environment} --to ${other}\` to copy it`,
+        `environment ${other} will also need a value: run \`plenum promote --from ${hub.environment} --to ${other}\` to copy it`,
     )
     return declareIn(session, entries, (review) => approve({ ...review, notes: [...notes, ...review.notes] }))
   })
@@ -81,7 +81,7 @@ async function requireNoDuplicateId({ hub, client, mount, signal }: Session, ent
     throw new CommandError(
       'entry-exists',
       `cannot declare the entry of project ${name} at ${visible(path)}: ${titleOf(entry)} is already declared in project ${declared.project}`,
-      { hint: `save the entry of project ${name} under another id, then delete the original in the web UI` },
+      { hint: `in project ${name}, save the entry under another id, then delete the old entry in the web UI` },
     )
   }
 }

@@ -128,7 +128,7 @@ function changesOf({ stored }: Entry): StoredChange[] {
     if (written.trace.isReported !== true) return [written, deletion].flat()
     const copied = { action: 'copied', version, at: one.createdAt, trace: traceOfWrite(stored, one) } as const
     const [own, following] = [one, next].map((each) => each && authorshipOf(stored, each, unresolvedWriter).copied)
-    // Omit the writes from before a rename, because they are still listed under the entry's old id.
+    // For a renamed entry, omit the writes made before the rename. They are already listed under the entry's old id.
     const isListed = copied.trace.record?.via === 'rename'
     return [isListed ? [] : written, isSameCopy(own, following) ? [] : copied, deletion].flat()
   })

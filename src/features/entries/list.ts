@@ -25,8 +25,8 @@ export interface ListFilter {
 }
 
 /**
- * The maximum number of entries whose field names are checked. The limit exists because each check takes one request.
- * Plenum checks the entries that were most recently written outside Plenum.
+ * The maximum number of entries whose field names are validated, because each entry takes one request. The entries that
+ * were most recently written outside Plenum are validated first.
  */
 const MAX_CHECKED = 200
 

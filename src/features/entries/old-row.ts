@@ -1,7 +1,7 @@
 /**
  * Warns that Airflow may still find an imported entry after it is removed from Vault, because Airflow falls back to its
- * environment and database. An import does not record where an entry came from. Plenum therefore knows that the entry's
- * database row is gone only if the undo record of a clean-up says so.
+ * environment and database. An import does not record where an entry came from. Plenum therefore assumes that a
+ * database row may exist, unless an undo record of `plenum import finish` shows that the row was removed.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -15,8 +15,8 @@ export async function oldRowNotes(session: Session, entry: Entry): Promise<strin
   const { kind, id, stored } = entry
   if (kind === 'secret' || stored?.customMetadata[SOURCE] !== 'import') return []
   const isCleanedUp = await unlessDenied(() => isRowCleanedUp(session, entry)).catch((error: unknown) => {
-    // Treat a damaged undo record as "not cleaned up", because a damaged record must not block the removal of a
-    // credential.
+    // If the undo record is damaged, assume that the database row still exists. Failing here would block the removal of
+    // a credential.
     if (error instanceof FinishError) return false
     throw error
   })

@@ -59,7 +59,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
   const elsewhere = (other: string): string =>
     declared?.external === true
-      ? `if the entry also exists in ${other}, it remains there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
+      ? `if the entry also exists in environment ${other}, it remains there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
       : `the next \`plenum apply -e ${other}\` will also delete the entry in that environment`
   return propose(
     session,
@@ -123,8 +123,8 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
 }
 
 /**
- * Restores the entry's declaration from the saved copy. If there is no saved copy, declares the entry as external.
- * Returns notes for the review.
+ * Restores the entry's declaration from the copy that was saved on removal. If there is no copy, declares the entry as
+ * external. Returns notes to show before the user confirms.
  */
 function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
   const { hub } = session
@@ -174,8 +174,9 @@ function deleteSavedDeclaration(open: OpenHub, declared: DeclaredEntry | undefin
 }
 
 /**
- * Returns the path of the saved copy of `place`, which defaults to the project's declaration. The name is a hash,
- * because an id may contain slashes or be too long for a file name.
+ * Returns the path where a declaration file is backed up when the entry is removed. `place` selects the file, by
+ * default the one that declares the entry in its project. The backup is named with a hash, because an id may contain
+ * slashes or be too long for a file name.
  */
 function savedDeclarationPath(
   hub: OpenHub,

@@ -113,7 +113,7 @@ export function renameEntry(
             session,
             edits,
             (other) =>
-              `run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next apply in that environment, which would not preserve the entry's values`,
+              `run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply\` in that environment; applying alone does not move the entry's values to the new id`,
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
@@ -144,9 +144,9 @@ export function renameEntry(
 }
 
 /**
- * Fails unless the token can write the entry's shared copies under the new id. A team's policies list each copy by id.
- * If the copies could not be written, other teams could not find the entry under either id until someone applies the
- * whole hub.
+ * Fails unless the token can write the entry's shared copies under the new id. A team's policies allow each copy by id,
+ * so they may not cover the new id. Without the copies, other teams could not find the entry under either id until
+ * someone runs `plenum apply` for the whole hub.
  */
 async function requireCopiesWritable(
   { client, mount, signal }: Session,
@@ -160,7 +160,7 @@ async function requireCopiesWritable(
     'entry-denied',
     `${titleOf(entry)} is shared, and your token cannot write its shared copies under the new id`,
     {
-      hint: "ask the hub's operator to rename it",
+      hint: 'ask someone with the `operator` role to rename the entry',
     },
   )
 }
@@ -211,22 +211,22 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const known = await requireFree(session, kind, id)
   if (known?.declared !== undefined && entry.declared !== undefined) throw entryExistsError(session, known)
   const target = await requireFreePath(session, known?.declared === undefined ? renamed(entry, id) : known)
-  // The newest version at the new path is deleted, so the current value must be written again, even if an earlier
-  // version there contains it.
+  // Never count the current value as already copied. The newest version at the new path is deleted, so the value must
+  // be written again even if an earlier version contains it.
   return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
 }
 
 /**
- * Checks whether an earlier run has already started to rename another entry to this id. A rename edits the files first.
- * It then adds a mark to the target's metadata before it writes the older versions.
+ * Checks whether an earlier run has already started to rename another entry to this id. A rename leaves two signs. It
+ * first declares the new id, and then sets `HISTORY_OPEN` in the custom metadata before it copies the older versions.
  */
 function isBegunByRename({ declared, stored }: Entry): boolean {
   return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
 }
 
 /**
- * Checks whether the last readable versions of `target` have the same values as the first versions of the history.
- * Returns the numbers of the matching versions of `target`.
+ * Returns the numbers of the versions that were already copied to `target`. These are its last readable versions, if
+ * their values match the first versions of the history being copied.
  */
 async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
   const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)

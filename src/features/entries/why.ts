@@ -163,7 +163,7 @@ async function replay(
     if (why === undefined) throw error
     const text = `${error.method} ${error.path}: ${error.status ?? ''} ${error.errors.join('; ')}`
     steps.unshift({ step: 'sign in', status: 'failed', text })
-    return fails(`${role.name} cannot log in from this machine: ${why.text}`, why.hint)
+    return fails(`role ${role.name} cannot log in from this machine: ${why.text}`, why.hint)
   }
 }
 
@@ -194,7 +194,7 @@ async function readFolders(
     steps.push({ step: 'ask Vault', status, text: `GET ${session.mount}/data/${path}: ${text}` })
     isHidden ||= answer === 'hidden'
     if (answer === 'refused')
-      return fails(`${role.name} is not allowed to read the entry's path`, deniedHint(role.name))
+      return fails(`role ${role.name} is not allowed to read the entry's path`, deniedHint(role.name))
     if (typeof answer !== 'object') continue
     const loss = lossOf(session.hub, asked, answer)
     const problems = answer.data === undefined ? [] : problemsOfData(asked, answer.data)
@@ -217,7 +217,7 @@ async function readFolders(
   return {
     outcome: 'unknown',
     reason: 'your token cannot access all the paths that Airflow checks',
-    mend: `ask the hub's operator to check the entry, or run \`plenum add ${kind} ${id}\` if it does not exist yet`,
+    mend: `ask someone with the \`operator\` role to check the entry, or run \`plenum add ${kind} ${id}\` if it does not exist yet`,
   }
 }
 
@@ -242,12 +242,12 @@ function whyAbsent(session: Session, { kind, id, entry, near, role }: LookupRequ
   }
   if (entry.declared === undefined)
     return fails(
-      `the entry is stored at ${entry.path}, which ${role.name} does not check`,
+      `the entry is stored at ${entry.path}, but Airflow does not search that path with role ${role.name}`,
       'declare the entry as external in a project, then run `plenum apply`',
     )
   if (isMeantFor(role.purpose, entry.declared))
     return fails(
-      'the entry is shared, but its shared copy is missing from Vault',
+      'the entry is shared, but the copy that other projects read is missing from Vault',
       'run `plenum apply` to write the copy',
     )
   const sharing = 'project' in role.purpose ? `share_with: [${role.purpose.project}]` : 'shared: true'

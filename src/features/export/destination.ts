@@ -9,7 +9,7 @@ import { isUnignoredByGit, mayBeTracked } from '../../core/entries/env-files.ts'
 export interface Permissions {
   readonly overwrite?: boolean | undefined
   readonly allowTracked?: boolean | undefined
-  /** If the shell redirects the output to a file, checks that file without changing its mode. Default: false. */
+  /** If true, a file that stdout is redirected to is checked, but its permissions are not changed. Default: false. */
   readonly dryRun?: boolean | undefined
   readonly processEnv: NodeJS.ProcessEnv
 }

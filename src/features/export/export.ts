@@ -60,7 +60,7 @@ async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut>
   if (read === 'hidden')
     return {
       ...named,
-      reason: 'your login is not allowed to read it',
+      reason: 'your token is not allowed to read it',
       hint: (await denied(session, entry, 'read')).hint,
     }
   if (read.kind !== 'found')

@@ -1,5 +1,5 @@
 /**
- * Selects the entries to export from plenum.yaml and Vault's metadata, and detects folders that the user's login cannot
+ * Selects the entries to export from plenum.yaml and Vault's metadata, and detects folders that the user's token cannot
  * fully see. Reads no values.
  */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
@@ -22,7 +22,8 @@ export interface Scope {
 export interface Selection {
   readonly entries: readonly Entry[]
   /**
-   * The folders that the user's login cannot fully see. They may contain undeclared entries that match the selection.
+   * The Vault folders that the user's token cannot fully see. They may contain undeclared entries that match the
+   * selection.
    */
   readonly unseenFolders: readonly string[]
   /** The number of service secrets, which cannot be exported in Airflow's formats. */
@@ -65,8 +66,8 @@ export async function selectEntries(session: Session, scope: Scope): Promise<Sel
 }
 
 /**
- * Returns the entry at a path that the login cannot read. Returns an empty list if the path is a shared copy of a
- * declared entry.
+ * Describes the entry at a path that the user's token cannot read. Returns an empty list if the path is a shared copy
+ * of a declared entry.
  */
 function hiddenEntry(hub: Hub, path: string): Entry[] {
   const declared = hub.entries.find((one) => one.path === path)
@@ -81,7 +82,7 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
   const { kind, id } = parseName(name)
   const known = wanted.filter((one) => one.id === id && (kind === undefined || one.kind === kind))
   if (known.length > 0) return known
-  // Look up the entry directly, because a login may be able to read an entry without being able to list its folder.
+  // Look up the entry directly, because a token may be able to read an entry without being able to list its folder.
   const entry = await findEntry(session, name, 'or-copy')
   if (entry.kind === 'secret')
     throw usageError(`${visible(id)} is a service secret`, "use `plenum env` to export a project's service secrets")

@@ -1,4 +1,7 @@
-/** Gives a clean-up and its undo access to the undo records in Vault, Airflow's database and the files on disk. */
+/**
+ * The I/O that `plenum import finish` and `plenum import undo` need: access to the undo records in Vault, Airflow's
+ * database and the files on disk.
+ */
 import { readFileSync } from 'node:fs'
 import type { AirflowDatabase } from '../../airflow/db/index.ts'
 import { type FileAccess, FinishError, type FinishPorts, type UndoStore } from '../../sources/clean-up/index.ts'

@@ -150,8 +150,8 @@ async function cleanUpNow(
   const { entries } = opened.selection
   const { hub } = opened.hub.declaring(entries)
   const kubectl = await requestedKubectl(hub, options, signal)
-  // After the clean-up, Airflow can get the removed values only from Vault. Verify them with Airflow's own role, not
-  // with the user's login.
+  // Verify the values with Airflow's own role, not with the user's token. After the clean-up, Airflow can get them only
+  // from Vault.
   const proof = await verifyImport(hub, entries, { endpoint, kubectl, requiresReaders: true, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)
@@ -189,7 +189,7 @@ async function openRows(
 }
 
 interface FinishFacts {
-  /** The addresses of the entries whose value in Vault matches the source. */
+  /** The entries whose value in Vault matches the source, each identified by its kind and id. */
   readonly equal: ReadonlySet<string>
   readonly readers: FoundReaders
   readonly database: AirflowDatabase | undefined

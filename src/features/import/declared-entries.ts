@@ -1,4 +1,4 @@
-/** Indexes a hub's declared entries by address, to look up an imported entry's Vault path and declaration. */
+/** Indexes a hub's declared entries by kind and id, to look up an imported entry's Vault path and declaration. */
 import type { DeclaredEntry, Hub } from '../../hub/index.ts'
 import { type Address, addressOf } from '../../core/plan/index.ts'
 

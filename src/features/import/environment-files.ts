@@ -25,9 +25,8 @@ export interface OtherEnvironmentFile {
 }
 
 /**
- * Returns the files that belong to an environment other than `chosen`. `dev` is the default for `-e`, so `chosen` can
- * be `dev` without the user having selected it. `dev` counts as the user's selection only if there are files for
- * several environments.
+ * Returns the files that belong to an environment other than `chosen`. If `chosen` is `dev`, the user may simply have
+ * omitted `-e`. In that case, files are returned only if the file names mention more than one environment.
  */
 export function otherEnvironmentFiles(names: readonly string[], chosen: string): readonly OtherEnvironmentFile[] {
   const meant = (environment: string): string => ENVIRONMENT_ALIASES.get(environment) ?? environment

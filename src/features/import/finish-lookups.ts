@@ -93,7 +93,7 @@ const ELSEWHERE =
 
 type Environment = ReadonlyMap<string, Sensitive<string>>
 
-/** Returns where the backend kwargs in this environment point, or undefined if none are set. */
+/** Returns the secrets backend kwargs that these environment variables set, or undefined if they set none. */
 function reachIn(environment: Environment): Reach | undefined {
   const [value, command] = [environment.get(KWARGS), environment.get(`${KWARGS}_CMD`)]
   if (value !== undefined) return withIndividualKwargs(reachOf({ from: 'value', text: value }), environment)
@@ -118,9 +118,9 @@ function reachInConfig(text: string): Reach | undefined {
 }
 
 /**
- * Returns where the service's Vault backend points, or undefined if the service has no such backend. Addresses cannot
- * be compared, because containers reach the hub's Vault at a different address than Plenum does. Any Vault other than a
- * dev server is therefore assumed to be the hub's Vault.
+ * Returns the kwargs of the service's Vault backend, or undefined if the service does not read the hub's Vault. Any
+ * Vault other than a dev server is assumed to be the hub's. Comparing addresses would not work, because containers
+ * reach Vault at a different address than Plenum does.
  */
 function reachOfService(service: Container, all: readonly Container[], files: readonly string[]): Reach | undefined {
   const { environment, mounts, envFiles } = service

@@ -75,8 +75,8 @@ export async function finishHistory(
 }
 
 /**
- * Returns the entries for which an earlier run started to write versions. These entries belong to this import even
- * though they are not yet marked as written by Plenum.
+ * Returns the entries whose older versions an earlier run started to write. These entries belong to this import, even
+ * though their metadata does not yet say that Plenum wrote them.
  */
 export async function begunHistory(
   hub: Hub,
@@ -141,7 +141,8 @@ async function writeVersions(kv: KvMount, hub: Hub, history: WithHistory): Promi
   })
   if (versions.length === 0) return
   const marks = entryMarks(hub, { entry, metadata: { [SOURCE]: 'import' } })
-  // Mark these versions as written by Plenum, so that the newest version is applied as an ordinary update.
+  // Record in the metadata that Plenum wrote these versions, so that writing the newest version counts as an ordinary
+  // update.
   await writeMarks(kv, written, (present) => {
     const { [IMPORT_VERSIONS]: _, ...rest } = present
     return mergeMarks(rest, marks, written.version)

@@ -84,12 +84,13 @@ export async function importEntries(
       }
       if (signal.aborted) throw interrupted(applied)
       if (arrived.length === 0) return { applied, leftAlone, proof: [] }
-      // Publish only if every declaration in `hub` has been written to plenum.yaml.
+      // Publish the hub's catalog only if every declaration in `hub` has been written to plenum.yaml.
       if (arrived.length === entries.length && options.out === undefined)
         await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target })
       await warnOfNewExpiry(hub, applied, planning)
       requireRoles(hub, plan)
-      // Verification uses the clients' own credentials, which a new hub does not have yet.
+      // Issue any missing credentials first. Verification logs in as each client, and a new hub has no client
+      // credentials yet.
       await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
       const proof = await verifyImport(hub, arrived, { endpoint, kubectl: options.kubectl, observer, signal })
       return { applied, leftAlone, proof }

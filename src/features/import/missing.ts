@@ -38,7 +38,7 @@ export class UnreadableSources {
   }
 
   /**
-   * Returns `read` plus an error for each unreadable source.
+   * Returns the sources in `read`, plus an error result for each unreadable source.
    * @throws {ImportError} if no source could be read.
    */
   besides(read: readonly Reading[]): readonly Reading[] {

@@ -1,4 +1,4 @@
-/** An import whose hub is open and whose source has been read. */
+/** The state of an import after plenum.yaml has been loaded and the source has been read. */
 import type { DagFile, Selection } from '../../sources/read/index.ts'
 import type { History } from './history.ts'
 import type { ImportHub } from './import-hub.ts'

@@ -11,7 +11,7 @@ export interface ImportOutcome {
   readonly applied: ApplyResult
   /** The entries that the plan skipped because they have drifted or are blocked. */
   readonly leftAlone: readonly LeftAlone[]
-  /** The result of reading back each imported entry with its client's role. */
+  /** The result of reading back each imported entry with the role that normally reads it, such as Airflow's. */
   readonly proof: readonly ArrivalFinding[]
 }
 
@@ -31,15 +31,15 @@ export function arrivedEntries(
 
 /**
  * Returns the roles that cannot log in from this machine. The entries that these roles normally read were verified with
- * the user's own login instead.
+ * the user's own token instead.
  */
 export function untriedReaders(proof: readonly ArrivalFinding[]): string[] {
   return [...new Set(proof.flatMap(({ untriedRole }) => untriedRole ?? []))]
 }
 
 /**
- * Checks whether every selected entry is in Vault and was read back correctly. For the roles returned by
- * `untriedReaders`, a successful read with the user's own login is sufficient.
+ * Checks whether every selected entry is in Vault and was read back correctly. If a role cannot log in from this
+ * machine, a successful read with the user's own token is sufficient.
  */
 export function isImported({ applied, leftAlone, proof }: ImportOutcome): boolean {
   return applied.notDone.length === 0 && leftAlone.length === 0 && isReadBackEqual(proof)

@@ -154,8 +154,8 @@ interface VerifyImportOptions extends OperationOptions {
   /** Used to get tokens for roles that log in with a service account. */
   readonly kubectl?: Kubectl | undefined
   /**
-   * Some roles log in with a token from their platform. If this option is true, verification fails when such a token is
-   * unavailable. By default, verification falls back to the user's own login.
+   * Whether to fail if a role needs a platform token, such as a Kubernetes service account token, and none is
+   * available. By default, verification falls back to the user's own Vault token.
    */
   readonly requiresReaders?: boolean
 }
@@ -177,7 +177,7 @@ export async function verifyImport(
     const missing = missingToken(hub, role, tokens)
     if (missing === undefined) return connect(hub, { as: role, endpoint, jwt: tokens.get(role.name)?.jwt })
     if (!requiresReaders) return connect(hub, { as: 'operator', endpoint })
-    throw new CommandError('platform-token-missing', `cannot log in as ${role.name}: ${missing.text}`, {
+    throw new CommandError('platform-token-missing', `cannot log in as role ${role.name}: ${missing.text}`, {
       hint:
         kubectl === undefined
           ? 'pass --kubectl to get a token from the cluster, or run this command where Airflow runs'

@@ -103,8 +103,8 @@ function selectFrom(
 const isAfterImport = ({ check, finish }: ImportOptions): boolean => check === true || finish !== undefined
 
 /**
- * Fails if a service secret belongs to an undeclared project. Service secrets are read with their project's role, so
- * such a secret cannot have been imported.
+ * Fails if a service secret is assigned to a project that is not in plenum.yaml. An earlier import cannot have used
+ * that project, because a service secret needs a declared project whose role can read it.
  */
 function requireKnownProjects({ current }: ImportHub, { entries }: Selection): void {
   const names = current?.hub.projects.map(({ name }) => name)
@@ -122,9 +122,9 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 
 /**
  * Returns the project for entries that belong to no team. `plenum adopt` stores such entries in the project `shared` or
- * in a project named after the hub. `import check` and `import finish` have a fallback: if exactly one project has an
- * `ENV_SECRET` secret, the two commands use that project. A wrong guess is harmless, because values are compared before
- * anything is removed.
+ * in a project named after the hub. As a fallback, `import check` and `import finish` use the project that has a secret
+ * named `ENV_SECRET`, if exactly one does. A wrong guess is harmless, because values are compared before anything is
+ * removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
@@ -184,8 +184,8 @@ export function projectRules(
   const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
   const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
   return {
-    // A rule without a pattern matches every entry. The user passed such a rule explicitly, so the rule takes
-    // precedence over assignment by name or by DAG. However, the project map takes precedence over the rule.
+    // A `--project NAME` without a pattern matches every entry. The user passed it explicitly, so it takes precedence
+    // over assignment by name or by DAG. The project map still takes precedence over it.
     rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
     map: rest.length === 0 ? map : [],
     projects,

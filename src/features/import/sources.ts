@@ -102,8 +102,8 @@ export async function readLocalSources(
     const all = texts.flatMap(({ files }) =>
       files.map((path): [string, TextFile] => [resolve(path), unedited.get(resolve(path)) ?? openText(path)]),
     )
-    // A compose file may refer to a file that the user also passed directly. The compose reader and that file's own
-    // reader must see the same file under the same name.
+    // A compose file may refer to a file that the user also passed directly. Such a file is parsed twice, and must have
+    // the same name and contents both times.
     const given = new Map([...all, ...instead, ...unedited])
     const named = remembering(diskFilesWith(given), opened)
     return texts.map(({ source: kind, files }) => {

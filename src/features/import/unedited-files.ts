@@ -2,9 +2,9 @@
  * Opens pipes, and files that are decrypted with the user's `sops`. The plaintext of these inputs exists only in
  * memory, so a clean-up never edits them.
  *
- * A SOPS file specifies the key services that `sops` logs in to. For that reason, a file is decrypted only if the user
- * passed it explicitly. If a key service is a Vault, the user must also consent, because that Vault would receive the
- * user's token.
+ * Decrypting an untrusted file is risky, because `sops` logs in to the key services that the file specifies. A file is
+ * therefore decrypted only if the user passed it explicitly. If a key service is a Vault, the user must also consent,
+ * because that Vault would receive the user's token.
  */
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -58,7 +58,7 @@ function piped(path: string, { input }: ImportOptions): UneditedFile {
       hint: 'check whether the command that produces the piped input failed',
     })
   const instruction =
-    'once Airflow reads Vault, remove the value from the origin of the piped input: first from the pods, then from its Secret or file'
+    'once Airflow reads Vault, remove the value from the pods, and then from the Secret or file that the piped input came from'
   return { shown, path: resolve(path), bytes, instruction }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Handles `plenum init` in a folder that already has a plenum.yaml, by connecting the folder to the store named in that
- * file.
+ * Handles `plenum init` in a folder that already has a plenum.yaml. Connects the folder to the store (the embedded
+ * server's data folder) that plenum.yaml names.
  */
 import { findMissingStore, forgetStore, rememberLocation } from '../../core/runtime/missing-store.ts'
 import { silent } from '../../core/runtime/observer.ts'
@@ -9,7 +9,10 @@ import { allowStore, describeUntrusted, locateStores } from '../../core/runtime/
 import { moveStores } from './move-store.ts'
 
 export interface AttachOptions extends EnvironmentOptions {
-  /** Confirms that the environment's store may be missing. The next start then creates an empty store. */
+  /**
+   * If true, accepts that the environment's store is missing. The embedded server then creates an empty store when it
+   * next starts.
+   */
   readonly newStore?: boolean | undefined
   /** Returns the outcome without changing anything. Default: false. */
   readonly dryRun?: boolean | undefined

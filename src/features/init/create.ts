@@ -97,7 +97,8 @@ export function createHub(draft: HubDraft, options: Pick<InitOptions, 'processEn
     writeFileSync(file, text, { flag: 'wx' })
   } else if (existsSync(folder)) requireWritable(file)
   const files = [file, ...addToIgnoreFile(join(folder, '.gitignore'), dryRun), ...keepOutOfImages(folder, true, dryRun)]
-  // Forget the stores recorded for this folder, so that the new hub does not report them as missing.
+  // Clear this machine's list of the stores that this folder used before, so that the new hub does not report them as
+  // missing.
   const earlier = readKnownStores(config, { folder })?.folder
   if (!dryRun) writeKnownStores(config, { folder }, undefined)
   const isKept = earlier !== undefined && earlier !== run.path && homesIn(earlier).some(hasStore)

@@ -1,7 +1,8 @@
 /**
- * Moves a hub's embedded stores from `.plenum` to the folder specified by `store` in plenum.yaml.
+ * Moves the embedded server's data (one store per environment) from `.plenum` to the folder specified by `store` in
+ * plenum.yaml.
  *
- * Invariant: the originals are deleted only after a complete copy is on disk and in use, so a crash loses nothing.
+ * Invariant: the old files are deleted only after a complete copy is on disk and in use, so a crash loses nothing.
  */
 import { cpSync, existsSync, lstatSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -18,7 +19,10 @@ const SERVER_FILES =
   /^(?:stores\.json|vault(?:\..+)?|audit\.log.*|\.plenum-audit-reserve|server\.log|port|environments)$/
 const RECORD = /^(?:(?:destinations|revocations|unfinished-restore)\.(.+)\.json|restoring-(.+))$/
 
-/** Moves the stores to `to`, which is the folder of the store called `name`. @throws {CommandError} */
+/**
+ * Moves the stores to the folder `to`. `name` is the value of `store` in plenum.yaml.
+ * @throws {CommandError}
+ */
 export async function moveStores(hub: OpenHub, name: string, to: string, dryRun = false): Promise<void> {
   const from = hub.run.path
   if (existsSync(to))
@@ -57,9 +61,13 @@ async function requireStopped(hub: OpenHub): Promise<void> {
     const run = runOf(hub, environment)
     await waitForOthersTurn({ ...hub, run }, { observer: silent })
     if ((await findRunning(run)) !== undefined)
-      throw new CommandError('store-unmoved', `cannot move the store while the server for ${environment} is running`, {
-        hint: `stop it with \`${commandLineFor('down', { environment })}\`, and run \`plenum init\` again`,
-      })
+      throw new CommandError(
+        'store-unmoved',
+        `cannot move the store while the server for environment ${environment} is running`,
+        {
+          hint: `stop it with \`${commandLineFor('down', { environment })}\`, and run \`plenum init\` again`,
+        },
+      )
   }
 }
 

@@ -174,11 +174,11 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
 }
 
 const SHARED_PROCESS_NOTE =
-  "these settings give access only to the entries shared with all teams, even if a LocalExecutor, DAG processor or triggerer uses them. Pass --project to print a team's settings"
+  "these settings give access only to the entries shared with all teams. This also applies to a LocalExecutor, DAG processor or triggerer that uses the settings. Pass --project to print a team's settings"
 const NO_POD = 'pods cannot reach the embedded server'
 const OTHER_VAULT = 'use -e to select an environment that has a Vault address'
 const DEFAULT_TOKEN_WARNING =
-  "the role requires a token issued for its audience, but these settings use the pod's default token, which is issued for the Kubernetes API"
+  "the Vault role requires a token with a specific audience, but these settings use the pod's default token, whose audience is the Kubernetes API"
 const PROJECTED_TOKEN_HINT = 'use `plenum airflow config helm` or `patch`, or set token_file to a projected token'
 const LOOPBACK_ONLY =
   "the embedded server listens only on 127.0.0.1, so containers must use the host's network to reach it"

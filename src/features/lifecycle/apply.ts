@@ -21,7 +21,7 @@ import { planReads, publishIndexes } from '../publish/index.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
-  /** Called with the same login after the apply, if anything was changed. */
+  /** Called after the apply if anything was changed. Receives the client that made the changes. */
   readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
 }
 

@@ -23,8 +23,8 @@ export async function bringDown(
 ): Promise<StoppedServer | undefined> {
   const folder = findRun(options)
   const running = await findRunning(folder)
-  // Never send a signal to the PID that is recorded for a moved server, because the record could come from an untrusted
-  // repository.
+  // A server may still be running from before this folder was moved. Report it, but never send it a signal: its PID is
+  // read from a file that could come from an untrusted repository.
   const moved = running === undefined ? await findMoved(folder) : undefined
   if (moved !== undefined)
     throw new CommandError('store-locked', 'a server that was started before this folder was moved is still running', {

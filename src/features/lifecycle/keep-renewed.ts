@@ -1,18 +1,18 @@
-/** Keeps the user's login valid during `plenum run`, because Airflow may run for longer than the token's lifetime. */
+/** Keeps the user's token valid during `plenum run`, because Airflow may run for longer than the token's lifetime. */
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OwnLogin } from '../../core/credentials/airflow-login.ts'
 import type { Identity } from '../../core/runtime/identity.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 
 const MIN_PAUSE_MS = 1000
-/** The maximum time between renewals, which also limits how long a revoked login goes unreported. */
+/** The maximum time between renewals. If the token is revoked, the user is therefore warned within this time. */
 const MAX_PAUSE_MS = 30_000
 const MAX_APPROLE_PAUSE_MS = 1_200_000
 const RETRY_MS = 10_000
 
 /**
- * Starts renewing the login and returns a function that stops the renewals. Consecutive failures produce only one
- * warning.
+ * Starts renewing the user's token and returns a function that stops the renewals. Consecutive failures produce only
+ * one warning.
  */
 export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<void> {
   let timer: NodeJS.Timeout | undefined
@@ -32,7 +32,7 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
       if (!isFailing)
         warn(
           observer,
-          `your login could not be renewed, and Airflow's lookups will fail without it: ${problem?.message}`,
+          `your Vault token could not be renewed, and Airflow's lookups will fail without a valid token: ${problem?.message}`,
           problem?.hint,
         )
       isFailing = true
@@ -49,8 +49,8 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
 }
 
 /**
- * Returns the delay before the login is next refreshed. An AppRole login is refreshed less often than other logins,
- * because each refresh creates a token.
+ * Returns the delay before the token is next refreshed. The delay is longer with AppRole, because each refresh then
+ * creates a new token.
  */
 function pauseBefore({ method, expiresAt = Number.POSITIVE_INFINITY }: Identity): number {
   return Math.min(

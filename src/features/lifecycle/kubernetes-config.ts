@@ -27,7 +27,7 @@ export interface KubernetesConfigOptions extends ReleaseOptions {
   /** For `patch`: the containers that run Airflow. Defaults to one container named `airflow`. */
   readonly container?: readonly string[] | undefined
   readonly initContainer?: readonly string[] | undefined
-  /** Does not write the folders for the Kubernetes Secrets. Default: false. */
+  /** If true, the folders for the Kubernetes Secrets are not written. Default: false. */
   readonly dryRun?: boolean | undefined
   readonly observer: Observer
 }
@@ -72,7 +72,7 @@ export function configureForKubernetes(
   if (lacking.length > 0)
     warn(
       observer,
-      `this machine has no credentials for ${lacking.join(', ')}`,
+      `this machine has no credentials for these roles: ${lacking.join(', ')}`,
       `run \`${commandLineFor('up', hub)}\`, then run this command again`,
     )
   const commands = secretCommands(hub, pods, namespace)
@@ -85,7 +85,8 @@ export function configureForKubernetes(
   if (format === 'patch') return { ...patchOf(pods, role, more, options), notes, folders, roles: pods.roles }
   if (format === 'pod-override') {
     const team = pods.teams.find((one) => one.project === project)
-    if (team === undefined) throw usageError(`${project} reads only shared entries, so its tasks need no pod_override`)
+    if (team === undefined)
+      throw usageError(`project ${project} reads only shared entries, so its tasks need no pod_override`)
     const how =
       "the pod template must provide the token and the CA certificate; `plenum airflow config helm` adds both to the chart's template"
     return { text: renderPodOverride(routed(team, release)), settings: team.settings, notes: [...notes, how], folders }
@@ -125,8 +126,8 @@ function patchOf(
     {
       containers: container.length === 0 ? ['airflow'] : container,
       initContainers: initContainer,
-      // Set the service account only for a team's process. Each process that the teams share has its own service
-      // account, with different permissions in the Kubernetes cluster.
+      // Set the service account only for a team's process. Shared processes, such as the scheduler and the API server,
+      // must keep their own accounts because they need different Kubernetes permissions.
       account: purpose.kind === 'team' ? named[0]?.name : undefined,
     },
   )

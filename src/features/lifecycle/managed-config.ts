@@ -111,7 +111,7 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
     )
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
     throw usageError(
-      `the agent cannot run alongside Airflow on ${title}`,
+      `\`plenum agent\` cannot run alongside Airflow on ${title}`,
       "remove Airflow's agent from this environment in plenum.yaml",
     )
   return role

@@ -41,7 +41,10 @@ export interface ReadyOptions extends OperationOptions {
   readonly keepsEntries?: boolean | undefined
   /** Omits the version warnings, which are the same on every start. Default false. */
   readonly skipsAdvice?: boolean | undefined
-  /** Skips publishing the index, which requires reading all DAG code. Default false. */
+  /**
+   * Skips publishing the index of which DAGs use which entries. Building that index requires reading all DAG code.
+   * Default false.
+   */
   readonly skipsIndex?: boolean | undefined
   readonly approve: Approve
 }

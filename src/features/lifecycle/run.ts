@@ -32,7 +32,7 @@ import { withClient } from '../../vault/with-client.ts'
 export interface RunOptions extends OperationOptions, ProgramOptions {
   /**
    * With `teams: apart`, the team whose tasks the command runs. Defaults to the hub's only project, or the only project
-   * that the login can access.
+   * that the user can access.
    */
   readonly project?: string | undefined
   /** Called just before the command starts. From then on signals are passed to the command. */
@@ -102,8 +102,8 @@ function isStandalone(command: readonly string[]): boolean {
 }
 
 /**
- * Checks that the login can read values. Without this check, Airflow would start and report every connection as not
- * defined.
+ * Checks that the user has a role that can read values. Without this check, Airflow would start and report every
+ * connection as not defined.
  * @throws {CommandError}
  */
 function requireReader({ hub }: OpenHub, identity: Identity, project: string | undefined, observer: Observer): void {
@@ -111,8 +111,8 @@ function requireReader({ hub }: OpenHub, identity: Identity, project: string | u
   const counts = (grant: Grant): boolean => project === undefined || (grant.project ?? project) === project
   if (privilege !== undefined || grants.some((grant) => counts(grant) && readsValues(grant))) return
   const text = `${describeHolder(identity)} has no role that can read values${project === undefined ? '' : ` in project ${project}`}`
-  const hint = `ask the operator of ${hub.name} for the read or edit role; \`plenum whoami\` shows your roles`
-  // If the login has no Plenum roles, warn instead of failing, because a Vault administrator may have granted access
+  const hint = `ask the operator of hub ${hub.name} for the \`read\` or \`edit\` role; \`plenum whoami\` shows your roles`
+  // If the user has no Plenum roles, warn instead of failing, because a Vault administrator may have granted access
   // through other policies.
   if (grants.length === 0) return warn(observer, text, hint)
   throw new CommandError('entry-denied', text, { hint })
@@ -140,7 +140,7 @@ async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<s
 
 /**
  * Returns the roles of the logged-in user. The list is empty if no user is logged in. It is also empty for a privileged
- * login, whose access is not limited by its roles.
+ * token, whose access does not depend on roles.
  * @throws {CommandError | VaultError}
  */
 async function ownGrants(hub: OpenHub, signal: AbortSignal): Promise<readonly Grant[]> {
@@ -153,7 +153,7 @@ async function ownGrants(hub: OpenHub, signal: AbortSignal): Promise<readonly Gr
     )
     return privilege === undefined ? grants : []
   } catch (error) {
-    // A missing login is not an error, because the command can run with the credentials of Airflow's roles.
+    // The user does not have to be logged in, because the command can run with the credentials of Airflow's roles.
     if (error instanceof CommandError && error.code === 'token-missing') return []
     throw error
   }

@@ -66,7 +66,7 @@ export async function placeToBringUp(
     warn(
       observer,
       `the server also listens on ${listen}: anyone who can reach that address can connect, not only your containers`,
-      'block the port for other machines in your firewall, even though the server uses TLS and requires credentials',
+      'the server uses TLS and requires credentials, but you should still block the port for other machines in your firewall',
     )
   else if (listen !== undefined && hub.target.listen === undefined && process.platform === 'linux')
     warn(

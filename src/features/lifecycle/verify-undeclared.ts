@@ -1,6 +1,6 @@
 /**
- * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Problems are only warnings.
- * Otherwise a web UI user who cannot edit the repository could make the repository's pipeline fail.
+ * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Their problems are only
+ * warnings, so that someone without access to the repository cannot break its CI pipeline from the web UI.
  */
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -18,7 +18,7 @@ import { VaultError } from '../../vault/index.ts'
 
 /**
  * Verifies the undeclared entries and returns a summary line, or undefined if there are none. Finding them requires a
- * login that can list their folders.
+ * token that can list their folders.
  */
 export async function verifyUndeclared(
   hub: OpenHub,

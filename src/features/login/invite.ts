@@ -22,8 +22,8 @@ export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<st
   const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
     throw usageError('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
-  // Reject a link that names a different, remote environment. A link that names any other environment is accepted,
-  // because another user's embedded server may have a different environment name in this plenum.yaml.
+  // Reject a link for another environment only if that environment uses a remote Vault. Otherwise the link may be for
+  // another user's embedded server, which this plenum.yaml can list under a different environment name.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
     throw usageError(
       `this invite is for environment ${environment}, not ${hub.environment}`,

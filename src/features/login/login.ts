@@ -53,7 +53,7 @@ export async function logIn(hub: OpenHub, options: LoginOptions): Promise<Logged
   saveSession(hub, at.endpoint, { ...session, isPrinted })
   if (previous !== undefined && isOnlyOurs(previous) && previous.token.reveal() !== session.token.reveal()) {
     const failure = await tryRevoke(at, previous)
-    if (failure !== undefined) warn(observer, `your previous login was not revoked: ${failure}`)
+    if (failure !== undefined) warn(observer, `your previous session was not revoked: ${failure}`)
   }
   return { address, session, identity }
 }

@@ -48,7 +48,8 @@ export function auditCheck({
       files: log.files.filter((file) => file === log.name || statSync(file).mtimeMs >= since),
     }))
     const classify = createLookupClassifier(hub.hub, accessOf(hub.hub, hub.target))
-    // Count into a separate tally, because a failed pass is retried and its records must not be counted twice.
+    // Count the new records in a separate tally. If reading the logs fails partway, the same records are read again and
+    // must not be counted twice.
     const pass = new Tally(windowMs)
     const count = (record: AuditRecord): void => {
       for (const one of classify(record)) pass.add(one, record.time)

@@ -1,4 +1,7 @@
-/** The monitor's checks that require a login. They read metadata and Plenum's records, but no secrets. */
+/**
+ * The monitor's checks that require a Vault token. They read metadata and Plenum's own bookkeeping data, but no
+ * secrets.
+ */
 import { type Dated, isInFuture } from '../../core/backups/order.ts'
 import { readBackupStatus } from '../../core/backups/status.ts'
 import { findOutdatedSettings } from '../../core/credentials/outdated-settings.ts'
@@ -16,7 +19,7 @@ import { isRaft, nodesOf } from './unauthenticated-checks.ts'
 export const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
 
 export const accessDeniedGap = (what: string): string =>
-  `this login is not allowed to see ${what}: run \`plenum monitor setup\``
+  `this token is not allowed to see ${what}: run \`plenum monitor setup\``
 
 /** Counts the findings by project. Returns one sample per project, plus one for findings that belong to no project. */
 export function byProject(
@@ -31,7 +34,7 @@ export function byProject(
 }
 
 export interface CheckedCredentials extends Checked {
-  /** The roles whose secret IDs this login is not allowed to list. */
+  /** The roles whose secret IDs the monitor's token is not allowed to list. */
   readonly hidden: readonly string[]
   /** Whether Vault or this machine has any secret ID or certificate. */
   readonly hasAny: boolean
@@ -50,8 +53,8 @@ export async function checkCredentials(session: Session): Promise<CheckedCredent
   }
   const ofRoles = named('secret-id').map(({ name, own }) => {
     const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
-    // Count replaced secret IDs too, because a pipeline may still use one. Do not count the replaced secret IDs of the
-    // renewal timer and the `operator` role, because those two switch to a new secret ID immediately.
+    // Count replaced secret IDs too, because a pipeline may still use one. The scheduled renewal job and the `operator`
+    // role are exceptions: they switch to a new secret ID immediately.
     const here = own.filter(
       ({ place, state }) => place !== undefined || (state === 'replaced' && ![TIMER.renew, 'operator'].includes(name)),
     )
@@ -68,7 +71,7 @@ export async function checkCredentials(session: Session): Promise<CheckedCredent
     hasAny: credentials.some(({ kind }) => kind !== 'role'),
     samples: [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates],
     gaps: [
-      ...hidden.map((role) => accessDeniedGap(`the secret IDs of ${role}`)),
+      ...hidden.map((role) => accessDeniedGap(`the secret IDs of role ${role}`)),
       // Report file problems only for the embedded server. Clients of an external Vault may have their files on other
       // machines.
       ...(session.endpoint.kind === 'embedded' ? files.map(({ text, hint }) => `${text}: ${hint}`) : []),
@@ -85,7 +88,7 @@ function fileProblems(session: Session, credentials: readonly ListedCredential[]
     )
     .map(shortRoleName)
     .filter((role) => !secretIds.some(({ name, place }) => name === role && place !== undefined))
-  const text = `no credential files for ${abridged(absent, 3)} in this folder`
+  const text = `this folder has no credential files for these roles: ${abridged(absent, 3)}`
   return [
     ...(absent.length === 0 ? [] : [{ text, hint: `run \`${commandLineFor('up', session)}\` to write them` }]),
     ...findOutdatedSettings(session, access),
@@ -111,7 +114,10 @@ export async function checkBackup(session: Session): Promise<Checked> {
   }
 }
 
-/** Returns a backup's age as a sample. A backup that is lost or dated in the future is treated as missing. */
+/**
+ * Returns a backup's age as a metric sample. The age is infinite if the backup is lost or dated in the future, as if
+ * there were no backup.
+ */
 function backupAge(metric: MetricName, backup: Dated | undefined, lost: string | undefined): Sample {
   const isMisdated = backup !== undefined && isInFuture(backup, Date.now())
   const why = lost ?? (isMisdated ? 'the backup is dated in the future, so its age is unknown' : undefined)

@@ -42,8 +42,8 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   const updated = replaced.includes(cluster.caFile) ? trustNewCa(options) : []
   if (updated.length > 0)
     screen.warn(
-      `the credential folders of ${updated.join(', ')} now trust both the old and the new CA: copy them to their machines before you restart a node`,
-      `afterwards, run \`plenum up -e ${options.environment}\` to remove the old CA from them`,
+      `the credential folders of the roles ${updated.join(', ')} now trust both the old and the new CA: copy each folder to the machines that use it before you restart a node`,
+      `after all nodes have restarted, run \`plenum up -e ${options.environment}\` to remove the old CA from the credential folders`,
     )
   screen.say(
     cluster.platform === 'compose'

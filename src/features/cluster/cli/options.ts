@@ -13,7 +13,7 @@ function parseCount(text: string): number {
   throw new InvalidArgumentError('Expected a whole number of at least 1.')
 }
 
-const ANY_DIR = { '--dir <folder>': "the cluster's folder, if it has one (default: cluster/ENV)" } as const
+const ANY_DIR = { '--dir <folder>': "the cluster's configuration folder, if any (default: cluster/ENV)" } as const
 const KEYS = {
   '--keys <folder>': "folder of the encrypted key shares and root token (default: keys/ in the cluster's folder)",
 } as const

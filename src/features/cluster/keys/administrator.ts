@@ -53,8 +53,8 @@ export function administrator(name: string = DEFAULT_ADMIN): UserPlace {
 }
 
 /**
- * Returns the steps that set up the administrator. Changing an existing administrator requires a root token. A lost
- * password is reset this way. A revoked or removed administrator is restored only if the user specifies the name
+ * Returns the steps that set up the administrator. Changing an existing administrator, for example to reset a lost
+ * password, requires a root token. A revoked or removed administrator is restored only if the user specifies the name
  * explicitly.
  */
 export async function administratorSteps(

@@ -88,7 +88,7 @@ export async function accessStep({ hub, client, observer, signal }: Hardening): 
       'cluster-not-hardened',
       `Plenum cannot set up ${obstacles.join(', ')}; nothing was changed`,
       {
-        hint: 'run `plenum plan` to see why; `plenum cluster root-token` prints a token that you can use for this',
+        hint: 'run `plenum plan` to see why; if you need a token to run it, use `plenum cluster root-token`',
       },
     )
   return {
@@ -124,9 +124,9 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
 }
 
 /**
- * Disables lockout on the AppRole auth method. Secret IDs cannot be guessed, and failed logins with a retired secret ID
- * would lock out the clients that use the new one. The setting is left unchanged if the auth method has any roles that
- * Plenum does not manage.
+ * Disables lockout on the AppRole auth method. With lockout, one client that keeps trying a revoked secret ID would
+ * lock out all clients of its role. Lockout also adds no protection, because secret IDs cannot be guessed. The setting
+ * is left unchanged if the auth method has any roles that Plenum does not manage.
  */
 export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const { client, methods, signal } = at

@@ -1,6 +1,6 @@
 /**
- * Prepares an initialised cluster for a hub, and revokes its root token. It writes no secret values and resolves no
- * references: `promote` or `apply` writes the values later.
+ * Prepares an initialised cluster for a hub, and revokes the cluster's root token. Secret values are neither resolved
+ * nor written here: `promote` or `apply` writes them later.
  *
  * Every step is derived from the cluster's current state, and the root token is revoked last. Running the same command
  * again therefore finishes a run that was interrupted at any point.
@@ -128,7 +128,10 @@ async function requireReady(cluster: FoundCluster): Promise<void> {
   throwIfProblems(recoveryProblems(nodes))
 }
 
-/** Returns the first valid login: the root token from `init`, the current token, or a new administrator session. */
+/**
+ * Authenticates with the first of these that works: the root token from `init`, the current token, or a new
+ * administrator session.
+ */
 async function logInToHarden(
   cluster: FoundCluster,
   options: HardenOptions,

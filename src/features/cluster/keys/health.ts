@@ -36,7 +36,7 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
   const { members, credentials = [], backup, audit, rootTokens = 0 } = inside
   const ofCredentials = (state: HeldCredential['state'], words: string, hint: string): Problem[] =>
     credentials.flatMap((one) =>
-      when(one.state === state, 'credentials-ending', `the credentials of ${one.role} ${words}`, hint),
+      when(one.state === state, 'credentials-ending', `the credentials of role ${one.role} ${words}`, hint),
     )
   return {
     errors: [
@@ -53,7 +53,7 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
       ...when(
         backup?.failed !== undefined,
         'cluster-backup',
-        `the restore test of ${backup?.failed?.name} failed with ${backup?.failed?.code}`,
+        `the restore test of backup ${backup?.failed?.name} failed with ${backup?.failed?.code}`,
         'run `plenum backup --prove`, and fix what it reports',
       ),
     ],
@@ -84,7 +84,7 @@ export function rootProblems(count: number): Problem[] {
     count > 0,
     'cluster-root-alive',
     `${count === 1 ? 'a root token is' : `${count} root tokens are`} still valid`,
-    'run `plenum cluster harden` to revoke the root token that --identity decrypts, or the one in VAULT_TOKEN',
+    'run `plenum cluster harden`, which revokes the root token that it uses. Pass --identity for the token from `cluster init`, or set VAULT_TOKEN',
   )
 }
 
@@ -93,7 +93,7 @@ export function recoveryProblems(nodes: readonly NodeState[]): Problem[] {
   return when(
     open.length > 0 && open.every(({ seal }) => seal?.shares === 0),
     'cluster-no-recovery-keys',
-    'the cluster has no recovery keys, so a lost password would lock everyone out',
+    "the cluster has no recovery keys, so losing the administrator's password would lock everyone out",
     'run `plenum login --admin`, then `plenum cluster init --holder KEY`',
   )
 }
@@ -158,7 +158,7 @@ function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
       'cluster-old-ca',
       `${address} still has a certificate signed by the old CA`,
       state === 'active'
-        ? 'this node is the leader, so restart it last, with its new files. Until then, `cluster status` sends no token and shows only the nodes'
+        ? "copy the node's folder to its machine, and restart this node last because it is the leader. Until then, `cluster status` does not authenticate and shows only the state of each node"
         : "copy the node's folder to its machine and restart it, one node at a time",
     ),
     ...when(
@@ -196,7 +196,7 @@ function backupProblems({ last, lastLost, proven, provenLost }: BackupStatus, no
   const issues = [
     lastLost,
     provenLost,
-    ...misdated.map((name) => `${name} is dated in the future, so its age is unknown`),
+    ...misdated.map((name) => `backup ${name} is dated in the future, so its age is unknown`),
   ]
   return [
     ...[...new Set(issues)].flatMap((issue) => when(issue !== undefined, 'cluster-backup', issue ?? '', prove)),

@@ -50,8 +50,8 @@ export interface InitOptions extends NodesOptions {
   /** The holder of the root token. Default: the first holder. */
   readonly rootHolder?: string | undefined
   /**
-   * Called as soon as the keys exist. For every file that has `unwritten` set, this function must display or save the
-   * encrypted message.
+   * Called as soon as the keys exist. If a key file could not be written, this function must display or save its
+   * `unwritten.message`, which is the only copy of that key.
    */
   readonly handOut: (files: readonly KeyFile[]) => void
 }
@@ -98,8 +98,7 @@ export async function previewInit(hub: OpenHub, options: InitInput): Promise<str
   const { split, holders, rootHolder, cluster, first } = await planInit(hub, options)
   checkKeyFolder(cluster.keys)
   const isNew = first.seal?.initialized !== true
-  // A cluster that initialised itself requires a login before it creates recovery keys, so fail if the user has no
-  // login.
+  // A cluster that initialised itself requires a token to create recovery keys, so fail if the user is not logged in.
   if (!isNew) tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint })
   const shares = `${split.shares} ${shareKindOf(first)} key shares and a threshold of ${split.threshold}`
   const files = [
@@ -139,7 +138,7 @@ function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 
 
 async function readHolder(given: string): Promise<Recipient[]> {
   const recipients = await readRecipients(given)
-  // Test the public keys now, before any key shares exist that a failure could lose.
+  // Test encryption with the public keys now. If it failed after initialisation, the key shares would be lost.
   await encryptFor(recipients, Buffer.alloc(1))
   return recipients
 }
@@ -183,12 +182,12 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
   } catch (cause) {
     if (cause instanceof VaultError && cause.errors.join().includes('no space left'))
       throw new CommandError('cluster-keys-lost', `${address} could not store the keys: ${cause.message}`, {
-        hint: 'free up disk space on the node, then run this command again while the node is still running to see the remaining steps',
+        hint: 'free up disk space without stopping the node, then run this command again to see the remaining steps',
         cause,
       })
     if (!isLostAnswer(cause)) throw cause
     throw new CommandError('cluster-keys-lost', `the response with the keys was lost: ${cause.message}`, {
-      hint: 'run this command again. If it reports "already initialised", the keys are lost: create a new cluster, and promote any data from this one to it',
+      hint: 'run this command again. If it reports "already initialised", the keys are lost: create a new cluster, and copy any data to it with `plenum promote`',
       cause,
     })
   }

@@ -55,7 +55,7 @@ export function checkKeyFolder(folder: string): void {
 function requireNoKeys(folder: string): void {
   if (filesOf(folder, 'share').length + filesOf(folder, 'root-token').length > 0)
     throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
-      hint: "keep those keys for that cluster's backups, and choose another folder with --keys",
+      hint: "choose another folder with --keys; keep the existing keys, because the earlier cluster's backups need them",
     })
 }
 

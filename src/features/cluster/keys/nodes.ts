@@ -38,7 +38,9 @@ export interface FoundCluster extends OperationOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   readonly addresses: readonly string[]
-  /** False if the addresses may belong to a load balancer, or if some nodes may be missing from them. */
+  /**
+   * True if the address of every node is known. False if the list may be incomplete, or may point to a load balancer.
+   */
   readonly hasAllNodes: boolean
   /** Undefined for a cluster that Plenum did not configure. */
   readonly described: ClusterFolder | undefined
@@ -83,8 +85,8 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
   const described = folder && describesCluster(folder, declared) ? folder : undefined
   if (options.dir !== undefined && described === undefined)
     throw usageError(
-      `${shown(clusterPath(where))} does not describe the cluster at ${endpoint.address}`,
-      `that address comes from ${endpoint.source}; select the folder's environment with -e, or omit --dir`,
+      `the folder ${shown(clusterPath(where))} does not contain the configuration of the cluster at ${endpoint.address}`,
+      `the cluster's address comes from ${endpoint.source}; use -e to select the environment that the folder belongs to, or omit --dir`,
     )
   const addresses = described === undefined ? declared : own
   const { keys = join(clusterPath(where), 'keys'), waitMs = 120_000, observer, signal } = options
@@ -191,7 +193,7 @@ export function problemsOfNodes(nodes: readonly NodeState[]): Problem[] {
   const leaders = new Set(nodes.filter(({ state }) => state === 'active').map(({ leader }) => leader))
   if (leaders.size > 1) {
     const hint =
-      'if this persists, they are separate clusters: stop the nodes that do not have your data, and rejoin them with empty storage'
+      'if this persists, the nodes have formed separate clusters: stop the nodes that do not have your data, and rejoin them with empty storage'
     problems.push({
       code: 'cluster-leader',
       message: `${[...leaders].join(' and ')} each claim to be the leader`,

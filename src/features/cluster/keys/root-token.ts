@@ -58,7 +58,7 @@ export function newRootToken(hub: OpenHub, options: ShareOptions): Promise<Sensi
  */
 export function previewNewRootToken(hub: OpenHub, options: ShareOptions): Promise<string[]> {
   return withRootGeneration(hub, options, async (client, api, shares, threshold) => {
-    // Reading the status shows whether this login may use the endpoint, without starting an attempt.
+    // Read the status to check that the caller may use the endpoint. This does not start generating a token.
     await requestVault(client, 'GET', `sys/${api}/attempt`)
     if (shares.length < threshold) return undefined
     return [`generate a root token at ${client.address} from ${plural(threshold, 'key share')}, and print it`]
@@ -127,7 +127,7 @@ function generateRootSetting({ described }: FoundCluster): string {
     : settings[described.server]
 }
 
-/** Returns the token provider that other commands would use, or `noToken` if there is no login. */
+/** Returns the token provider that other commands would use, or `noToken` if no credentials are available. */
 export function currentTokens({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
   try {
     return tokensFor(hub, { as, endpoint })

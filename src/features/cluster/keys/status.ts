@@ -74,8 +74,8 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
     isLed && isTrusted ? await readDetailsWithAnyLogin(cluster, nodes) : {}
   const { errors = [], warnings = [], ...inside } = seen
   const verdict = checkClusterHealth(nodes, inside, Date.now())
-  // Also check the restore's marker file on this machine. Reading it needs no token, which matters because a restore
-  // often invalidates every token.
+  // Also check the marker file that a backup restore leaves on this machine. A restore often invalidates every token,
+  // and the file can be read without one.
   const isRestoreUnseen = inside.backup === undefined && hasUnfinishedRestore(cluster.hub)
   return {
     nodes: nodes.map(({ address, state, seal, leader, certificateEnds, hasOldCa }) => ({
@@ -141,7 +141,7 @@ async function readClusterDetails(
       if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
       const isServer = error instanceof VaultError && error.code === 'vault-server'
       const hint =
-        "check the leader's log and disks: it rejects all requests when they are full. If you stop the leader, another node takes over"
+        "check the leader's log and free disk space: a leader with full disks rejects all requests. If you stop the leader, another node takes over"
       errors.push(...describeFailure(error).problems.map((problem) => (isServer ? { ...problem, hint } : problem)))
       return undefined
     }

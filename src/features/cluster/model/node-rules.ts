@@ -153,7 +153,8 @@ const UNSAFE_SETTINGS: readonly (readonly [readonly string[], string, boolean, s
 const VAULT_UNAUTHENTICATED_SETTING = 'enable_unauthenticated_access'
 const OPENBAO_UNAUTHENTICATED_SETTINGS = {
   disable_unauthed_rekey_endpoints: 'is false, so anyone can start or cancel a rekey',
-  disable_unauthed_generate_root_endpoints: 'is false, so a root token can be generated with key shares and no login',
+  disable_unauthed_generate_root_endpoints:
+    'is false, so a root token can be generated from key shares without logging in',
 }
 
 function* unsafeSettings(root: Block): Generator<Fault> {
@@ -183,7 +184,12 @@ function* ofOpenBao(root: Block): Generator<Fault> {
   if (blocks(root, 'audit').length === 0)
     yield unsafe(root, 'audit', 'is missing, so no requests are logged', 'add two audit devices')
   if (blocks(root, 'initialize').length > 0 && blocks(root, 'seal').length === 0)
-    yield broken(root, 'initialize', 'needs an auto-unseal seal', 'remove this block, and run `plenum cluster init`')
+    yield broken(
+      root,
+      'initialize',
+      'requires a seal that supports auto-unseal',
+      'remove this block, and run `plenum cluster init`',
+    )
 }
 
 function* ofVault(root: Block): Generator<Fault> {

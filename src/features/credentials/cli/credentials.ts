@@ -26,8 +26,8 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
     screen.say('to show when each credential was last used, pass the audit logs with --audit-log')
   if (hidden.length > 0)
     screen.warn(
-      `this token is not allowed to list the secret IDs of ${hidden.join(', ')}`,
-      "use an operator's token to list them all",
+      `this token is not allowed to list the secret IDs of these roles: ${hidden.join(', ')}`,
+      'use a token with the `operator` role to list all secret IDs',
     )
   if (isLockoutHidden)
     screen.warn(

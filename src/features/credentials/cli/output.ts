@@ -36,10 +36,10 @@ function whereOf({ tokens, place, accessor }: ListedCredential): string {
 export function printRenewal({ issued, kept, retired, waiting }: RenewedCredentials, screen: Screen): void {
   if (issued.length > 0) screen.say(`issued new credentials (copy them to where they are used): ${issued.join(', ')}`)
   if (kept.length > 0) screen.say(`credentials not yet due for renewal: ${kept.join(', ')}`)
-  for (const role of retired) screen.say(`revoked the old secret ID of ${role}, because Airflow has restarted`)
+  for (const role of retired) screen.say(`revoked the old secret ID of role ${role}, because Airflow has restarted`)
   for (const { role, why } of waiting)
     screen.warn(
-      `the old secret ID of ${role} has not been revoked: ${visible(why)}`,
+      `the old secret ID of role ${role} has not been revoked: ${visible(why)}`,
       `once every client has restarted with the new secret ID, run \`plenum credentials retire ${role}\``,
       'credentials-replaced',
     )

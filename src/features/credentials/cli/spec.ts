@@ -18,7 +18,7 @@ export const CREDENTIALS_COMMAND = defineCommand({
       summary: 'Issue new secret IDs; the old ones keep working',
       description:
         "Issues a new secret ID for each role on this machine whose secret ID is no longer valid or expires soon. The old secret ID keeps working. A later run revokes Airflow's old secret ID once it detects that Airflow has restarted. Designed to run daily.",
-      arguments: { '[role...]': 'renew only these roles; immediately, unless --due or --older-than is passed' },
+      arguments: { '[role...]': 'roles to renew now; with --due or --older-than, only if they are due' },
       options: RENEW_OPTIONS,
       examples: ['plenum credentials renew airflow', 'plenum credentials renew --due 30d --schedule systemd'],
       run: async (options, screen, { role }) => (await commands()).renew(options, screen, role),

@@ -22,7 +22,7 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   if (options.dryRun === true) {
     const { sarif } = options
     if (sarif !== undefined) requireWritable(sarif)
-    // The fixes were not applied, so it is unknown which findings would remain.
+    // A dry run does not apply the fixes, so it cannot count the findings that would remain.
     const listed =
       edited.length > 0 ? 'the findings that remain after the fixes' : plural(examined.findings.length, 'finding')
     const writesBaseline = left.isOutdated === true || (options.writeBaseline === true && edited.length > 0)

@@ -8,7 +8,10 @@ import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 const MAX_LINES = 8
-/** Findings that explain why the setup does not work yet. They are listed even when their level is `note`. */
+/**
+ * The codes of findings that explain why a project does not work yet. Unlike other notes, they are listed even without
+ * `--all`.
+ */
 const ALWAYS_LISTED = new Set(['service-cannot-start', 'airflow-does-not-read-vault'])
 
 export function reportText(

@@ -11,10 +11,10 @@ export interface ProjectFiles {
   readonly paths: readonly string[]
   /**
    * Reads the file, without caching. Returns undefined if the file is binary, too large or unreadable. The
-   * implementation is responsible for reporting such files.
+   * implementation must report such files, because callers do not.
    */
   read(path: string): string | undefined
-  /** Returns false for a file that git ignores and does not track. */
+  /** Checks whether the file may be shared through git. Returns false if the file is both ignored and untracked. */
   isShared(path: string): boolean
   /**
    * Checks whether a file or folder exists. The path may be absolute or outside the project. If this method is not
@@ -35,10 +35,7 @@ export interface Setting {
   readonly value: string
   readonly at: FilePosition
   readonly source: 'compose' | 'env' | 'cfg' | 'dockerfile' | 'helm' | 'script' | 'yaml'
-  /**
-   * The compose service or chart component that the setting applies to. Undefined unless the setting is specific to one
-   * of them.
-   */
+  /** The compose service or chart component that the setting is limited to, if any. */
   readonly service?: string | undefined
   /** Whether `$NAME` in the value is expanded, for example by compose, before Airflow sees it. */
   readonly isFilledIn?: boolean
@@ -56,8 +53,11 @@ export interface Password extends LocatedText {
   /** The host that the password is for, if the file specifies one. */
   readonly host?: string
   /**
-   * Selects the hint. `vault`: a connection or variable in a chart, which should move to Vault. `cluster`: another
-   * chart secret, which stays in the cluster. `code`: found in DAG code. `option`: found in an Airflow option.
+   * Determines which fix doctor suggests:
+   * - `vault`: a connection or variable in a Helm chart, which should move to Vault.
+   * - `cluster`: any other secret in a chart, which stays in Kubernetes.
+   * - `code`: a secret in DAG code.
+   * - `option`: a secret in an Airflow option.
    */
   readonly belongsIn?: 'vault' | 'cluster' | 'code' | 'option'
   /** The Kubernetes object that contains the key `id`, such as `Secret db`. */
@@ -197,9 +197,7 @@ export interface FileFacts {
   readonly devServers: FilePosition[]
   /** Locations where a Vault listener has TLS disabled. */
   readonly plainListeners: FilePosition[]
-  /**
-   * The names of Python dicts that contain secrets backend settings, where the code never passes the dict to Airflow.
-   */
+  /** The names of Python dicts that contain secrets backend settings but are never passed to Airflow. */
   readonly idleSettings: LocatedText[]
   /** Files that could not be parsed, each with the reason. */
   readonly unread: LocatedText[]
@@ -214,8 +212,8 @@ export interface Facts extends FileFacts {
   /** The version of the HashiCorp provider, if it is pinned. */
   readonly provider: string | undefined
   /**
-   * Whether a compose service, chart or Dockerfile runs Airflow in a container. If so, an `airflow` on PATH is not the
-   * project's Airflow.
+   * Whether a compose service, chart or Dockerfile runs Airflow in a container. If so, any `airflow` command on PATH
+   * belongs to a different installation.
    */
   readonly hasAirflowImage: boolean
   readonly managed: ManagedFacts

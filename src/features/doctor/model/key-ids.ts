@@ -1,5 +1,7 @@
 /**
- * Checks whether `id` names an S3 access key ID, which is not a secret. `ids` lists all the names that the code reads.
+ * Checks whether `id` names an S3 access key ID, which is not a secret. `ids` lists all the names that the project's
+ * code reads. A name such as `s3_access_key` counts as a key ID only if `ids` also has a matching secret, such as
+ * `s3_secret_key`.
  */
 export function isKeyId(id: string, ids: ReadonlySet<string> = new Set()): boolean {
   if (/access_key_id$/i.test(id)) return true

@@ -200,12 +200,12 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
   return unfinished.length === 0 && !isStale ? 0 : 1
 }
 
-/** Prints the result of testing the restored value. Returns true if the provider rejected it. */
+/** Prints the result of testing the restored credential. Returns true if the target system rejected it. */
 function reportLogin({ status, cause, reason, fix }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
-  if (status === 'works') screen.say('the provider accepts the restored value')
+  if (status === 'works') screen.say('the target system accepts the restored value')
   else if (status === 'stale') screen.fail(`the restored value is stale: ${reason}`, fix ?? undefined, 'rotation-stale')
   else if (status === 'expiring') screen.warn(`the restored value works, but ${reason}`, fix ?? undefined)
   else if (cause !== 'no-provider')
-    screen.warn(`the restored value was not tested against its provider: ${reason}`, fix ?? undefined)
+    screen.warn(`the restored value was not tested against the target system: ${reason}`, fix ?? undefined)
   return status === 'stale'
 }

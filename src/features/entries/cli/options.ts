@@ -15,7 +15,7 @@ const OWNER = {
 } as const
 
 export const DECLARE_OPTIONS = {
-  '--project <name>': 'project to declare the entries in (default: where each was created)',
+  '--project <name>': 'project to declare the entries in (default: the project each was created in)',
   ...CHANGE_OPTIONS,
 } as const
 export type DeclareFlags = Flags<typeof DECLARE_OPTIONS>
@@ -46,7 +46,7 @@ export const HISTORY_OPTIONS = {
 export type HistoryFlags = Flags<typeof HISTORY_OPTIONS>
 
 export const WHY_OPTIONS = {
-  '--project <name>': "with `teams: apart`, check as this project (default: the entry's owner)",
+  '--project <name>': "with `teams: apart`, look up the id as this project (default: the entry's project)",
 } as const
 export type WhyFlags = Flags<typeof WHY_OPTIONS>
 

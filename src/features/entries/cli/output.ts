@@ -76,7 +76,10 @@ export function lookupText({ kind, id, outcome, message, reason, mend, steps }: 
     '',
     ...table(steps.map(({ step, status, text }) => ['', status, step, text])),
     ...(kind === 'connection' && outcome === 'found'
-      ? ['', `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the login`]
+      ? [
+          '',
+          `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the connection itself`,
+        ]
       : []),
   ].join('\n')
 }

@@ -80,7 +80,8 @@ export const SET_COMMAND = defineCommand({
 export const ADD_COMMAND = defineCommand({
   name: 'add',
   summary: 'Add a connection, variable or service secret',
-  description: 'Writes a new entry to Vault, and declares it in its project as external.',
+  description:
+    'Writes a new entry to Vault, and declares it in its project with `external: true`, which means that its values are stored only in Vault.',
   examples: ['plenum add connection warehouse', 'plenum add variable region', 'plenum add secret stripe'],
   commands: [
     defineCommand({
@@ -144,7 +145,7 @@ export const DECLARE_COMMAND = defineCommand({
   name: 'declare',
   summary: 'Add entries that exist only in Vault to plenum.yaml',
   description:
-    'Declares entries as external, as `plenum add` does. Without an id, declares all entries that were created in the web UI. Does not read or change any values.',
+    'Declares entries with `external: true`, as `plenum add` does, so their values stay only in Vault. Without an id, declares all entries that were created in the web UI. Does not read or change any values.',
   arguments: { '[id...]': ID['<id>'] },
   options: DECLARE_OPTIONS,
   examples: ['plenum declare -e prod', 'plenum declare warehouse --project analytics'],

@@ -74,7 +74,7 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
     screen.fail(`${titleOf(one)}${owner} was not exported: ${one.reason}`, one.hint, 'export-incomplete')
   }
   if (unseenFolders.length === 0) return leftOut.length === 0
-  const message = `your login cannot see everything in ${unseenFolders.join(' and ')}, so entries that are not declared in plenum.yaml may be missing`
+  const message = `your token cannot see everything in ${unseenFolders.join(' and ')}, so the export may be missing entries that are not declared in plenum.yaml`
   // When a single project is exported, a folder that cannot be listed causes a warning instead of an error. Project
   // members can never list the folders that all projects share.
   if (isOneProject) screen.warn(message, 'to export an undeclared entry, specify its id', 'export-partial-view')

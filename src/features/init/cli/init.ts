@@ -68,7 +68,7 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
     const changes = {
       unchanged: [],
       declined: [],
-      reset: [`forget the missing store of ${options.environment}, so that it starts with an empty store`],
+      reset: [`let environment ${options.environment} start with an empty store in place of its missing store`],
       moved: [`move the store to ${store}`],
       shared: [`let this folder read and change the secrets in the store in ${store}`],
     }
@@ -77,7 +77,7 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
   const messages = {
     unchanged: `${shown(found.file)} already exists; nothing was changed`,
     declined: 'nothing was changed',
-    reset: `${options.environment} will start with an empty store`,
+    reset: `environment ${options.environment} will start with an empty store`,
     moved: `moved the store to ${store}`,
     shared: `this folder now uses the store in ${store}; run \`plenum up\` to write Airflow's settings`,
   }
@@ -95,7 +95,7 @@ async function mayShare(problem: string, { trust, dryRun }: Options, screen: Scr
   if (trust === true) return true
   if (!screen.interactive)
     throw new CommandError('store-untrusted', problem, {
-      hint: 'to let this folder read and change its secrets, run `plenum init --trust`',
+      hint: 'to let this folder read and change the secrets in that store, run `plenum init --trust`',
     })
   screen.sayAlways(problem)
   return dryRun === true || confirmed('Let this folder read and change the secrets in that store?', screen.io)

@@ -45,7 +45,7 @@ export function prepareAuthMethods(
   })
 }
 
-const OTHER_MOUNT = 'choose another `mount` for the login in plenum.yaml'
+const OTHER_MOUNT = 'set a different `mount` for the auth method in plenum.yaml'
 
 async function setUp(
   hub: OpenHub,
@@ -62,7 +62,9 @@ async function setUp(
     return true
   }
   if (method.state === 'ready') {
-    screen.warn(`${method.text}. If that is a different cluster, it will no longer be able to log in after --overwrite`)
+    screen.warn(
+      `${method.text}. If the auth method serves another cluster, --overwrite will break logins from that cluster`,
+    )
     if (
       preview === undefined &&
       !(await confirmOrFail(`replace the configuration of auth/${method.mount}`, flags, screen))

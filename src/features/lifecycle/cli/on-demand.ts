@@ -10,8 +10,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 const STORE_KEY = /^["']?store["']?\s*:/m
 
 /**
- * Runs `work` with the embedded server available. `work` receives the server's address only if the server was acquired
- * for this command.
+ * Runs `work` with the embedded server available. `work` receives the server's address only if the server is being kept
+ * running for this command.
  * @throws {CommandError | VaultError}
  */
 export async function withServerOnDemand<T>(

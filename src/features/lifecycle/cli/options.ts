@@ -13,11 +13,11 @@ const OVERWRITE = {
   '--overwrite': 'overwrite values that were changed outside Plenum',
 } as const
 const AT_ONCE = {
-  '--at-once': 'change team isolation in one step, even if running tasks lose secrets',
+  '--at-once': 'change team isolation in one step, even if running tasks lose access to secrets',
 } as const
 const HAND_OVER = {
   '--hand-over <id>': {
-    help: 'transfer this entry and its history from a team that has not released it',
+    help: 'move this entry and its history to a new team, even if the old team never declared it',
     repeat: true,
   },
 } as const

@@ -27,7 +27,7 @@ export function run(options: RunFlags, screen: Screen, command: readonly string[
         onReady(ready) {
           interruption.release()
           if (options.project === undefined && ready.project !== undefined && hub.hub.projects.length > 1)
-            screen.say(`plenum: using project ${ready.project}, the only project that your login can read`)
+            screen.say(`plenum: using project ${ready.project}, the only project that you can read`)
           reportReady(`${hub.hub.name} (${hub.environment})`, ready, screen)
         },
       })
@@ -43,6 +43,6 @@ function reportReady(hub: string, { endpoint, login, report }: Ready, screen: Sc
   const who =
     login.own === undefined
       ? `role ${shortRoleName(login.role)}`
-      : `the login of ${describeIdentity(login.own.identity)}`
-  screen.say(`plenum: Airflow reads ${hub} from ${endpoint.address} with ${who}`)
+      : `the credentials of ${describeIdentity(login.own.identity)}`
+  screen.say(`plenum: Airflow reads hub ${hub} from ${endpoint.address} with ${who}`)
 }

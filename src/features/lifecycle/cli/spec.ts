@@ -34,7 +34,7 @@ export const RUN_COMMAND = defineCommand({
   name: 'run',
   summary: 'Run Airflow or any command with the secrets backend',
   description:
-    "Runs a command with the settings that make Airflow read connections and variables from Vault. With the embedded server, starts it if needed and applies plenum.yaml, except for deletions. An external Vault is only read, using Airflow's role if this machine has its credentials, or your login otherwise. Exits with the command's status. To pass secrets to a service as environment variables, use `plenum exec`.",
+    "Runs a command with the settings that make Airflow read connections and variables from Vault. If the environment uses the embedded server, Plenum starts the server if needed and applies plenum.yaml, except for deletions. An external Vault is not changed. The command reads it with Airflow's credentials if they are on this machine, and otherwise with yours. Exits with the command's status. To pass secrets to a service as environment variables, use `plenum exec`.",
   arguments: { '<command...>': 'the program and its arguments, after --' },
   options: RUN_OPTIONS,
   examples: [
@@ -49,7 +49,7 @@ export const PLAN_COMMAND = defineCommand({
   name: 'plan',
   summary: 'Show what apply would change',
   description:
-    'Compares plenum.yaml with Vault and lists what apply would do. Shows which fields change, but never their values. Also lists drift, undeclared entries, and values that Vault hides from Airflow.',
+    'Compares plenum.yaml with Vault and lists what apply would do. Shows which fields change, but never their values. Also lists drift, undeclared entries, and values that Airflow ignores because Vault takes precedence.',
   options: PLAN_OPTIONS,
   examples: [
     'plenum plan',

@@ -67,11 +67,11 @@ function teamLines({ state, settings }: NonNullable<UpReport['teams']>, { copy }
   const advice =
     state === 'apart'
       ? [
-          "Give each team's settings to its workers, DAG processor and triggerer. Give airflow-shared to the API server and the scheduler.",
+          "Give each team's settings to its workers, DAG processor and triggerer. Give the airflow-shared settings to the API server and the scheduler.",
         ]
       : [
-          "Teams are not isolated during the migration. To finish it, switch each team's workers, then the DAG processors and triggerers,",
-          'then the API server (airflow-shared), and set `teams: apart`. Or switch all processes to the airflow role and set `teams: together`.',
+          "Teams are not isolated during the migration. To finish it, give these settings to each team's workers, then to the DAG processors and triggerers,",
+          'then to the API server (airflow-shared), and set `teams: apart`. For a hub without isolation, switch all processes to the airflow role and set `teams: together`.',
         ]
   const files = table(settings.map(({ role, file }) => [`${MARGIN}${role}`, file]))
   const copying =

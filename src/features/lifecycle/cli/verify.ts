@@ -37,7 +37,7 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
     if (release !== undefined) screen.print(screen.calls(renderRelease(release, screen.paint)))
-    // Skip this check after a failed login, because another attempt could lock the role out.
+    // Do not verify the undeclared entries after a failed login, because another login attempt could lock the role out.
     const undeclared = report.isolation.some(({ expected }) => expected === 'login')
       ? undefined
       : await interruptible((signal) => verifyUndeclared(hub, { project, observer: screen, signal }))

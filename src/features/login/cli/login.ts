@@ -21,8 +21,8 @@ import { describeExpiry, describeRoles } from './whoami.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 
 /**
- * Runs `plenum login`. If the options select no login method, logs in as the administrator `defaultAdmin` when that
- * argument is set.
+ * Runs `plenum login`. `defaultAdmin`, if set, is the administrator to log in as when the options select no login
+ * method.
  */
 export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
   const hub = openHub(given, screen, 'unchecked')
@@ -51,7 +51,7 @@ export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: st
   screen.say(`Expires: ${describeExpiry(identity)}`)
   if (printToken) screen.print(token.reveal())
   else if (readVaultEnvironment(hub.env.all()).token !== undefined)
-    screen.warn('VAULT_TOKEN is set, and commands use it instead of this login', 'unset VAULT_TOKEN')
+    screen.warn('VAULT_TOKEN is set, so commands will use that token instead of this session', 'unset VAULT_TOKEN')
   return 0
 }
 

@@ -1,4 +1,4 @@
-/** `plenum logout`: revokes the saved login and reports the result. */
+/** `plenum logout`: revokes the saved session and reports the result. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { listSessions } from '../../../core/runtime/saved-session.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
@@ -16,7 +16,7 @@ export async function logout(options: GlobalOptions, screen: Screen): Promise<nu
     screen.warn('VAULT_TOKEN is set, and commands still use it', 'unset VAULT_TOKEN')
   if (result.outcome === 'not-revoked') {
     screen.fail(
-      `the login was removed from this machine, but not revoked: ${result.reason}`,
+      `your session token was removed from this machine, but not revoked: ${result.reason}`,
       'if someone may have a copy of the token, ask the operator to run `plenum people link NAME`, which revokes your sessions',
       'login-not-revoked',
     )

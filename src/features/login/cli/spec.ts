@@ -6,7 +6,7 @@ export const LOGIN_COMMAND = defineCommand({
   name: 'login',
   summary: 'Log in with a password, a browser or a token',
   description:
-    "Logs in to an environment's Vault. Later commands use and renew this login, unless VAULT_TOKEN is set. Without options, uses your previous login method or prompts for a username. Passwords, tokens and invite links are read from a prompt or from standard input.",
+    "Logs in to an environment's Vault. Later commands use and renew the session, unless VAULT_TOKEN is set. Without options, uses your previous login method or prompts for a username. Passwords, tokens and invite links are read from a prompt or from standard input.",
   options: LOGIN_OPTIONS,
   examples: [
     'plenum login --invite -e prod',
@@ -19,7 +19,7 @@ export const LOGIN_COMMAND = defineCommand({
 
 export const LOGOUT_COMMAND = defineCommand({
   name: 'logout',
-  summary: 'Revoke your login and remove it from this machine',
+  summary: 'Revoke your session and remove it from this machine',
   description:
     'Revokes the token that `plenum login` created and removes it from this machine. A token that you provided with --token is removed but remains valid. Exits with status 1 if the token could not be revoked.',
   examples: ['plenum logout -e prod'],
@@ -30,7 +30,7 @@ export const WHOAMI_COMMAND = defineCommand({
   name: 'whoami',
   summary: 'Show who you are logged in as, and your roles',
   description:
-    'Queries Vault for the login that commands use in this environment. Exits with status 1 if you are not logged in or the login has expired.',
+    'Asks Vault which identity your commands use in this environment. Exits with status 1 if you are not logged in or your session has expired.',
   examples: ['plenum whoami -e prod', 'plenum whoami --json'],
   run: async (options, screen) => (await import('./whoami.ts')).whoami(options, screen),
 })

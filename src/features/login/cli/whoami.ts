@@ -1,4 +1,4 @@
-/** `plenum whoami`: prints the current login and its roles. */
+/** `plenum whoami`: prints the current user and their roles. */
 import { table } from '../../../base/text/table.ts'
 import { isoMinute } from '../../../base/text/time.ts'
 import { describeHolder, type Identity, SOURCES } from '../../../core/runtime/identity.ts'

@@ -38,8 +38,8 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   }
   if (readCredentials(hub.run.credentials(hub.environment, TIMER.monitor)) === undefined)
     screen.warn(
-      "the monitor is using the operator's login, which can expire",
-      'run `plenum monitor setup` to give the monitor its own login',
+      "the monitor is using the operator's credentials, which can expire",
+      'run `plenum monitor setup` to create dedicated credentials for the monitor',
     )
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })

@@ -58,7 +58,7 @@ export function readCommand(whole: string, at: FilePosition, into: FileFacts): v
   }
   for (const words of after(/\bairflow +connections +add /)) {
     const { options, plain } = splitArguments(words)
-    // A stray word after the options may be part of the password, so it must not be used as the id.
+    // Do not use a stray word after the options as the id. The word may be part of the password, and ids are printed.
     const id = (plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined) ?? 'a connection'
     const text =
       options.get('conn-password') ?? loginOf(options.get('conn-uri') ?? options.get('conn-json') ?? '').password

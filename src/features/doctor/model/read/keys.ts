@@ -12,7 +12,7 @@ import { CHART_KEYS, SETTING } from './chart.ts'
 import { cfgSettings, settingName } from './settings-files.ts'
 import type { Tree } from './tree.ts'
 
-/** Matches the names that are checked by a dedicated rule. That rule knows which part of the value is the secret. */
+/** Matches the names of settings that have their own doctor rule, which knows which part of the value is the secret. */
 const HAS_RULE =
   /^AIRFLOW_CONN_|^VAULT_(?:TOKEN|SECRET_ID)$|^AIRFLOW_.*(?:FERNET_KEY|SECRET_KEY|JWT_SECRET|SQL_ALCHEMY_CONN|BROKER_URL|RESULT_BACKEND|BACKEND_KWARG\w*)$/
 
@@ -21,8 +21,8 @@ export function hasRule(name: string): boolean {
 }
 
 /**
- * Extracts the secret from a value. In a URL or JSON object, the secret is the password. Otherwise the whole value is
- * the secret, if its name or format indicates that.
+ * Extracts the secret from a value. In a URL or JSON object, the secret is the password. Any other value is returned
+ * whole if its name or format suggests a secret.
  */
 export function secretIn(name: string, text: string): { readonly text: string; readonly host?: string } | undefined {
   const { password, host } = loginOf(text)

@@ -135,8 +135,8 @@ const LISTS = [
 ] as const
 
 /**
- * Collects the settings and passwords in `all`. `users` lists the containers' variables, because a container may expose
- * a key under another name.
+ * Collects the settings and passwords in `all`. `users` lists the containers' environment variables. A container may
+ * expose a Secret's key under another name, so that name is checked too.
  */
 function readVariables(
   all: readonly ChartVariable[],

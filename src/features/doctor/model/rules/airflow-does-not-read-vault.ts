@@ -20,7 +20,7 @@ export const airflowDoesNotReadVault: Rule = {
           at: { file: hubFile, line: 1, column: 1 },
           level: 'note',
           text: `Plenum cannot check whether the secrets backend is configured in ${SERVICE_TITLES[service]}. Without it, Airflow does not read Vault`,
-          hint: `${configHint(service)}. After loading them into the service, add \`# plenum: ignore airflow-does-not-read-vault -- set in the service\` as the first line of plenum.yaml`,
+          hint: `${configHint(service)}. After you load the settings into the service, suppress this finding: add \`# plenum: ignore airflow-does-not-read-vault -- set in the service\` as the first line of plenum.yaml`,
         }
       return
     }

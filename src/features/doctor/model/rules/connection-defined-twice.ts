@@ -1,6 +1,7 @@
 /**
- * Finds definitions that are overridden. Airflow checks Vault, then the environment, then its database. Two definitions
- * with the same precedence are assumed to belong to different deployments.
+ * Finds connections and variables that are overridden by another definition. Airflow checks Vault, then the
+ * environment, then its database. Two definitions with the same precedence are not reported, because they probably
+ * belong to different deployments.
  */
 import type { Definition } from '../facts.ts'
 import { isSample, placeName } from '../places.ts'

@@ -86,7 +86,7 @@ const HINTS = {
   option: 'change the secret, and set the option from an environment variable or a file that is not committed',
   cluster:
     'change the secret, then store it in a Kubernetes Secret that is not committed, or encrypt the file with SOPS',
-  vault: 'move the password to Vault with `plenum adopt`, and change it in the system that it gives access to',
+  vault: 'move the password to Vault with `plenum adopt`, and rotate it in the target system',
 }
 
 /**

@@ -11,7 +11,7 @@ export const cryptographyTooNewForAirflow2: Rule = {
   code: 'cryptography-too-new-for-airflow-2',
   level: 'error',
   *check(facts) {
-    // Skip managed services, because the service installs Airflow and the project does not.
+    // Skip projects on a managed service, because the service controls how Airflow is installed.
     if (soleService(facts) !== undefined) return
     const { packages, images } = facts
     if (packages.some(({ text }) => /--constraint|-c +\S*constraint/i.test(text) || capsCryptography(text))) return

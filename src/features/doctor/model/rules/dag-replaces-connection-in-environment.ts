@@ -26,7 +26,7 @@ export const dagReplacesConnectionInEnvironment: Rule = {
       yield {
         at,
         id: at.through,
-        text: `the file copies ${at.secret} into the environment variable ${at.through}, which all of its tasks and their subprocesses can read`,
+        text: `the file copies ${at.secret} into the environment variable ${at.through}, where all tasks in the file and their subprocesses can read it`,
         hint: 'pass the secret only to the task that needs it, using a Jinja template in `env`',
       }
     }

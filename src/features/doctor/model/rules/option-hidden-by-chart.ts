@@ -14,8 +14,8 @@ export const optionHiddenByChart: Rule = {
     const [first] = used
     if (first === undefined) return
     for (const { text: option, at } of hubOptions) {
-      // The order of the values files is unknown, so skip the option if any values file disables the chart's variable
-      // for it.
+      // Skip the option if any values file disables the chart's environment variable for it. Another values file may
+      // enable the variable again, but doctor does not know which file takes precedence.
       if (used.some(({ switches }) => hiddenOptions([option], { [BUILT_IN_VARIABLES_KEY]: switches }).length === 0))
         continue
       const text = `${option} in Vault is overridden by ${variableOfOption(option)}, which the Helm chart sets (${placeName(first.at)})`

@@ -1,6 +1,6 @@
 /**
- * Finds secrets passed to a task's templated arguments at parse time. Airflow stores the values that those arguments
- * have when the file is parsed.
+ * Finds secrets passed to a task's templated arguments at parse time. Airflow stores those arguments in plaintext in
+ * the serialized DAG.
  */
 import type { Rule } from '../rule.ts'
 
