@@ -1,6 +1,7 @@
 /**
- * Decides which references a project may use. The decision depends on the files alone. References must be restricted
- * because each team writes its own project file, and the pipeline that applies this file can read every team's values.
+ * Decides which references (such as `{ env: DB_PASSWORD }`) a project may use, based only on the hub's files. Each team
+ * writes its own project file, but the pipeline that applies the file can read every team's values. Without these
+ * restrictions, a team could reference another team's secret.
  */
 import {
   isBelow,

@@ -49,8 +49,8 @@ export function catalogPath(hub: string, vaultName: string, part = 1): string {
 }
 
 /**
- * Returns the name of the applied catalog. This is a copy of the project's catalog, and only an apply of the whole hub
- * writes it. The name starts with `_`. No project name starts with `_`, so no team's policy covers the applied catalog.
+ * Returns the name of a project's applied catalog: a copy of its catalog that is written only when the whole hub is
+ * applied. The name starts with `_`, which project names cannot, so it does not match any team's policy.
  */
 export function appliedCatalogName(vaultName: string): string {
   return `_applied/${vaultName}`

@@ -1,11 +1,13 @@
 /**
- * Validates a stored catalog so that the web UI can safely act on it. Pure, and also runs in the browser.
+ * Validates a catalog (the copy of a project's declarations that is stored in Vault) so that the web UI can safely act
+ * on it. Pure, and also runs in the browser.
  *
- * With `teams: apart`, a team's pipeline writes the team's catalog. The catalog must be validated because its readers
- * include users who have more permissions than that team.
+ * With `teams: apart`, each team's pipeline writes that team's catalog. Users with more permissions than the team then
+ * act on it, so it cannot be trusted.
  *
- * Invariant: each catalog is stored under one project, and every original entry in the validated catalog is in that
- * project's folders. This module does not check whether the project may write the copies of an entry.
+ * Invariant: after validation, the path of every entry is inside the folders of the project that the catalog belongs
+ * to. A shared entry also has copies in other teams' folders. This module does not check whether the project may write
+ * those copies.
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'

@@ -1,7 +1,8 @@
 /**
  * Identifies and describes the author of a change, for both the CLI and the web UI. Pure.
  *
- * Invariant: a change record never overrides a name that Vault itself recorded.
+ * Invariant: if Vault recorded who made a change, the self-reported name in the change record never overrides that
+ * name.
  */
 import type { Author, ChangeRecord } from './change-records.ts'
 

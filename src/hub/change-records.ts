@@ -18,8 +18,8 @@ const FORMAT = 1
 const SLOTS = 10
 
 /**
- * Records are dropped to keep an entry at or below this many metadata keys. The rest of Vault's key limit is reserved
- * for sync's claims and for users.
+ * Change records are dropped if an entry would have more metadata keys than this. The remaining keys that Vault allows
+ * are left for `plenum sync` and for users.
  */
 const MAX_KEYS_WITH_RECORDS = MAX_METADATA_KEYS - 20
 
@@ -36,14 +36,14 @@ export interface ChangeRecord extends Author {
   readonly fields?: readonly string[]
   /** The number of changed fields whose names did not fit in the record. */
   readonly moreFields?: number
-  /**
-   * The original write. Set if the writer did not create this value, but copied the version from another path or
-   * environment.
-   */
+  /** If this version was copied from another path or environment: who first wrote the value, and when. */
   readonly origin?: Origin
 }
 
-/** The original write of a copied version: its change record, if any, plus the time and writer that Vault recorded. */
+/**
+ * Describes the write that first created a copied value: the time and writer that Vault recorded, plus the change
+ * record of that write, if any.
+ */
 export interface Origin extends Omit<ChangeRecord, 'origin'> {
   /** Unix ms. */
   readonly at: number
@@ -121,15 +121,15 @@ export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: 
   const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
   const { at, by } = origin
   if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)
-  // The origin's time must not be later than the time of this event. The clock of the server that recorded the origin
-  // may be ahead, and a record must not make a value look newer than it is.
+  // Cap the time of the first write at the time of this event. The source server's clock may be ahead, which would make
+  // a copied value look newer than it is.
   const first = { at: Math.min(at, event.at), ...(isName(by) ? { by: printable(by) } : {}) }
   return { ...recordIn(stored), origin: { ...recordIn(origin), ...first } }
 }
 
 function recordIn(stored: Readonly<Record<string, unknown>>): ChangeRecord {
   const { fields, moreFields } = stored
-  // Written as a loop because the web UI reads thousands of records while its list opens.
+  // A plain loop, for speed: the web UI parses thousands of records when it opens the list of entries.
   const record: { -readonly [Key in keyof ChangeRecord]: ChangeRecord[Key] } = {}
   for (const key of AUTHOR_KEYS) {
     const name = stored[key]
@@ -140,7 +140,10 @@ function recordIn(stored: Readonly<Record<string, unknown>>): ChangeRecord {
   return record
 }
 
-/** Returns the origin to record when this version is copied. A copy of a copy keeps the first origin. */
+/**
+ * Returns who first wrote this version's value and when, to be recorded on a copy. A copy of a copy still points to the
+ * first write.
+ */
 export function originOf(
   { marks, writes }: { readonly marks: CustomMetadata; readonly writes: readonly Write[] },
   version: number,

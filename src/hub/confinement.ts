@@ -2,10 +2,12 @@
  * Restricts the hub's policies for an environment with `confined: true`, where only the Vault administrator writes
  * policies and roles. Pure.
  *
- * Invariant: outside the KV mount, a confined policy allows only two things: reading the hub's policies and roles, and
- * managing the secret IDs of those roles. It grants no Vault-wide listing. It refers to each policy and role by its
- * full name, because the pattern `plenum-a-*` for the hub `a` would also match the hub `a-b`. As a result, the
- * operator's policy in Vault also serves as the list of the hub's policies and roles.
+ * Invariant: outside the KV mount, a restricted policy allows only two things: reading the hub's policies and roles,
+ * and managing the secret IDs of those roles. It grants no Vault-wide listing.
+ *
+ * Each policy and role is named in full, because the pattern `plenum-a-*` for the hub `a` would also match the hub
+ * `a-b`. The policy of the `operator` role therefore names them all, and doubles as the list of the hub's policies and
+ * roles.
  */
 import { mayRead, namePrefix, POLICIES, ROLES } from './access-policies.ts'
 import type { Hub, VaultTarget } from './hub.ts'
@@ -43,8 +45,8 @@ export function pendingRevocationsRule(hub: Hub): PolicyRule {
 const COMPARE = 'compare it'
 
 /**
- * Drops every rule that is not known to be safe in a confined environment. `own` comes from `ownPaths`. If `own` is
- * undefined, the rules are returned unchanged.
+ * Drops every rule that is not known to be safe in an environment with `confined: true`. `own` is the result of
+ * `ownPaths`. If `own` is undefined, the rules are returned unchanged.
  */
 export function confine(hub: Hub, own: readonly string[] | undefined, rules: readonly PolicyRule[]): PolicyRule[] {
   if (own === undefined) return [...rules]
@@ -66,8 +68,8 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
       return [rule]
     if (!capabilities.includes('read')) return []
     if (!('exact' in path)) for (const one of own) if (one.startsWith(start)) readable.add(one)
-    // A policy that belongs to a different `teams` setting is not in `own`. Such a policy must still be readable, so
-    // that Plenum can confirm that the policy was deleted.
+    // After the `teams` setting changes, the policies of the previous setting are no longer in `own`. Keep them
+    // readable, so that Plenum can confirm that they were deleted.
     if ('exact' in path && (known.has(start) || start.startsWith(`${POLICIES}/${namePrefix(hub)}`))) readable.add(start)
     return []
   })
@@ -75,9 +77,9 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
 }
 
 /**
- * Returns the operator's rules for the secret IDs of the hub's AppRole roles. For the `backup` and `renew` roles, the
- * operator can revoke secret IDs but cannot issue them. The reason is that `backup` reads other teams' secrets, and
- * `renew` is meant for Plenum's own clusters.
+ * Returns the rules that let the `operator` role manage the secret IDs of the hub's AppRole roles. For two roles, it
+ * can revoke secret IDs but not issue them: `backup`, which reads other teams' secrets, and `renew`, which is meant for
+ * clusters that Plenum manages.
  */
 export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
   const notIssued = [TIMER.backup, TIMER.renew].map((timer) => `${ROLES}/${timerRoleName(hub, timer)}`)
@@ -104,8 +106,8 @@ export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
 }
 
 /**
- * Returns the names directly under `folder` for which a stored policy has a rule with an exact path. An example of
- * `folder` is `sys/policies/acl`.
+ * Returns the names that a policy's exact-path rules mention directly under `folder`. For example, with the folder
+ * `sys/policies/acl`, a rule for `sys/policies/acl/x` gives `x`.
  */
 export function namesIn(policy: string, folder: string): string[] {
   const paths = [...policy.matchAll(/^path "([\w./-]+)\/([\w.-]+)" \{$/gm)]

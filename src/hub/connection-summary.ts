@@ -3,8 +3,9 @@
  * and also runs in the browser.
  *
  * Invariant: if `host` is a URL, the summary includes only its scheme, hostname and port, because the rest of the URL
- * may be secret. Like a change record, a stored summary contains a version number and timestamp, and applies only if
- * both match.
+ * may be secret.
+ *
+ * A stored summary includes the number and timestamp of the version that it describes. It is ignored unless both match.
  */
 import { isFalsy, type JsonObject, normalizeConnType } from '../airflow/connection.ts'
 import { isSecretHost } from '../airflow/detect/hosts.ts'

@@ -16,7 +16,7 @@ export type TextReading =
 
 export const NO_TYPE = {
   problem: 'the connection has no conn_type',
-  hint: 'set conn_type, using generic if no other type fits',
+  hint: 'set conn_type (use "generic" if no other type fits)',
 } as const
 
 export function readConnectionText(id: string, text: Sensitive<string>): TextReading {

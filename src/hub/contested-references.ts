@@ -1,7 +1,7 @@
 /**
- * Finds contested references. Only a project that has its own file but no `allow` list can have them. A reference of
- * such a project is contested if another project uses the same source (an environment variable, file or Vault path).
- * The files alone do not show which team owns the source, so Plenum decides ownership from earlier applies.
+ * Finds contested references: those that point to a source (an environment variable, file or Vault path) that another
+ * project also uses. This applies only to projects that are declared in a separate file and have no `allow` list. The
+ * files do not show which team owns the source, so Plenum decides ownership from earlier runs of `plenum apply`.
  */
 import {
   ALLOW_KEY,
@@ -32,8 +32,8 @@ export interface Contest extends ReferenceUse {
   /** Other projects' references to the same source. */
   readonly rivals: readonly ReferenceUse[]
   /**
-   * The other parties with a claim to the source, such as `project cranes` or `plenum.yaml`. A party has a claim if it
-   * uses the source, lists the source under `allow`, or is declared in the referenced file.
+   * Who else may own the source, such as `project cranes` or `plenum.yaml`. This includes anyone who references the
+   * source or lists it under `allow`. If the source is a project file, it also includes that project.
    */
   readonly others: readonly string[]
   /**
@@ -72,8 +72,7 @@ export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[
   const keyOf = (one: SourceReference): string =>
     one.kind === 'file' ? fileKey(one.path) : `${one.kind}:${one.kind === 'env' ? variableKey(one.name) : one.path}`
   const byKey = new Map<string, ReferenceUse[]>()
-  // Skip references that are rejected for another reason, so that they do not make other projects' references
-  // contested.
+  // Skip references that are already forbidden. They must not count as competing with another project's reference.
   for (const use of referenceUses(hub.entries))
     if (guardOf(sources).refusal(use.entry.project, use.reference) === undefined)
       append(byKey, keyOf(use.reference), use)
@@ -113,7 +112,7 @@ export function isSameSource(a: SourceReference, b: SourceReference): boolean {
   return a.kind === b.kind && sourceName(a) === sourceName(b)
 }
 
-/** Builds the error for a new reference that is contested. */
+/** Builds the error for a new reference to a source that someone else also uses. */
 export function contestRefusal(hub: Hub, contest: Contest): BrokenReference {
   const { entry, reference, others } = contest
   return brokenReference(contest, {

@@ -10,9 +10,8 @@ export const DATABASE_OPTIONS: readonly string[] = [
 ]
 
 /**
- * Checks whether `other`, a connection or Airflow's database URL, may use the same database user as `rotated`. A true
- * result is not conclusive. The caller must read the stored value of `other` to find out whether the user really is the
- * same.
+ * Checks whether `other` may use the same database user as `rotated`. `other` is a connection or Airflow's database
+ * URL. True only means "possibly": to be sure, the caller must read the stored value of `other`.
  */
 export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEntry): boolean {
   const { by, users = [] } = rotated.rotate ?? {}

@@ -25,13 +25,16 @@ export interface DeclareOptions {
     readonly name: string
     readonly airflow: string
     readonly provider: string
-    /** True if the versions are guessed, because no source specifies them or the sources disagree. */
+    /**
+     * True if the Airflow and provider versions are a guess, because they were not found or conflicting versions were
+     * found.
+     */
     readonly isGuess?: boolean
   }
   readonly entries: readonly DeclaredAddition[]
   /** The owner of each project, for projects that are not in the file yet. */
   readonly owners?: ReadonlyMap<string, string> | undefined
-  /** The files of projects that have their own, by project name. */
+  /** The project files, by project name. Projects that are declared directly in plenum.yaml are not included. */
   readonly projectFiles?: ReadonlyMap<string, ProjectText> | undefined
 }
 
@@ -43,16 +46,15 @@ export interface ProjectText {
 
 export interface Declaration {
   readonly text: string
-  /** The parsed form of `text`, reused from the verification. */
+  /** The parsed form of `text`. It was already parsed to verify the edit. */
   readonly parsed: ParsedText
   /** The new text of each changed project file, by path. */
   readonly projectTexts: ReadonlyMap<string, ParsedText>
   /** The added entries, as `kind:id`. */
   readonly added: readonly string[]
   /**
-   * The skipped entries, as `kind:id`. An entry is skipped if it collides with an entry that has a value in the file,
-   * because their ids differ only in case. An entry is also skipped if its path is above or below the path of another
-   * entry.
+   * The skipped entries, as `kind:id`. An entry is skipped if its id differs only in case from the id of a non-external
+   * entry. It is also skipped if its path is a parent or child of another entry's path.
    */
   readonly left: readonly string[]
 }
@@ -185,8 +187,8 @@ function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value
 class Declarations {
   readonly #addresses = new Set<string>()
   /**
-   * The addresses of the non-external entries, in lower case. External entries may have ids that differ only in case,
-   * but non-external entries may not.
+   * The `kind:id` of each non-external entry, in lower case. Only external entries may have ids that differ in case
+   * alone.
    */
   readonly #valued = new Set<string>()
   /** The folders that contain at least one entry. */
@@ -226,8 +228,8 @@ class Declarations {
 }
 
 /**
- * Lower-cases an address for comparison. Service secrets stay case-sensitive, because they are not environment
- * variables.
+ * Lower-cases a `kind:id` for comparison. Service secrets stay case-sensitive, because their ids are never used as
+ * environment variable names.
  */
 function caseless(address: string): string {
   return address.startsWith('secret:') ? address : address.toLowerCase()

@@ -1,5 +1,6 @@
 /**
- * Recognises a policy that contains a revocation. Kept separate from `denials.ts` because the web UI cannot bundle zod.
+ * Recognises a policy to which Plenum added rules that revoke access. Kept separate from `denials.ts`, which imports
+ * zod, because the web UI cannot bundle zod.
  */
 export const REVOCATION_HEAD = '# revoked by plenum: '
 

@@ -1,10 +1,12 @@
 /**
- * Reads and writes the revocation block that `plenum revoke` appends to a policy. The block consists of a header line
- * that identifies the revocation, followed by deny rules. It is the only record of a revocation, so any client that can
- * replace the policy can also see the revocation. Pure.
+ * Reads and writes the block that `plenum revoke` appends to a policy: a header line that identifies the revocation,
+ * followed by deny rules. Pure.
  *
- * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. A block therefore
- * lists exact paths, or repeats the exact patterns of the rules that allow access.
+ * The revocation is recorded in the policy itself and nowhere else. Any client that can overwrite the policy can
+ * therefore also see the revocation.
+ *
+ * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. The deny rules
+ * therefore use exact paths, or the same patterns as the rules that allow access.
  */
 import { z } from 'zod'
 import { REVOCATION_HEAD } from './denial-mark.ts'
@@ -56,7 +58,10 @@ export function withDenial(policy: string, denial: Denial, patterns: readonly st
   return [withoutDenials(policy, denial.of).trimEnd(), '', head, ...rules, END, ''].join('\n')
 }
 
-/** Removes the block of the revocation `of` from a policy, or all revocation blocks if `of` is omitted. */
+/**
+ * Removes revocation blocks from a policy. `of` selects one revocation, such as `role:ci`. If `of` is omitted, all
+ * blocks are removed.
+ */
 export function withoutDenials(policy: string, of?: string): string {
   return policy.replaceAll(BLOCK, (block, head: string) =>
     of === undefined || denialFrom(head).of === of ? '' : block,
@@ -68,8 +73,11 @@ function denialFrom(head: string): Denial {
     const { of, isWhole, at, safeAt } = STORED.parse(JSON.parse(head))
     return { of, isWhole, at, safeAt }
   } catch (cause) {
-    throw new DenialFormatError('a hub policy contains a revocation in an unsupported format (expected format 1)', {
-      cause,
-    })
+    throw new DenialFormatError(
+      "one of the hub's policies contains a `plenum revoke` block in an unsupported format (expected format 1)",
+      {
+        cause,
+      },
+    )
   }
 }

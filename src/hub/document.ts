@@ -166,8 +166,8 @@ class NodeReader {
         this.#isRefused = true
         this.#findings.errorAt(this.#start(key), [...this.#path], BAD_KEY)
       } else if (value === null) {
-        // The message does not quote the key. Such a key is usually part of an unquoted value, which YAML has split at
-        // a comma.
+        // The message does not quote the key, which may be part of a secret: YAML splits an unquoted value at a comma
+        // and reads the rest as a key.
         const isGlued = isScalar(key) && key.type === 'PLAIN' && name.includes(':')
         this.#findings.errorAt(this.#start(key), [...this.#path], isGlued ? MISSING_SPACE : NO_COLON)
       } else if (slots.get(name)?.key === key) {

@@ -8,7 +8,10 @@ import type { Json } from '../base/sensitive/index.ts'
 import { isMapping } from './value.ts'
 
 export interface EmptyKey {
-  /** How an empty value is interpreted. If absent, an empty value is an error. */
+  /**
+   * How an empty value is interpreted: `left out` as an omitted key, `no keys` as `{}`. If `means` is not set, an empty
+   * value is an error.
+   */
   readonly means?: 'left out' | 'no keys'
   /** The rules for child keys. `*` matches any key. */
   readonly below?: Readonly<Record<string, EmptyKey>>

@@ -1,12 +1,13 @@
 /**
  * The index is a snapshot of a project's entries from the last `plenum apply`. It lets clients list entries without
- * reading values or making one request per entry, and includes data that only the CLI can compute. This module also
+ * reading values or making one request per entry. It also includes data that only the CLI can compute. This module also
  * runs in the browser.
  *
- * The index is stored under the project's catalog as `{ "json": "…" }`, so the catalog's policy rules also cover it.
- * Unlike the catalog, the index contains no text from plenum.yaml that could be a value. With `teams: apart`, each team
- * writes its own index, so clients do not trust it. They ignore rows whose paths they do not already know, and never
- * act on a row.
+ * The index is stored as `{ "json": "…" }` under the path of the project's catalog (see `catalog-format.ts`), so the
+ * same policy rules cover both. Unlike the catalog, the index contains no text from plenum.yaml that could be a value.
+ *
+ * With `teams: apart`, each team writes its own index, so clients do not trust it. They ignore rows with unknown paths,
+ * and never act on a row.
  */
 import { catalogFolder } from './catalog-format.ts'
 import type { ChangeRecord } from './change-records.ts'
@@ -27,7 +28,7 @@ export interface EntryIndex {
   readonly project: string | null
   readonly owner: string | null
   readonly at: number
-  /** The version of the project's change list, as read just before the entries were read for this index. */
+  /** The version that the project's `ChangeList` had just before this index was built. */
   readonly changesSeen: number
   /** When `uses` was collected from the DAG code. Null if no apply has found any DAG code. */
   readonly usesAt: number | null
@@ -37,7 +38,8 @@ export interface EntryIndex {
    */
   readonly unreadFiles?: number | undefined
   /**
-   * The lookups whose entire id is computed at run time, and which could therefore refer to any entry of their kind.
+   * The lookups in DAG code whose entire id is computed at run time. Such a lookup could refer to any connection or any
+   * variable.
    */
   readonly computed?: Readonly<Partial<Record<'connection' | 'variable', ComputedUses | undefined>>> | undefined
   /**
@@ -66,10 +68,7 @@ export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' |
   readonly checkedAt: number
 }
 
-/**
- * The index row of a declared or undeclared entry. An entry has no row if it was hidden from the client that published
- * the index.
- */
+/** The index row of a declared or undeclared entry. Entries that the writer of the index could not see have no row. */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
   /** The newest version. Absent if the entry has never had a value in Vault. */
   readonly newest?: IndexedVersion | undefined
@@ -85,10 +84,7 @@ export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'
    * `isPossible` set.
    */
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
-  /**
-   * True if the entry is needed. This means that `plenum uses` would report the id as missing if the entry had no
-   * value.
-   */
+  /** True if `plenum uses` would report this id as missing if the entry had no value. */
   readonly isNeeded?: true | undefined
 }
 
@@ -96,7 +92,7 @@ export type IndexedNeed = Pick<IndexedEntry, 'kind' | 'id' | 'uses' | 'useTotals
 
 export interface ComputedUses {
   readonly count: number
-  /** The first few uses. Empty in a team's index under team isolation. */
+  /** The first few places where code uses the entry. Under team isolation, this is empty in a team's index. */
   readonly uses: readonly IndexedUse[]
 }
 
@@ -108,7 +104,10 @@ export interface IndexedVersion {
   readonly expiresAt?: number | undefined
   /** The name that Vault recorded for the writer. */
   readonly by?: string | undefined
-  /** The change record. `fields` is omitted from the record of version 1, and from the record's `origin`. */
+  /**
+   * Who wrote this version and which fields changed. `fields` is omitted for version 1, and is always omitted inside
+   * `origin`.
+   */
   readonly record?: ChangeRecord | undefined
   /** True if the `plenum-version` metadata key refers to this version. */
   readonly isMarked: boolean
@@ -118,7 +117,7 @@ export interface IndexedVersion {
 }
 
 export interface IndexedRotation extends Pick<RotationRule, 'by' | 'field' | 'everyMs'> {
-  /** The rotation state. Absent if none of the tokens that published the index could read the rotation records. */
+  /** The rotation state. Absent if no writer of the index has had permission to read the rotation records. */
   readonly state?: RotationState | undefined
 }
 

@@ -35,7 +35,9 @@ export interface EnvFile {
   readonly content: Dotenv | undefined
   /** The 1-based numbers of the lines that are not valid UTF-8. */
   readonly badLines: readonly number[]
-  /** True if the file has invalid lines and its valid lines contain non-ASCII characters. */
+  /**
+   * True if the file mixes encodings: some lines are invalid UTF-8, while others contain valid non-ASCII characters.
+   */
   readonly isMixed: boolean
   readonly isTooLarge: boolean
 }

@@ -66,14 +66,15 @@ function suggestSection(key: string): string | undefined {
 
 function unknownKeyHint(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
   if (key === '<<') return 'merge keys are not supported: repeat the keys, or use an alias for a whole value'
-  // The intended key may already be present, or may be `file`, which only `project-files.ts` reads.
+  // Also suggest keys that are already present. Add `file` to the candidates, because `project-files.ts` handles that
+  // key outside the schema.
   const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
   if (near !== undefined) return `did you mean ${near.id}?`
   if (kind === 'connection') return `move custom settings under extra (valid connection fields: ${known.join(', ')})`
   const section = suggestSection(kind === 'hub' ? key : kind === 'project' ? String(path[1]) : '')
   if (section !== undefined) return `move ${section} under a project: projects: { my-project: { ${section}: … } }`
   if (kind === 'environment' && (key === 'airflow_auth' || key === 'team_auth'))
-    return 'move it next to the Vault address: vault: { address: …, airflow_auth: … } (for the embedded server, which supports only AppRole, remove it)'
+    return 'move this key under vault: { address: …, airflow_auth: … }, or remove it if you use the embedded server, which supports only AppRole'
   return `valid keys: ${known.join(', ')}`
 }
 
@@ -108,7 +109,7 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   )
     return
   const example = key === 'version' && kind === 'airflow' ? 'version: "3.3"' : EXAMPLES.get(key)
-  const hint = example === undefined ? undefined : `add it, for example  ${example}`
+  const hint = example === undefined ? undefined : `add the key, for example  ${example}`
   findings.error({ path: parent, on: 'key' }, { code: 'hub-missing-key', text: `missing required key ${key}`, hint })
 }
 

@@ -27,8 +27,8 @@ export function docPath(path: readonly PropertyKey[]): DocPath {
 
 function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findings): void {
   const value = valuePlaceAt(path)
-  // The schema reports a different part of the value depending on which form it considers the closest match. Ignore the
-  // reported part and explain the whole value.
+  // For a union, the schema reports the error inside whichever alternative it considers the closest match. Ignore that
+  // location and explain the whole value.
   const at = value === undefined ? path : path.slice(0, value.depth)
   const raw = valueAt(plain, at)
   if (raw === undefined) {
@@ -47,8 +47,8 @@ function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findin
 type FieldKind = 'text' | 'port' | 'secret' | 'credential'
 
 /**
- * Checks whether the path leads to or into a value that may be a reference. If it does, returns the kind of field and
- * the length of the path to that whole value. Otherwise returns undefined.
+ * Finds the field that contains `path`, if that field accepts a reference such as `{ env: NAME }`. Returns the kind of
+ * field and the length of the field's path, or undefined if there is no such field.
  */
 function valuePlaceAt(path: DocPath): { readonly place: FieldKind; readonly depth: number } | undefined {
   const [top, , section, , field, credential] = path
@@ -76,11 +76,11 @@ const EXPLAIN_VALUE: Readonly<Record<FieldKind, (raw: Json, path: DocPath, findi
 function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   const key = path.at(-1)
   if (path.length === 0 && raw === null)
-    return { code: 'hub-type', text: 'the file is empty', hint: 'delete it and run `plenum init`' }
+    return { code: 'hub-type', text: 'the file is empty', hint: 'delete the file and run `plenum init`' }
   if (path.length === 1 && key === 'version')
     return { code: 'hub-version', text: 'unsupported file format version', hint: 'set  version: 1' }
   if (path.length === 1 && key === 'teams')
-    return { code: 'hub-teams', text: 'invalid value for teams', hint: 'use together, moving or apart' }
+    return { code: 'hub-teams', text: 'invalid value for teams', hint: 'set teams to "together", "moving" or "apart"' }
   if (key === 'external')
     return { code: 'hub-external', text: 'external can only be true', hint: 'set it to true, or remove the key' }
   if (raw === '' || (Array.isArray(raw) && raw.length === 0))

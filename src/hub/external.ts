@@ -13,7 +13,7 @@ const hintWith = (promote: readonly string[]): string =>
   ].join('\n')
 
 /** The hint for callers that do not have the hub's list of environments. */
-export const EXTERNAL_HINT: string = hintWith(['if another environment has it, copy it with `plenum promote`'])
+export const EXTERNAL_HINT: string = hintWith(['if another environment has the entry, copy it with `plenum promote`'])
 
 /** Returns the environment that a hint should suggest copying from, preferring `dev`. */
 export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, environment: string): string | undefined {
@@ -26,7 +26,7 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
   return hintWith(
     from === undefined
       ? []
-      : [`copy it from another environment: \`plenum promote --from ${from} --to ${environment}\``],
+      : [`copy the entry from another environment: \`plenum promote --from ${from} --to ${environment}\``],
   )
 }
 

@@ -62,7 +62,10 @@ function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>):
   )
 }
 
-/** Returns the name to classify a value by: a variable's id, or otherwise the last key of the field path. */
+/**
+ * Returns the name that is used to judge whether a value is secret: a variable's id, or otherwise the last key of the
+ * field path.
+ */
 function classificationName({ kind, id, field }: FieldOfEntry): string {
   return kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
 }

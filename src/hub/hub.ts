@@ -69,8 +69,8 @@ export interface Override {
   readonly environment: string
   readonly at: Position
   /**
-   * The fields and `extra` keys that the override sets or removes. Each maps to true if the project's own declaration
-   * also has that field or key. Undefined if the override replaces the whole entry.
+   * The fields and `extra` keys that the override sets or removes. Each maps to true if it is also in the declaration
+   * that is being overridden. Undefined if the override replaces the whole entry.
    */
   readonly parts?: ReadonlyMap<string, boolean> | undefined
   /** True if only the override declares the entry, and the project does not. */
@@ -220,7 +220,7 @@ export interface Hub {
     readonly options: ReadonlyMap<string, string>
     /** Whether the hub has a role and settings for the Airflow plugin. Default: false. */
     readonly page?: boolean | undefined
-    /** The URL of Plenum's web UI, which the page inside Airflow links to. */
+    /** The URL of Plenum's web UI, which the Airflow plugin links to. */
     readonly uiUrl?: string | undefined
   }
   readonly vault: {
@@ -234,7 +234,10 @@ export interface Hub {
    * share the same folders and role.
    */
   readonly teams?: 'moving' | 'apart' | undefined
-  /** The name of the hub's embedded store in the user's data folder. By default the store is in `.plenum`. */
+  /**
+   * The name of the embedded server's data store, inside the user's data folder. If no name is set, the store is in
+   * `.plenum`.
+   */
   readonly store?: string | undefined
   /** The absolute paths of the env files. */
   readonly envFiles: readonly string[]
@@ -242,7 +245,7 @@ export interface Hub {
   readonly otherEnvFiles?: readonly string[]
   readonly environments: ReadonlyMap<string, VaultTarget>
   /**
-   * For each environment that has overrides or its own `env_files`, the location where its overrides are written.
+   * Where each environment's overrides are declared. Includes only environments that set `overrides` or `env_files`.
    * Default: none.
    */
   readonly overrides?: ReadonlyMap<string, YamlLocation>
@@ -256,8 +259,8 @@ export interface Hub {
    */
   readonly onlyFor?: string | undefined
   /**
-   * The broken references of a hub loaded in `by-project` mode. A plan skips every project that has a broken reference.
-   * Default: none.
+   * The references that are forbidden or cannot be resolved. Set only if the hub was loaded in `by-project` mode. A
+   * plan skips every project that has such a reference. Default: none.
    */
   readonly broken?: readonly BrokenReference[]
 }

@@ -1,8 +1,8 @@
 /**
- * The policy rules needed to keep indexes and change lists up to date. Pure.
+ * The policy rules needed to update the web UI's indexes and change lists (see `entry-index.ts`). Pure.
  *
- * Invariant: these rules grant no access to entries, and everything works without them. An apply is never blocked by a
- * stored policy that differs from the expected policy only in these rules.
+ * Invariant: these rules grant no access to entries, and everything works without them. If a policy in Vault is out of
+ * date only in these rules, `plenum apply` still runs.
  */
 import { changeListPath, indexPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'

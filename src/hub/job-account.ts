@@ -9,7 +9,7 @@ export const ACCOUNT_TOKEN_VARIABLE = 'PLENUM_ACCOUNT_TOKEN_FILE'
 /** The environment variable that contains the CronJob's name in each of its pods. */
 export const CRON_JOB_VARIABLE = 'PLENUM_CRON_JOB'
 
-/** Returns those of Airflow's platform logins that accept Kubernetes service accounts. */
+/** Returns the auth methods configured for Airflow that accept Kubernetes service accounts. */
 export function podLogins(target: VaultTarget): PlatformLogin[] {
   if (target.kind !== 'remote') return []
   const all = [target.airflowAuth ?? [], ...(target.teamAuth?.values() ?? [])].flat()
@@ -17,16 +17,16 @@ export function podLogins(target: VaultTarget): PlatformLogin[] {
 }
 
 /**
- * Returns the Airflow platform login from which a backup or rotation job takes its auth method and audience. Returns
- * undefined for other jobs, because those jobs store credentials in the hub's folder anyway.
+ * Returns the Airflow auth settings whose method and audience a backup or rotation job reuses. Returns undefined for
+ * other jobs, which store credentials in the hub's folder anyway.
  */
 export function jobPlatform(target: VaultTarget, job: string | undefined): PlatformLogin | undefined {
   return job === TIMER.backup || job === TIMER.rotate ? podLogins(target)[0] : undefined
 }
 
 /**
- * Restricts a platform login to one service account. For a JWT login, the issuer claim is kept. The other claims are
- * dropped, because they describe Airflow's pods.
+ * Restricts auth settings to one Kubernetes service account. For JWT auth, only the issuer claim is kept, because the
+ * other claims describe Airflow's pods.
  */
 export function loginOfAccount(platform: PlatformLogin, { namespace, name }: ServiceAccount): PlatformLogin {
   if (platform.kind === 'kubernetes') return { ...platform, serviceAccounts: [name], namespaces: [namespace] }

@@ -2,13 +2,13 @@
  * Computes the Vault path of each entry. Paths are relative to the mount and omit `data/`, which Vault clients add.
  * They match exactly what Airflow's backend builds: `<connections>/<conn_id>`, without normalization or encoding.
  *
- * | `teams`  | original                       | copies                                             |
+ * | `teams`  | main path                      | copies                                             |
  * |----------|--------------------------------|----------------------------------------------------|
  * | together | `<connections>/<id>`           | none                                               |
  * | moving   | `<connections>/<id>`           | in its owner's folder, and wherever it is shared   |
  * | apart    | `<connections>/<project>/<id>` | wherever it is shared                              |
  *
- * Sharing creates copies and never moves the original. A client is configured only with folders that it can read in
+ * Sharing creates copies and never moves the entry. A client is configured only with folders that it can read in
  * full, because the backend stops at the first 403.
  */
 import { supportsPathLists } from '../airflow/index.ts'
@@ -71,7 +71,7 @@ export function vaultNameOf(
   return projects.find(({ name }) => name === project)?.vaultName ?? project
 }
 
-/** Finds the declared project that has `known` as its name or its Vault name, and returns that project's name. */
+/** Returns the name of the project whose `name` or `vaultName` equals `known`. */
 export function projectNamed({ projects }: Pick<Hub, 'projects'>, known: string | undefined): string | undefined {
   return projects.find(({ name, vaultName = name }) => known === name || known === vaultName)?.name
 }
@@ -84,12 +84,15 @@ export function optionKey(hub: Layout, secret: string): string {
   return secret.replace(/^[^/]+/, (project) => vaultNameOf(hub, project))
 }
 
-/** Returns the folder for Plenum's own data, such as sync's key and the undo records of `import finish`. */
+/**
+ * Returns the folder for Plenum's internal data, such as the key of `plenum sync` and the undo records of `plenum
+ * import finish`.
+ */
 export function ownFolder(hub: Pick<Hub, 'name'>): string {
   return `${OWN_ROOT}/${hub.name}`
 }
 
-/** Returns the path at which a confined hub records its unfinished revocations. */
+/** Returns the path at which unfinished revocations are recorded in an environment with `confined: true`. */
 export function pendingRevocationsPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/pending-revocations`
 }
@@ -123,8 +126,8 @@ export function projectFolder(hub: Layout, project: string): string {
 }
 
 /**
- * Returns the folders that contain a project's original entries. Unless the hub has `teams: apart`, all projects use
- * the same connection and variable folders.
+ * Returns the folders that contain a project's entries, not counting copies. Unless the hub has `teams: apart`, all
+ * projects use the same connection and variable folders.
  */
 export function foldersOfProject(hub: Layout, project: string): string[] {
   const team = hub.teams === 'apart' ? vaultNameOf(hub, project) : undefined

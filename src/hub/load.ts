@@ -90,8 +90,8 @@ export function loadHub(options: LoadOptions): HubResult {
 }
 
 /**
- * Converts the errors about malformed references to broken references. Each affected entry was loaded without the
- * malformed field.
+ * Converts errors about malformed references to `BrokenReference`s, which block one project instead of the whole hub.
+ * Each affected entry was loaded without the malformed field.
  */
 function malformedReferences(
   { plain = null, findings }: HubDocument,
@@ -104,8 +104,8 @@ function malformedReferences(
     return { entry: found.entry, field: message.path.slice(dottedPath(found.path).length + 1) || 'value', message }
   })
   if (malformed.length === 0) return []
-  // The malformed references count as broken references only if the other projects are intact. `readStructure` must
-  // have removed nothing from the projects that will still be applied.
+  // Skipping the affected projects is safe only if the others are intact. Check that `readStructure` removed nothing
+  // from the projects that will still be applied.
   const rest = malformed.reduce((all, { entry }) => removed(all, ['projects', entry.project]), plain)
   return WRITTEN_HUB.safeParse(rest).success ? malformed : []
 }
@@ -126,10 +126,7 @@ const TOP_LEVEL_PLACEHOLDERS: Readonly<Record<string, Json>> = {
 
 const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'invalid value' }
 
-/**
- * The maximum number of passes that remove invalid parts. Each pass can reveal errors that were hidden in the previous
- * pass.
- */
+/** How many times to remove invalid parts and validate again, at most. Removing a part can reveal further errors. */
 const MAX_ROUNDS = 20
 
 /** Validates the file's structure and returns its valid parts, or undefined if nothing is left to check. */

@@ -1,19 +1,18 @@
 /**
- * Reads and writes the mark that records whether a login with a rotated entry succeeded, such as `plenum-login: works
- * 7`. Pure.
+ * Reads and writes the `plenum-login` metadata key, which records whether logging in with a rotated entry's credentials
+ * succeeded. For example, `works 7` means that version 7 works. Pure.
  *
- * The mark is stored in custom_metadata, so the monitor can read it without reading the value, and it survives renames
- * and moves.
+ * The result is stored in custom_metadata, so the monitor can read it without reading the secret, and it survives
+ * renames and moves.
  *
- * Invariant: the mark applies to one version only. If a writer does not update the mark, the new version counts as
- * untested.
+ * Invariant: a result applies to one version only. A new version counts as untested unless its writer updates the key.
  */
 import type { RotationRule } from './hub.ts'
 
 export const LOGIN = 'plenum-login'
 
 /**
- * The result of a login test. `expiring` means that the login works now, but will stop working before the entry is next
+ * The result of a login test. `expiring` means that the credentials work now, but will expire before the entry is next
  * rotated.
  */
 export type LoginState = 'works' | 'expiring' | 'stale' | 'untested'
@@ -24,7 +23,9 @@ export function loginMark(state: LoginState, version: number): Marks {
   return { [LOGIN]: `${state} ${version}` }
 }
 
-/** Parses the login mark, or returns undefined if there is none. A malformed mark counts as untested. */
+/**
+ * Parses the `plenum-login` metadata key, or returns undefined if it is not set. A malformed value counts as untested.
+ */
 export function readLoginMark(marks: Marks): { readonly state: LoginState; readonly version: number } | undefined {
   const text = marks[LOGIN]
   if (text === undefined) return undefined
@@ -43,8 +44,8 @@ export function affectsLogin({ by, field }: Pick<RotationRule, 'by' | 'field'>, 
 }
 
 /**
- * Returns the marks for a new `version`. The previous version's login mark carries over unless one of the `changed`
- * fields affects the login.
+ * Returns the custom metadata for a new `version`. The result of the previous login test is kept, unless one of the
+ * `changed` fields affects logging in.
  */
 export function copyLoginMark(
   marks: Marks,

@@ -1,6 +1,6 @@
 /**
- * Marks are the KV v2 `custom_metadata` keys that identify the secrets that Plenum manages. They are stored with each
- * secret, so Plenum needs no state file.
+ * The KV v2 `custom_metadata` keys that identify the secrets that Plenum manages. The code calls these keys "marks".
+ * They are stored with each secret, so Plenum needs no state file.
  *
  * Invariant: other keys in custom_metadata are preserved, and Plenum's keys are always replaced together.
  */
@@ -13,16 +13,16 @@ export const OWNER = 'owner'
 /** The metadata key for the last version that Plenum wrote. Any newer version was written outside Plenum. */
 export const WRITTEN_VERSION = 'plenum-version'
 /**
- * The metadata key that is set to `import` or `sync` if the value came from an import or from sync. Vault may then have
- * the only copy of the value. Such an entry is either `external` or undeclared, and Plenum never deletes it just
- * because it is undeclared.
+ * The metadata key that is set to `import` or `sync` if the value came from `plenum import` or `plenum sync`. Vault may
+ * then have the only copy of the value, so Plenum never deletes the entry just because it is undeclared. Such an entry
+ * is either `external` or not in plenum.yaml at all.
  */
 export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'
 
 /**
- * The metadata key that is set after an entry's history has been copied, until the entry's `delete_version_after` is
- * set. The key tells a rerun of the command that it must still set `delete_version_after`.
+ * The metadata key that means "the history has been copied, but `delete_version_after` is not set yet". If the command
+ * is interrupted, this key tells the next run to set `delete_version_after`.
  */
 export const TIMER_DUE = 'plenum-timer-due'
 
@@ -41,8 +41,8 @@ export const IMPORT_VERSIONS = 'plenum-import-versions'
 export const HISTORY_OPEN = 'plenum-history-open'
 
 /**
- * The metadata key for the fields that `plenum set` changed in one checkout's files. See `core/replaced/pending-set.ts`
- * for the format.
+ * The metadata key that lists the fields that `plenum set` changed. Only the checkout where the command ran had its
+ * files updated. See `core/replaced/pending-set.ts` for the format.
  */
 export const PENDING_SET = 'plenum-set'
 
@@ -56,7 +56,10 @@ export function isChangeRecord(key: string): boolean {
   return key.startsWith(CHANGE_PREFIX)
 }
 
-/** The custom_metadata keys that Plenum replaces whenever it marks an entry. All other keys are preserved. */
+/**
+ * The custom_metadata keys that Plenum replaces whenever it records that it manages an entry. All other keys are
+ * preserved.
+ */
 export const OWN_KEYS: readonly string[] = [MANAGED_BY, HUB, PROJECT, OWNER, WRITTEN_VERSION, SOURCE]
 
 export type CustomMetadata = Readonly<Record<string, string>>
@@ -71,7 +74,10 @@ interface Ownership {
   readonly source?: MarkedSource | undefined
 }
 
-/** Returns the marks to write to custom_metadata, except the version. Omits empty values, which Vault rejects. */
+/**
+ * Returns the custom_metadata that identifies an entry as managed by Plenum, except for `plenum-version`. Omits empty
+ * values, which Vault rejects.
+ */
 export function marksOf({ hub, project, owner, source }: Ownership): CustomMetadata {
   const named = owner === undefined || owner === '' ? {} : { [OWNER]: owner }
   const from = source === undefined ? {} : { [SOURCE]: source }
@@ -95,8 +101,8 @@ export function isImportedOrSynced(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks whether an apply has taken over the entry. False if the entry was written as an external entry or by another
- * program.
+ * Checks whether `plenum apply` manages the entry's value. False if the entry was written as an external entry or by
+ * another program.
  */
 export function wasApplied(metadata: CustomMetadata): boolean {
   return metadata[WRITTEN_VERSION] !== undefined && !isImportedOrSynced(metadata)
@@ -109,7 +115,7 @@ export function isFromUi(metadata: CustomMetadata, hub: string): boolean {
   return metadata[SOURCE] === UI_SOURCE && isMarkedFor(metadata, hub)
 }
 
-/** Returns the last version that Plenum wrote, or undefined if the mark is missing or not a number. */
+/** Returns the last version that Plenum wrote, or undefined if `plenum-version` is missing or not a number. */
 export function writtenVersion(metadata: CustomMetadata): number | undefined {
   const text = metadata[WRITTEN_VERSION]
   return text !== undefined && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined
@@ -138,10 +144,10 @@ export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, versi
   return Object.fromEntries([...kept, ...Object.entries(marks), [WRITTEN_VERSION, String(version)]])
 }
 
-/** The metadata key in which a copy stores the path of its original. */
+/** The metadata key, set on a copy, that contains the path of the entry that was copied. */
 const COPY_OF = 'plenum-copy-of'
 
-/** The metadata key that marks a copy that used to be the original, before the entry was moved to another path. */
+/** The metadata key that is set on the copy left at an entry's old path after the entry was moved. */
 export const MOVED = 'plenum-moved'
 
 export function isCopy(metadata: CustomMetadata): boolean {
@@ -149,14 +155,14 @@ export function isCopy(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks that a copy has not been modified since Plenum wrote it. A copy with no version mark is still being created,
- * and counts as unchanged.
+ * Checks that a copy has not been modified since Plenum wrote it. A copy without a `plenum-version` key is still being
+ * created, and counts as unchanged.
  */
 export function isUnchangedCopy(metadata: CustomMetadata, version: number): boolean {
   return isCopy(metadata) && (writtenVersion(metadata) ?? version) === version
 }
 
-/** Returns the path of a copy's original. */
+/** Returns the path that this secret was copied from, if it is a copy. */
 export function copiedFrom(metadata: CustomMetadata): string | undefined {
   return metadata[COPY_OF]
 }

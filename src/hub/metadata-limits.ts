@@ -16,8 +16,8 @@ export function metadataTextProblem(text: string, maxBytes: number = MAX_METADAT
 }
 
 /**
- * Returns the reason why Vault would reject this metadata, if any. Change records are ignored, because they are dropped
- * to make room for other keys.
+ * Returns the reason why Vault would reject this metadata, if any. The `plenum-change-*` keys are not counted, because
+ * Plenum drops them when it needs room.
  */
 export function metadataProblem(metadata: Readonly<Record<string, string>>): string | undefined {
   const entries = Object.entries(metadata).filter(([key]) => !isChangeRecord(key))

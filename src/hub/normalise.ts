@@ -117,8 +117,8 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
 }
 
 /**
- * Redirects `vault` references to the current path of the original entry. A reference may use the entry's path from any
- * of the team layouts, so the reference keeps working when the layout changes.
+ * Redirects each `vault` reference to the current path of the entry that it points to. An entry's path depends on the
+ * `teams` setting. A reference may use the path from any of the settings, so it keeps working when `teams` changes.
  */
 function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
   const originals = new Map(

@@ -127,8 +127,8 @@ class Layer {
           'only connections, variables and secrets can be overridden',
           didYouMean(section, Object.values(SECTIONS)),
         )
-      // Skip this section if its name is misspelled in the project. The misspelling has its own error, and every
-      // override in the section would otherwise look like a new, incomplete entry.
+      // Skip the overrides for a section whose name is misspelled in the project, such as `conections`. The misspelling
+      // is reported separately, and each override would otherwise look like a new, incomplete entry.
       else if (isMapping(declared) && !isMisspelt(section, 'project', project))
         merged[section] = this.#section([name, section], declared, entries, hasTeams)
     }

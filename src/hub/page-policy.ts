@@ -1,9 +1,11 @@
 /**
  * The policy of the role that the Airflow plugin uses to list entries. Pure.
  *
- * Invariant: the policy does not allow reading any value. It therefore grants no access to the catalogs, which contain
- * the literals from plenum.yaml. Each index is listed by its full path, because `catalog/+/index` would also match the
- * applied catalog of a project named `index`.
+ * Invariant: the policy does not allow reading any value. That rules out the catalogs (Vault's copies of the
+ * declarations), which contain the literal values from plenum.yaml.
+ *
+ * Each project's index is listed by its full path. The wildcard `catalog/+/index` is not safe: if a project were named
+ * `index`, it would also match a catalog of that project (see `appliedCatalogName`).
  */
 import { entryRules, mayRead } from './access-policies.ts'
 import { catalogFolder } from './catalog-format.ts'

@@ -23,7 +23,7 @@ import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, va
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-/** The parts of a hub that user roles depend on. The web UI can build them from the catalogs. */
+/** The parts of a hub that user roles depend on. The web UI can build them from the declarations stored in Vault. */
 export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
   readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[]
   readonly entries: readonly Pick<DeclaredEntry, 'project' | 'kind' | 'id' | 'path' | 'copies' | 'sharedWith'>[]
@@ -84,7 +84,10 @@ export function newIdsOf(hub: PeopleHub, project: string): string | null {
   return others.some((id) => id.startsWith(prefix)) ? null : prefix
 }
 
-/** Returns a function that takes an id in a common folder and uses the id's prefix to find its project. */
+/**
+ * Returns a function that finds an id's project from the id's `project_<name>_` prefix. Used when all projects share
+ * one folder.
+ */
 export function projectByPrefix(hub: Hub): (id: string) => string | undefined {
   const prefixes = hub.projects.map(({ name }) => ({ name, prefix: newIdsOf(hub, name) }))
   return (id) => prefixes.find(({ prefix }) => prefix && id.startsWith(prefix))?.name
@@ -168,9 +171,10 @@ export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entri
 
 /**
  * Returns the rules for shared entries. A user who can read a project's values can also read the entries shared with
- * the project, just as the project's DAGs can. Vault applies only the most specific pattern across all of a token's
- * policies. A role that may write these paths must therefore repeat the same patterns. Otherwise these read-only rules
- * would take precedence over the role's write rules.
+ * the project, just as the project's DAGs can.
+ *
+ * Roles that may write these entries must repeat the same path patterns. Vault applies only the most specific pattern
+ * across all of a token's policies, so a user with both roles would otherwise lose write access.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const onOwn = ON_ENTRIES[right]
@@ -237,7 +241,7 @@ function groupRules(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** Returns the operator's additional rules for using the web UI and managing users' access. */
+/** Returns the additional rules that the `operator` role needs to use the web UI and manage users' access. */
 export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   const patch = (['data', 'metadata'] as const).map((api) => ({
     api,

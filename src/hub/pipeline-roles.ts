@@ -20,8 +20,8 @@ export function pipelinesOf(target: VaultTarget | undefined): readonly DeclaredP
 }
 
 /**
- * Returns a pipeline's name. It is used for the pipeline file, the CI environment that stores the values, and the token
- * audience.
+ * Returns a pipeline's name. The name is also used as the pipeline's file name, the token audience, and the name of the
+ * CI environment that stores the secrets.
  */
 export function pipelineName(hub: Hub, { environment, project }: PipelineScope): string {
   return `${namePrefix(hub)}${environment}${project === undefined ? '' : `.${vaultNameOf(hub, project)}`}`
@@ -91,8 +91,8 @@ const mountOf = ({ mount, system }: Pipeline): string => mount ?? system
 const HEADING = 'the plan of a pull request, which logs in at auth/'
 
 /**
- * Returns the heading of a `plan` role's policy. The heading includes the auth mount, so that the pipeline's roles can
- * still be found after the pipeline is removed from plenum.yaml.
+ * Returns the heading comment of a `plan` role's policy. It includes the auth mount, so that Plenum can still find the
+ * pipeline's roles after the pipeline is removed from plenum.yaml.
  */
 export function branchHeading(pipeline: Pipeline): string {
   return HEADING + mountOf(pipeline)

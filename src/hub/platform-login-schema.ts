@@ -1,4 +1,4 @@
-/** Schema of the settings for clients that log in with their platform identity. */
+/** Schema of the settings for clients that log in to Vault with Kubernetes or JWT auth. */
 import { z } from 'zod'
 import type { WrittenPlatformLogin } from './written.ts'
 
@@ -58,7 +58,7 @@ const login = z.strictObject({
 
 export const PLATFORM_LOGIN: z.ZodType<WrittenPlatformLogin> = login
 
-/** The valid keys of each mapping in the platform login settings. */
+/** The valid keys of each mapping in the Kubernetes and JWT auth settings. */
 export const PLATFORM_LOGIN_KEYS: Readonly<Record<'airflow_auth' | 'kubernetes' | 'jwt', readonly string[]>> = {
   airflow_auth: Object.keys(login.shape),
   kubernetes: Object.keys(kubernetes.shape),

@@ -1,5 +1,5 @@
 /**
- * Handles clients that log in with their platform identity: converts their settings in plenum.yaml and builds the
+ * Handles clients that log in with Kubernetes or JWT auth: converts their settings in plenum.yaml and builds the
  * matching Vault role settings.
  *
  * A role accepts only the listed identities, and issues the same kind of tokens as an AppRole role for that client.
@@ -40,8 +40,8 @@ export function loginsOverlap(a: PlatformLogin, b: PlatformLogin): boolean {
   if (a.kind === 'kubernetes' && b.kind === 'kubernetes')
     return overlap(a.serviceAccounts, b.serviceAccounts) && overlap(a.namespaces, b.namespaces)
   if (a.kind !== 'jwt' || b.kind !== 'jwt') return false
-  // Ignore the audience. Different audiences do not keep two logins apart, because a workload can choose the audience
-  // of its token.
+  // Ignore the audience. A workload can request a token for any audience, so different audiences do not stop it from
+  // using both roles.
   return [...a.claims].every(([claim, values]) => overlap(values, b.claims.get(claim) ?? values))
 }
 
@@ -51,8 +51,8 @@ export interface ServiceAccount {
 }
 
 /**
- * Returns the Kubernetes service accounts that a login accepts, which may contain `*` wildcards. Empty for JWTs not
- * issued by Kubernetes.
+ * Returns the Kubernetes service accounts that may log in with these settings. The names may contain `*` wildcards.
+ * Empty for JWTs not issued by Kubernetes.
  */
 export function serviceAccountsOf(login: PlatformLogin): ServiceAccount[] {
   if (login.kind === 'kubernetes')

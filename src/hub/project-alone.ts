@@ -5,17 +5,18 @@
 import type { Json } from '../base/sensitive/index.ts'
 import { valueAt } from './value.ts'
 
-/** Returns the projects that must always be read: `project` and the projects that contain Airflow's own options. */
+/** Returns the projects that must always be read: `project`, and those whose secrets are used in `airflow.options`. */
 export function projectsNeeded(hub: Json, project: string): ReadonlySet<string> {
   const secrets = Object.values(valueAt(hub, ['airflow', 'options']) ?? {})
   return new Set([project, ...secrets.map((secret) => String(secret).replace(/\/.*/, ''))])
 }
 
 /**
- * Checks whether the unread project files can be skipped. Returns false if a loaded project may copy a value from
- * another entry. Also returns false if an unread file may declare one of this project's ids. The unread files are
- * searched as text instead of being parsed, so the search can give false matches. A false match costs time but does not
- * affect correctness.
+ * Checks whether `project` can be loaded without parsing the files in `unread`. Returns false if a loaded project may
+ * copy a value from another entry, or if one of those files may declare an id that `project` also declares.
+ *
+ * The files are only searched as text, which can give false matches. A false match costs time but does not affect
+ * correctness.
  */
 export function canLoadAlone(read: Json, project: string, unread: readonly string[]): boolean {
   if (JSON.stringify(read).includes('"vault":')) return false

@@ -203,7 +203,7 @@ const NO_PATH: Complaint = {
 
 const KEY_NEXT_TO_FILE: Complaint = {
   code: 'hub-project-file',
-  text: 'a project that specifies file can only have vault_name and allow in plenum.yaml',
+  text: 'only "vault_name" and "allow" can be set next to "file" in plenum.yaml',
   hint: 'move this key and its content to the project file',
 }
 
@@ -256,5 +256,5 @@ function takenBy(project: string): Complaint {
 
 function ofHub(key: string): Complaint {
   const text = `${key} can only be set in plenum.yaml, not in a project file`
-  return { code: 'hub-project-file', text, hint: 'move it to plenum.yaml, or remove it' }
+  return { code: 'hub-project-file', text, hint: 'move this key to plenum.yaml, or remove it' }
 }

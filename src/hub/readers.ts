@@ -21,7 +21,10 @@ export function centralReader({ teams }: Pick<Hub, 'teams'>): RolePurpose {
   return { kind: teams === 'apart' ? 'shared' : 'airflow' }
 }
 
-/** Returns the role that reads a project's original connections and variables. */
+/**
+ * Returns the role that Airflow uses to read a project's connections and variables at their main paths (not the
+ * copies).
+ */
 export function readerOfProject({ teams }: Pick<Hub, 'teams'>, project: string): RolePurpose {
   return teams === 'apart' ? { kind: 'team', project } : { kind: 'airflow' }
 }

@@ -31,13 +31,13 @@ export interface ResolveOptions {
 export interface ResolvedEntry {
   readonly entry: DeclaredEntry
   readonly fields: ReadonlyMap<string, ResolvedField>
-  /** Metadata from an import, to store in custom_metadata alongside Plenum's marks. */
+  /** Metadata from an import, to store in custom_metadata alongside Plenum's keys. */
   readonly metadata?: CustomMetadata | undefined
   /** Where an import found the values. Default: the sources that `entry` declares. */
   readonly source?: ValueSource | undefined
   /**
-   * The number of older versions that an import writes before this value. The versions are written in the same order as
-   * in the import's source, so none of them counts as reverting to an earlier value.
+   * The number of older versions that an import writes before this value. They replay the source's history in order, so
+   * a repeated value among them is not treated as an accidental rollback.
    */
   readonly followsHistory?: number | undefined
 }
@@ -54,7 +54,9 @@ export interface MissingReference {
   readonly kind: 'env' | 'file' | 'port' | 'uri' | 'refused'
   /** The name of the variable, or the path of the file. */
   readonly name: string
-  /** The position of the entry; undefined for the credentials of an environment. */
+  /**
+   * The position of the entry. Undefined if the reference is in an environment's Vault credentials instead of an entry.
+   */
   readonly at: Position | undefined
   /** The dotted path of the field, such as `projects.trading.connections.ibkr.password`. */
   readonly path: string

@@ -1,6 +1,6 @@
 /**
- * Policy rules for reading the digests of revoked values. A role that writes entries can read a digest only if the role
- * could also read the value itself.
+ * Policy rules for reading the digests of revoked values, which Plenum checks to avoid writing such a value again. A
+ * role may read a digest only if it is also allowed to read the value itself.
  */
 import { mayRead } from './access-policies.ts'
 import type { Hub } from './hub.ts'

@@ -45,13 +45,13 @@ const BY_READER = {
   /**
    * Services are long-running and usually renew their token (with Vault Agent or a client library). They get a one-hour
    * service token, which is renewable for up to a day. If the token leaks, a single call can revoke it. The secret ID
-   * does not expire, because individual services are not monitored.
+   * does not expire, because individual services are not monitored and an expiry could go unnoticed.
    */
   project: { token_type: 'service', token_ttl: HOUR, token_max_ttl: DAY, secret_id_ttl: 0 },
   /**
    * A pipeline runs for minutes. It gets a service token, which can be revoked when the run ends or in an emergency.
-   * The secret ID expires after 90 days, because secrets in pipeline settings tend to be forgotten and a failed login
-   * there is easy to notice.
+   * The secret ID expires after 90 days, because secrets in pipeline settings tend to be forgotten. Expiry is safe
+   * here, since a failing pipeline is easy to notice.
    */
   ci: { token_type: 'service', token_ttl: 15 * MINUTE, token_max_ttl: HOUR, secret_id_ttl: 90 * DAY },
   /**
@@ -91,9 +91,8 @@ export function tokenSettings(kind: RolePurpose['kind'], policies: readonly stri
     token_explicit_max_ttl: 0,
     token_max_ttl,
     // Keep the default policy, which mainly lets a token look up, renew and revoke itself. Providers up to 4.8.0 look
-    // up their token at every login, and fail without this policy. Newer providers do not need the policy, but they get
-    // it too. Without it, every lookup would fail after a downgrade, or if a version specified as just `4.8` turned out
-    // to be 4.8.0.
+    // up their token at every login, and fail without this policy. Newer providers get it too, in case the provider is
+    // downgraded or a declared `4.8` turns out to be 4.8.0.
     token_no_default_policy: false,
     // Unlimited, because a token's self-lookups also count as uses, and batch tokens cannot be limited at all.
     token_num_uses: 0,

@@ -26,7 +26,7 @@ export interface HubRole {
   readonly policies: readonly string[]
   /** The role's settings, in the form that `GET auth/approle/role/<name>` returns. */
   readonly settings: Readonly<Record<string, Json>>
-  /** The platform identity that the role logs in with. If undefined, it uses AppRole. */
+  /** The Kubernetes or JWT identities that may log in with this role. If undefined, the role uses AppRole. */
   readonly login?: PlatformLogin | undefined
 }
 

@@ -105,7 +105,7 @@ const generate = z
   })
 const prompt = z.strictObject({ prompt: nonEmpty }).meta({
   description:
-    'Prompts for the value in the terminal, using this question, if Vault does not have a value yet. An existing value is never replaced.',
+    'The question to ask in the terminal if Vault does not have a value yet. An existing value is never replaced.',
 })
 const vault = z
   .strictObject({
@@ -123,7 +123,7 @@ const text = z.union([
   ...references,
   z
     .strictObject({ literal: z.string() })
-    .meta({ description: 'Uses this string as is. Marks a value that looks like a secret as not secret.' }),
+    .meta({ description: 'Uses this string as is. Use it for a value that looks like a secret but is not one.' }),
 ])
 const textOf = (description: string): typeof text => text.meta({ description })
 
@@ -248,7 +248,7 @@ const vaultTarget = z
       .optional()
       .meta({
         description:
-          'URLs of the other nodes in the cluster. Plenum uses the active node, and tries another node if it does not respond.',
+          'URLs of the other nodes in the cluster. Plenum uses the active node. If that node does not respond, Plenum tries the others.',
         examples: [['https://vault-2.example.com:8200', 'https://vault-3.example.com:8200']],
       }),
     airflow_address: nonEmpty.optional().meta({
@@ -258,7 +258,7 @@ const vaultTarget = z
     }),
     airflow_credentials_dir: nonEmpty.optional().meta({
       description:
-        "Absolute path on Airflow's machines where its credential folders are copied or mounted. Airflow's settings refer to files under this path. Default: .plenum/credentials/ENVIRONMENT on this machine.",
+        "Absolute path on Airflow's machines to which you copy or mount the folders with Airflow's role IDs and secret IDs. Airflow's settings refer to files under this path. Default: .plenum/credentials/ENVIRONMENT on this machine.",
       examples: ['/etc/plenum'],
     }),
     namespace: nonEmpty.optional().meta({ description: 'Vault namespace, if the server supports namespaces.' }),
@@ -276,14 +276,15 @@ const vaultTarget = z
     }),
     airflow_auth: PLATFORM_LOGIN.optional().meta({
       description:
-        'How Airflow logs in with its platform identity. Set either kubernetes or jwt. By default, Airflow uses AppRole with a secret ID issued by `plenum up`.',
+        'How Airflow logs in to Vault without a secret ID. Set either kubernetes or jwt. By default, Airflow uses AppRole with a secret ID issued by `plenum up`.',
     }),
     team_auth: z.record(z.string(), PLATFORM_LOGIN).optional().meta({
       description:
         "How each project's workers log in, in the same format as airflow_auth. For use with `teams: apart`.",
     }),
     pipeline: PIPELINE.optional().meta({
-      description: 'The CI pipeline that logs in with its own token and applies plenum.yaml. Written by `plenum ci`.',
+      description:
+        "The CI pipeline that applies plenum.yaml. It logs in to Vault with the CI system's JWT. Written by `plenum ci`.",
     }),
     team_pipelines: z.record(z.string(), PIPELINE).optional().meta({
       description: "Each project's CI pipeline, in the same format as pipeline. For use with `teams: apart`.",
@@ -344,7 +345,7 @@ const hub = z
           }),
         page: z.boolean().optional().meta({
           description:
-            'Enables the page in Airflow that lists connections and variables. Adds its settings and a role that cannot read values.',
+            "Enables Plenum's page in the Airflow UI, which lists connections and variables. Plenum then generates the page's settings and a Vault role that cannot read values.",
         }),
         ui_url: nonEmpty.optional().meta({
           description: "URL of Plenum's web UI, which the page in Airflow links to. Default: http://127.0.0.1:8190.",

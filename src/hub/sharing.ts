@@ -49,7 +49,8 @@ export function readSharedVariable(raw: Json, path: DocPath, hasTeams: boolean, 
   const isForm = VALUE_KEYS.has(key) && more.length === 0
   const spot = { path, on: 'key' } as const
   if (!hasTeams) {
-    const text = "the sharing keys are stored as part of the variable's value, because plenum.yaml does not set `teams`"
+    const text =
+      "plenum.yaml does not set `teams`, so `shared` and `share_with` are stored as part of the variable's value"
     if (isForm)
       findings.warning(spot, {
         code: 'hub-share',

@@ -2,12 +2,14 @@
  * The permissions of a team's CI pipeline when teams are isolated.
  *
  * The pipeline cannot write any policy or role, not even its own, because it could then give the team's workers access
- * to other teams' folders. Outside the team's folders, the only paths that it can write are the copies of the team's
- * shared entries. The policy lists each copy by its exact path, so the pipeline cannot create entries with new ids for
- * other teams to read.
+ * to other teams' folders.
  *
- * The pipeline cannot read the original of an entry that another team shares. Such access would include the versions
- * written before the entry was shared, because Vault cannot restrict access by version.
+ * A shared entry is copied into the folders of the teams that use it. The copies of the team's shared entries are the
+ * only paths that the pipeline can write outside the team's folders. Each copy is listed by its exact path, so the
+ * pipeline cannot plant new ids for other teams to read.
+ *
+ * If another team shares an entry, the pipeline cannot read it in that team's folder. Vault cannot restrict access by
+ * version, so the pipeline would also see the versions from before the entry was shared.
  */
 import {
   CI_ON_ENTRIES,
@@ -74,8 +76,8 @@ export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }:
 }
 
 /**
- * Finds the entries from which a project copies values, if they belong to other teams. The result maps the path of each
- * original entry to the path of its shared copy, which the project can read.
+ * Finds the other teams' entries from which a project copies values. Maps each entry's path in its owner's folder to
+ * the path of the shared copy that the project can read.
  */
 export function sharedSources(hub: Hub, project: string): Map<string, string> {
   if (hub.teams !== 'apart') return new Map()
@@ -97,9 +99,9 @@ export function sharedSources(hub: Hub, project: string): Map<string, string> {
 }
 
 /**
- * A team may copy values from entries that other teams share. This function returns the team's policy without the rules
- * for reading those entries. Earlier releases granted access to the originals instead of the shared copies. The team's
- * pipeline keeps working with such an older policy until the whole hub is applied.
+ * Returns a team's pipeline policy without the rules for reading entries that other teams share. Earlier releases wrote
+ * these rules for the owner's path instead of the shared copy. Ignoring the rules lets the pipeline keep working with
+ * an older policy until the whole hub is applied.
  */
 export function withoutSharedSources({ vault }: Hub, text: string): { rest: string; hasOriginals: boolean } {
   const blocks = text.trimEnd().split('\n\n')

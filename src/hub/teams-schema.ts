@@ -13,7 +13,7 @@ export const TEAMS: z.ZodOptional<z.ZodType<WrittenHub['teams']>> = z
 
 export const VAULT_NAME: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
   description:
-    "Name used for the project's folders, roles and credentials. After renaming a project, set this to the old name to keep using them.",
+    "Name used for the project's folders, roles and credentials. After renaming a project, set this to the old name so that they stay the same.",
 })
 
 const patterns = (description: string, example: string): z.ZodDefault<z.ZodArray<z.ZodString>> =>

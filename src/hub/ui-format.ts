@@ -19,18 +19,18 @@ export interface UiHub {
   readonly userpass: string
   readonly oidcRole: string
   /**
-   * The hub's layout in Vault. It comes from plenum.yaml and not from the catalogs, which are untrusted because teams
-   * can write them. Missing if an earlier release saved hub.json.
+   * The hub's layout in Vault, from plenum.yaml. The declarations stored in Vault are not trusted for this, because
+   * teams can write them. Missing if an earlier release saved hub.json.
    */
   readonly layout?: UiLayout
   /**
-   * The origins that serve `POST /local/<env>/<action>`. This is a list of origins instead of a boolean, because
-   * another web server may serve a saved copy of hub.json.
+   * The origins that serve `POST /local/<env>/<action>`. A boolean would not be enough: a saved copy of hub.json may be
+   * hosted on another web server, which does not have these routes.
    */
   readonly localOrigins?: readonly string[]
   /**
-   * Set while a local `plenum ui` is publishing the indexes of embedded environments, which it does right after it
-   * starts.
+   * Set while a local `plenum ui` is writing the entry indexes of the environments that use the embedded server. This
+   * happens right after startup.
    */
   readonly isPublishing?: true
 }

@@ -19,9 +19,8 @@ type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
 
 /**
- * The context of a value, which determines the allowed references. The `json` context also allows any literal. In the
- * `credential` context, a reference must be resolvable without Vault. That context is used for credentials and for a
- * connection's `uri`.
+ * Where a value appears, which determines the allowed references. `json` also allows any literal. `credential` is for
+ * Vault credentials and a connection's `uri`, and allows only references that can be resolved without Vault.
  */
 export type ValueContext = 'text' | 'port' | 'json' | 'credential'
 
@@ -158,7 +157,11 @@ const READERS: Readonly<Record<ReferenceKind, ValueReader>> = {
     const unknown = Object.keys(raw).find((key) => key !== 'path' && !FILE_FORM.includes(key))
     if (unknown === undefined) return readFile(raw['path'] ?? null, raw, ['file'], folder, hint)
     const known = ['path', ...FILE_FORM]
-    return wrong(['file'], 'file only accepts the keys path, encoding and newline', didYouMean(unknown, known) ?? hint)
+    return wrong(
+      ['file'],
+      'a file reference only accepts the keys path, encoding and newline',
+      didYouMean(unknown, known) ?? hint,
+    )
   },
   prompt: (question, _, hint) => {
     if (typeof question === 'string' && question !== '') return found({ kind: 'prompt', question })
@@ -228,7 +231,7 @@ const FILE_FORM: readonly string[] = ['encoding', 'newline']
  */
 function readFile(path: Json, form: Mapping, below: DocPath, folder: string, hint?: string): ValueReading {
   const { encoding, newline } = form
-  if (typeof path !== 'string' || path === '') return wrong(['file'], 'file must be a file path', hint)
+  if (typeof path !== 'string' || path === '') return wrong(['file'], 'a file reference requires a path', hint)
   if (encoding !== undefined && !isOneOf(encoding, FILE_ENCODINGS)) {
     const text = `encoding must be one of ${FILE_ENCODINGS.join(', ')}, or omitted for UTF-8`
     return wrong([...below, 'encoding'], text, 'if the file uses another encoding, convert it to UTF-8')
@@ -248,17 +251,16 @@ function unknownKind(keys: readonly string[], place: ValueContext): ValueReading
   const [key] = keys
   if (key === undefined) return wrong([], `empty reference: expected one of ${kinds}`)
   if (key === 'external') {
-    return wrong([key], 'external applies to a whole connection, variable or secret, not to a single field')
+    return wrong([key], '`external` applies to a whole connection, variable or secret, not to a single field')
   }
-  if (key === 'literal') return wrong([key], 'literal is not allowed here: write the value directly')
+  if (key === 'literal') return wrong([key], '{ literal: … } is not allowed here: write the value directly')
   // Do not include the key in the message: the user may have written the secret itself instead of a reference.
   return wrong([], `unknown kind of reference: expected one of ${kinds}`, didYouMean(key, ALLOWED[place]))
 }
 
 /**
- * Returns the intended keyword if the mapping's key is probably a misspelled keyword. The key's value helps to decide
- * whether it is one. Without this check, a misspelled keyword would be silently stored as data wherever any JSON is
- * allowed.
+ * Returns the reference keyword, such as `env`, that the mapping's key is probably a misspelling of. The key's value is
+ * also taken into account. In `extra` and variables, a misspelled reference would otherwise be silently stored as data.
  */
 export function misspelledKeyword(mapping: Mapping): string | undefined {
   const [only, ...more] = Object.entries(mapping).filter(([key]) => key !== 'value')

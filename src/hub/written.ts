@@ -41,10 +41,7 @@ export interface WrittenConnection extends WrittenSharing {
   readonly extra?: Readonly<Record<string, Json>> | undefined
 }
 
-/**
- * A service secret, in one of two forms. The first form has a reference for each field, and optionally a `rotate` key.
- * The second form has only the key `external`.
- */
+/** A service secret: either a reference for each field (with an optional `rotate` key), or just `external: true`. */
 export type WrittenSecret = Readonly<Record<string, Json>>
 
 /**

@@ -72,8 +72,8 @@ class Inserter {
   }
 
   /**
-   * Adds `branch` to a mapping. Keys that are nested under the mapping's existing keys are added first. They therefore
-   * appear in the file before any keys that are added to the mapping itself.
+   * Adds `branch` to a mapping. Existing keys get their new children first, so that those lines come before any new
+   * keys at the end of the mapping.
    */
   #edit(map: YAMLMap, branch: Branch): void {
     const pairs = new Map((map.items as Pair<Node, Node | null>[]).map((pair) => [keyText(pair.key), pair] as const))

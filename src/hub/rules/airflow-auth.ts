@@ -1,6 +1,6 @@
 /**
- * Checks that Airflow's platform login settings are specific enough to prevent arbitrary identities from logging in.
- * Also checks that the declared provider version supports the login method.
+ * Checks that Airflow's Kubernetes or JWT auth settings are specific enough to prevent arbitrary identities from
+ * logging in. Also checks that the declared provider version supports the auth method.
  */
 import { AirflowVersionError, FIRST_WITH_JWT, logsInWithJwt } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'

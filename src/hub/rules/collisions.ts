@@ -45,7 +45,7 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
       findings.error(spot, {
         code: 'hub-case',
         text,
-        hint: 'rename one, or declare both as external (Airflow maps both ids to the same environment variable)',
+        hint: 'rename one of the entries, or declare both as external (Airflow maps both ids to the same environment variable)',
       })
     } else {
       byEnvName.set(envName, one)

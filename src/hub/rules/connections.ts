@@ -11,8 +11,8 @@ import type { RuleContext } from './rule.ts'
 export function checkConnections({ draft, document, findings }: RuleContext): void {
   for (const { entry, path, fields } of draft.entries) {
     if (entry.kind !== 'connection') continue
-    // Check the file rather than the draft. The draft omits fields of the wrong type, which already have their own
-    // error.
+    // Check the keys as written in the file. The normalised entry omits fields of the wrong type, which are reported
+    // separately and must not also count as missing.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
       if (KNOWN_KEYS.connection.some((key) => key !== 'external' && key !== 'rotate' && !(key in SHARING) && has(key)))
@@ -44,7 +44,11 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
     const text = 'Airflow uses a different name for this connection type'
     findings.warning(
       { path, on: 'value' },
-      { code: 'hub-conn-type', text, hint: `use ${normalizedTypeText(written)}, which is the name that is stored` },
+      {
+        code: 'hub-conn-type',
+        text,
+        hint: `use ${normalizedTypeText(written)}, which is the name that Plenum stores in Vault`,
+      },
     )
   }
 }

@@ -51,7 +51,7 @@ export function checkEnvironments({ draft, document, findings }: RuleContext): v
 const ABSOLUTE_PATH = /^\/[^\p{Cc}$]*$/u
 const NOT_ABSOLUTE: Complaint = {
   code: 'hub-address',
-  text: 'expected an absolute path, without variables or control characters',
+  text: 'expected an absolute path, without $ or control characters',
   hint: "use the path on Airflow's machines, for example  airflow_credentials_dir: /etc/plenum",
 }
 const IPV4_AND_PORT = /^(?:\d{1,3}\.){3}\d{1,3}:[1-9]\d{0,4}$/

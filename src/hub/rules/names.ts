@@ -78,7 +78,8 @@ function ownerComplaint(owner: string | undefined): Complaint | undefined {
 
 function projectComplaint(name: string): Complaint | undefined {
   if (isProjectName(name)) return undefined
-  const text = 'a project name must not end with a dot or hyphen, because Vault rejects such role names'
+  const text =
+    'a project name must not end with a dot or hyphen, because Vault would reject the role that is named after the project'
   return { code: 'hub-name', text, hint: `use ${name.replace(/[.-]+$/, '')} instead` }
 }
 

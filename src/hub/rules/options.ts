@@ -42,7 +42,7 @@ function secretComplaint(secret: DraftEntry | undefined): Complaint | undefined 
   if (secret.entry.external || secret.entry.fields.has('value')) return undefined
   return {
     code: 'hub-option',
-    text: 'this secret has no field named "value", from which Airflow reads the option',
+    text: 'Airflow reads this option from a field named "value", but the secret has no such field',
     hint: 'add the field, for example  fernet_key: { value: { env: FERNET_KEY } }',
   }
 }
@@ -56,11 +56,11 @@ const MALFORMED: Complaint = {
 const CIRCULAR: Complaint = {
   code: 'hub-option',
   text: 'this option cannot be stored in Vault, because Airflow needs it to connect to Vault',
-  hint: 'remove it from airflow.options; `plenum up` writes it to a file',
+  hint: 'remove the option from airflow.options (`plenum up` writes this setting to a file)',
 }
 
 const UNKNOWN: Complaint = {
   code: 'hub-option',
-  text: 'Airflow may ignore this option: it reads only sensitive options from Vault, and this one is not known to be marked as sensitive',
-  hint: 'run `plenum verify --airflow` to check whether Airflow reads it',
+  text: 'Airflow may ignore this option: only sensitive options are read from Vault, and Plenum does not recognize this option as sensitive',
+  hint: 'run `plenum verify --airflow` to check whether Airflow reads the option',
 }

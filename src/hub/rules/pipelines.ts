@@ -37,7 +37,7 @@ function check(pipeline: DeclaredPipeline, { draft: { hub }, findings }: RuleCon
   report([], unknownProject(hub, project))
   if (hub.teams !== 'apart')
     report([], {
-      text: 'a team pipeline requires team isolation, or Vault cannot restrict it to one project',
+      text: 'a team pipeline requires team isolation, so that Vault can restrict the pipeline to one project',
       hint: 'set  teams: apart  in plenum.yaml',
     })
 }

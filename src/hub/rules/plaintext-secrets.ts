@@ -4,8 +4,10 @@
  * … }` are exempt, because the author has declared them not secret.
  *
  * A value that is almost certainly a secret is an error. This applies if Airflow masks values with that name, or if the
- * value contains a private key or a URL with a password. A value that only looks like a secret is a warning. A file
- * therefore stays valid when later Plenum versions detect more kinds of secrets.
+ * value contains a private key or a URL with a password.
+ *
+ * A value that only looks like a secret is a warning, so that better detection in a later release does not make a valid
+ * file invalid.
  */
 import { isSensitiveName } from '../../airflow/index.ts'
 import { findSecrets, type FoundSecret, jsonOf } from '../../airflow/detect/index.ts'
@@ -38,8 +40,8 @@ interface PlaintextSecretFinding {
 }
 
 /**
- * Returns the field's first certain secret. If there is none, returns its first possible secret. One finding is enough,
- * because the whole field must be changed anyway.
+ * Returns the first value in the field that is certainly a secret, or else the first that may be one. One finding is
+ * enough, because the whole field must be changed anyway.
  */
 function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): PlaintextSecretFinding | undefined {
   const isVariable = entry.kind === 'variable'
@@ -56,8 +58,8 @@ function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json)
   if (found === undefined) return undefined
   const below = isVariable && typeof literal === 'string' ? [] : found.path
   const at = [...path, ...(isVariable ? [] : [name]), ...below]
-  // The hint suggests a reference, so it must point at a key that accepts a reference. Keys inside a list do not accept
-  // one. Neither do keys inside a variable, because a variable is stored as a single string.
+  // The hint suggests a reference such as `{ env: NAME }`, so point at a key that accepts one. References are not
+  // allowed inside a list, or inside a variable's value, which is stored as a single string.
   const place = at.length < field.path.length ? at : field.path
   return { path: at, isCertain: certain !== undefined, complaint: complaintOf(found, place, isMasked(found)) }
 }
@@ -74,9 +76,9 @@ function asUrl(host: Json): Json {
 
 function complaintOf({ because, holds }: FoundSecret, place: DocPath, isMasked: boolean): Complaint {
   const key = keyOf(place)
-  const other = `if it is not a secret, use  ${key}: { literal: … }`
+  const other = `if the value is not a secret, use  ${key}: { literal: … }`
   if (!isMasked && holds === 'private-key') {
-    const hint = `move it to a file and use  ${key}: { file: ./key.pem }\n${other}`
+    const hint = `move the private key to a file and use  ${key}: { file: ./key.pem }\n${other}`
     return { code: 'hub-clear-secret', text: 'this value is a private key in plaintext', hint }
   }
   if (!isMasked && holds === 'url-password') {

@@ -42,8 +42,9 @@ export function checkReferences(context: RuleContext): void {
 }
 
 /**
- * Checks one reference, and returns false if it refers to an unset variable. A disallowed reference is an error only if
- * the command needs its value. This way, one team's project file cannot block `plenum revoke`.
+ * Checks one reference, and returns false if it refers to an unset variable. A forbidden reference is an error only if
+ * the command needs its value. Otherwise, a team could block `plenum revoke` by adding such a reference to its project
+ * file.
  */
 function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
@@ -86,11 +87,11 @@ function checkVariable(
     findings.error(spot, {
       code: 'hub-not-text',
       text,
-      hint: 'set it from a UTF-8 terminal, or put the value in a file',
+      hint: 'set the variable from a UTF-8 terminal, or put the value in a file',
     })
   } else {
     const { file, line } = found
-    const text = `this line, which ${name} is read from, is not valid UTF-8 text`
+    const text = `cannot read the variable ${name}: this line is not valid UTF-8 text`
     const hint = saveAsUtf8(relative(draft.hub.folder, file.path), file.isMixed)
     findings.errorAt({ file: file.path, line, column: 1 }, field.path, { code: 'hub-not-text', text, hint })
   }
@@ -131,8 +132,8 @@ function checkFile(
 }
 
 /**
- * Resolves the path relative to the project file. Paths must be relative to plenum.yaml, so the result is used to
- * detect a path that was mistakenly written relative to the project file.
+ * Resolves a path as if it were relative to the project file. Paths are really relative to plenum.yaml; this is used
+ * only to detect that mistake.
  */
 function resolveFromProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file
@@ -171,7 +172,8 @@ function checkValue(
   findings.warning(spot, {
     code: 'hub-empty-value',
     text: `${what} is ${field.reference.kind === 'env' ? 'set but ' : ''}empty`,
-    hint: field.reference.kind === 'env' ? 'check whether its value is missing from the .env file' : undefined,
+    hint:
+      field.reference.kind === 'env' ? "check whether the variable's value is missing from the .env file" : undefined,
   })
 }
 
@@ -229,7 +231,7 @@ function checkVaultReference(
     return findings.error(spot, {
       code: 'hub-reference',
       text: 'an entry cannot reference its own Vault path',
-      hint: 'use external if the value is set outside Plenum, or generate to keep the existing value',
+      hint: 'use `external: true` if the value is set outside Plenum, or `generate`, which keeps a value that is already in Vault',
     })
   }
   const { mount } = draft.hub.vault

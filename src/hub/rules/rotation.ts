@@ -1,6 +1,9 @@
 /**
- * Checks rotation rules. A rotated value must be stored only in Vault, so that an apply cannot restore the old value. A
- * project file may not specify a command or an admin, because the operator's timer executes the rules.
+ * Checks rotation rules. A rotated value must be stored only in Vault, so that `plenum apply` cannot restore the old
+ * value.
+ *
+ * A project file may not set `rotate.command` or `rotate.admin`. Teams write those files, but rotations run in the
+ * scheduled job of the hub's operator.
  */
 import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
@@ -34,12 +37,12 @@ function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command
   )
   if (borrowed !== undefined)
     return [
-      `in a project file, the ${borrowed} of a rotated connection cannot be an env, file or vault reference`,
+      `the ${borrowed} field of a rotated connection cannot be an env, file or vault reference in a project file`,
       'use a literal value',
     ]
   if (admin === undefined && command.length === 0) return undefined
   return [
-    'a project file cannot specify a rotation command or admin',
+    'rotate.command and rotate.admin are not allowed in a project file',
     "ask the hub's operator to add this rotate rule to the environment's overrides",
   ]
 }
@@ -55,12 +58,15 @@ function rotatedValueProblem(
       'replace `external: true` with the fields of the entry',
     ]
   if (!fields.has(field))
-    return ['the field to rotate is not declared', 'declare it as a separate field, and set rotate.field to its name']
+    return [
+      'the field to rotate is not declared',
+      'declare the value to rotate as a separate field, and set rotate.field to the name of that field',
+    ]
   const changing = users.length === 2 ? [field, 'login'] : [field]
   const decided = changing.find((one) => !['generate', 'prompt'].includes(fields.get(one)?.kind ?? ''))
   if (decided !== undefined)
     return [
-      `the next apply would restore the old ${decided} after a rotation`,
+      `after a rotation, the next \`plenum apply\` would restore the old value of the ${decided} field`,
       'declare the field as { prompt: … }, which keeps the value stored in Vault',
     ]
   if (hub.airflow.options.get('core.fernet_key') === id)
@@ -73,8 +79,8 @@ function rotatedValueProblem(
   )
   return (
     copier && [
-      `${copier.id} copies this value and would keep the old one after a rotation`,
-      'give that entry its own credential',
+      `entry ${copier.id} copies this value and would keep the old value after a rotation`,
+      `give entry ${copier.id} a separate credential`,
     ]
   )
 }
@@ -99,7 +105,8 @@ function ruleKeysProblem({ kind }: DeclaredEntry, { by, field, admin, users, com
 function adminProblem(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): RotationProblem {
   if (admin === undefined) return undefined
   const isDeclared = hub.entries.some((one) => one !== entry && one.kind === 'connection' && one.id === admin)
-  // The admin may be declared in a project file that was not read. In that case it is checked during the rotation.
+  // The `rotate.admin` connection may be declared in a project file that was not read. In that case it is checked
+  // during the rotation.
   if (!isDeclared && hub.projects.every(({ file }) => file === undefined))
     return [
       'rotate.admin must be the id of another declared connection',
@@ -108,7 +115,7 @@ function adminProblem(hub: Hub, entry: DeclaredEntry, { admin, users }: Rotation
   const all = hub.entries.flatMap(({ rotate }) => (rotate?.admin === admin ? rotate.users : []))
   return users.some((user) => all.indexOf(user) !== all.lastIndexOf(user))
     ? [
-        'a database user is listed twice, so one rotation would invalidate the password set by the other',
+        'a database user is listed twice in rotate.users, so one rotation would invalidate the password set by another',
         'give each connection its own database users',
       ]
     : undefined

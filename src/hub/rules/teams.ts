@@ -28,7 +28,7 @@ function checkVaultNames({ draft: { hub }, findings }: RuleContext): void {
     const refuse = (text: string, hint: string): void => findings.error(spot, { code: 'hub-teams', text, hint })
     if (hub.teams !== undefined && (name === SHARED || vaultName === SHARED))
       refuse(
-        `the name ${SHARED} is reserved for the folder that all teams can read`,
+        `the name "${SHARED}" is reserved for the folder that all teams can read`,
         'rename the project, and set  shared: true  on its entries',
       )
     if (vaultName === undefined) continue
@@ -53,8 +53,8 @@ function checkSharing({ draft, document, findings }: RuleContext): void {
 }
 
 /**
- * Rejects variable keys that start with a team folder. The variable `trading/x` in the common folder would have the
- * same path as `x` in the folder of team trading.
+ * Rejects variable keys that start with the name of a team's folder. For example, the variable `trading/x` would have
+ * the same path as the variable `x` of team `trading`.
  */
 function checkIds({ draft, findings }: RuleContext): void {
   const folders = new Set(teamFolders(draft.hub))

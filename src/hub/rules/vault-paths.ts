@@ -76,7 +76,7 @@ function mountComplaint(mount: string): Complaint | undefined {
     return {
       code: 'hub-vault-path',
       text: 'this mount path is reserved by Vault',
-      hint: 'use another name, such as secret',
+      hint: 'use another mount path, such as "secret"',
     }
   return undefined
 }

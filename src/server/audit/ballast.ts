@@ -2,16 +2,18 @@
  * The ballast is a file that reserves space on an audit log's disk. When the disk fills up, the file shrinks piece by
  * piece, so that audit entries can still be written while the operator frees space.
  *
- * Invariants: the ballast releases only as much space as an entry needs, so another process that is filling the disk
- * cannot take the whole reserve at once. The ballast never causes a shortage itself. It grows only if the free space
- * left afterwards would be at least the ballast's full size. The ballast's path is modified only if it holds a file
- * that belongs to this user. Anything else at that path is left untouched.
+ * It releases only as much space as an entry needs, so another process that is filling the disk cannot take the whole
+ * reserve at once.
+ *
+ * It never causes a shortage itself: it grows only if at least its full size would remain free afterwards.
+ *
+ * If anything other than a file owned by this user is at the ballast's path, it is left untouched.
  */
 import { closeSync, constants, ftruncateSync, lstatSync, openSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** The name of the ballast file. No audit log may use this name. */
+/** The name of the file that reserves disk space for audit logs. No audit log may use this name. */
 export const BALLAST_NAME = '.plenum-audit-reserve'
 
 /** The number of bytes reserved or released in one step. */
@@ -31,7 +33,7 @@ export interface BallastFile {
 export interface Ballast {
   /** Returns the number of bytes currently reserved. */
   held(): number
-  /** Releases one piece. Returns false if nothing is left to release. */
+  /** Frees `BALLAST_PIECE` bytes of the reserved space. Returns false if nothing is left to free. */
   release(): boolean
   /**
    * Grows the ballast to its full size if `free`, the free disk space in bytes, is sufficient. Returns true only if the
@@ -109,7 +111,9 @@ export function ballastFile(folder: string, random: (bytes: number) => Buffer): 
     const user = process.getuid?.()
     // Reject a file with another hard link, because it might be someone's log.
     if (!found.isFile() || found.nlink > 1 || (user !== undefined && found.uid !== user))
-      throw new Error(`${path} must be a regular file owned by this user, with no other hard links: remove it`)
+      throw new Error(
+        `${path} must be a regular file owned by this user, with no other hard links: remove what is at that path`,
+      )
     return Math.min(found.size, found.blocks * UNIT)
   }
 

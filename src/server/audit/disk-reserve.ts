@@ -1,8 +1,10 @@
 /**
  * Monitors the free disk space in each folder that has audit logs. A full disk makes the server reject every request,
- * so this module warns early. It reports once when the free space falls below the reserve, and once when the free space
- * recovers. The reserve may be held in a ballast file (`ballast.ts`). If the disk then fills up, the module releases
- * the reserved space for new entries and reports an error to the operator.
+ * so this module warns early. It reports once when the free space falls below a threshold (the reserve), and once when
+ * it recovers.
+ *
+ * That much space can also be preallocated in a placeholder file (`ballast.ts`). If the disk then fills up, the module
+ * shrinks the file to make room for new entries and reports an error to the operator.
  *
  * Entries are written until the disk is completely full, because rejecting them earlier would cause the very outage
  * that the warning is meant to prevent.
@@ -41,11 +43,14 @@ export interface DiskReserve {
   giveWay<T>(work: () => T): T
   room(): AuditDiskSpace
   close(): void
-  /** Deletes the ballast file. Called when no audit log uses the folder anymore. */
+  /** Deletes the file that reserves the space. Called when no audit log uses the folder anymore. */
   remove(): void
 }
 
-/** The minimum time between two checks. A server writes far less than the reserve in this time. */
+/**
+ * The minimum time between two checks of the free space. A server cannot come close to using up the reserve in this
+ * time.
+ */
 const CHECK_INTERVAL_MS = 1000
 
 type Room = 'enough' | 'short' | 'unknown'
@@ -59,7 +64,7 @@ export function createDiskReserve(
   let ballast = hold?.(folder, bytes)
   let given = false
 
-  /** Reports a ballast failure and continues without a ballast. */
+  /** Reports that disk space could not be reserved, and continues without reserving any. */
   function withoutBallast(cause: unknown): void {
     ballast?.close()
     ballast = undefined
@@ -99,7 +104,7 @@ export function createDiskReserve(
     }
   }
 
-  /** Releases one piece of the ballast. Returns whether any space was freed. */
+  /** Shrinks the file that reserves disk space by one step. Returns whether any space was freed. */
   function release(): boolean {
     if (ballast === undefined) return false
     try {

@@ -127,7 +127,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
       'request',
       `{${members(
         member('id', text(request.id)),
-        // Vault gives those without an entity an id that it computes from their policies.
+        // Omitted for a token without an entity. Vault would compute a client ID from the token's policies.
         caller === undefined ? '' : optional('client_id', caller.entityId),
         member('operation', text(request.operation)),
         mount === undefined ? '' : mountMembers(mount),
@@ -276,8 +276,10 @@ function errorMember(error: string | undefined): string {
   return error === undefined ? '' : member('error', text(error))
 }
 
-/** Formats a JSON member as `"name":value`. Callers use an empty string for an omitted member. */
-/** `name` is not escaped, so it must be a constant. */
+/**
+ * Formats a JSON member as `"name":value`. `name` is not escaped, so it must be a constant. Callers use an empty string
+ * for an omitted member.
+ */
 function member(name: string, value: string): string {
   return `"${name}":${value}`
 }

@@ -1,11 +1,11 @@
 /**
  * The file audit device: appends to one regular file.
  *
- * Invariants: the file has the configured mode (0600 by default) regardless of the umask, and is never executable. A
- * symlink, pipe or device at the path is rejected, because the server approved only the folder, and a link could point
- * outside it. The path is checked before each batch of writes. If the file was deleted, rotated or replaced, the device
- * switches to the file now at the path, creating it if needed. No request is therefore logged to a file that can no
- * longer be found.
+ * The file has the configured mode (0600 by default) regardless of the umask, and is never executable. A symlink, pipe
+ * or device at the path is rejected, because the server approved only the folder, and a link could point outside it.
+ *
+ * The path is checked before each batch of writes, so that requests are never logged to a file that is no longer there.
+ * If the file was deleted, rotated or replaced, the device switches to the file now at the path, creating it if needed.
  *
  * Lines are not fsynced individually. As in Vault, the log survives a crash of the process but not of the host.
  */

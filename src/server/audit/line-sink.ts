@@ -23,7 +23,10 @@ export interface AuditDiskSpace {
   readonly free: number | undefined
   /** The space that should remain free. */
   readonly reserve: number
-  /** How much of the reserve is held in a ballast file. `undefined` if there is no ballast. */
+  /**
+   * How much of `reserve` is preallocated in a placeholder file (see `ballast.ts`). `undefined` if there is no such
+   * file.
+   */
   readonly held: number | undefined
 }
 

@@ -45,8 +45,8 @@ export interface SyslogDeviceOptions {
 }
 
 /**
- * This limit is larger than any message that a datagram socket accepts. An oversized entry is therefore rejected by the
- * socket instead of being truncated to the limit.
+ * `logger` truncates lines to this length. It is deliberately larger than any datagram that the socket accepts, so that
+ * an oversized entry fails instead of being truncated.
  */
 const MAX_LINE_LENGTH = 1 << 20
 const TIMEOUT_MS = 5000

@@ -6,8 +6,8 @@
  * (`core/login.ts`).
  *
  * The counters are in memory only, so sealing resets them. Above 100,000 names, those with the oldest failures are
- * evicted. An attacker cannot end a lockout early by forcing an eviction. Each failed login for an unknown user costs a
- * password hash, so filling the table takes longer than a lockout lasts.
+ * evicted. An attacker cannot end a lockout early by flooding the table with made-up names: each attempt runs a slow
+ * password hash, so the lockout expires before the table is full.
  */
 import { LRUCache } from 'lru-cache'
 import type { LoginName } from '../logical/index.ts'
@@ -61,7 +61,7 @@ function locks(failures: Failures | undefined, config: UserLockoutConfig, now: n
 
 function countAfter(before: Failures | undefined, config: UserLockoutConfig, now: number): number {
   const { threshold, counterReset } = config
-  // If the count is already at the threshold at this point, the earlier lockout has expired, so counting restarts.
+  // A count that is already at the threshold belongs to a lockout that has expired, so start counting again.
   if (before === undefined || before.count >= threshold || now - before.last >= counterReset * 1000) return 1
   return before.count + 1
 }

@@ -1,8 +1,8 @@
 /**
  * Placeholders for Vault auth methods that this server does not implement. They can be enabled, listed and tuned, so
- * tools that manage mounts (hvac, Terraform) work. Every path under them returns an error that explains this.
+ * tools that manage mounts (hvac, Terraform) work. Every path under them returns a "not supported" error.
  *
- * All paths require a token, as elsewhere. A placeholder never approves a login.
+ * All of those paths require a token. A placeholder never approves a login.
  */
 import { type Backend, LogicalError } from '../logical/index.ts'
 

@@ -24,9 +24,9 @@ export interface Barrier {
    */
   unseal(rootKey: Buffer): void
   /**
-   * Resolves when `encrypt` can be called. After unsealing, the barrier cannot encrypt until it has reserved a block of
-   * encryptions in the stored keyring. The promise also resolves if the reservation cannot be stored. In that case
-   * reads still work, and writes fail with the error that prevented the reservation.
+   * Resolves when `encrypt` can be called. Each key has a usage limit, so after unsealing, the barrier must first store
+   * an increased usage counter in the keyring. The promise resolves even if that write fails. Reads then still work,
+   * but writes fail with the same error.
    */
   ready(): Promise<void>
   /** Overwrites the keys and drops all caches. */
@@ -74,7 +74,7 @@ export interface BarrierOptions {
   readonly now: () => number
   /** Hard limit on encryptions per key, regardless of `rotation`. Default: 3,865,470,566, as in Vault. */
   readonly maxEncryptions?: number
-  /** Number of encryptions to reserve per keyring write. Default: 65,536. */
+  /** How many encryptions to count in advance each time the key's usage counter is stored. Default: 65,536. */
   readonly reserveAtOnce?: number
 }
 

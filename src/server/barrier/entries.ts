@@ -42,7 +42,8 @@ export class Entries {
   }
 
   /**
-   * Finishes a batch. `written` is true if the batch was committed, and false if it failed and storage is unchanged.
+   * Finishes a batch of writes. `written` is true if the batch was committed, and false if it failed and storage is
+   * unchanged.
    */
   end(batch: readonly Changed[], written: boolean): void {
     for (const { path, plain } of batch) {
@@ -72,9 +73,6 @@ export interface Changed {
 interface Change {
   /** Number of in-progress batches that include the path. */
   readonly batches: number
-  /**
-   * True if two batches have written this path concurrently at any time since the first of the in-progress batches
-   * began.
-   */
+  /** True if two batches have written this path concurrently. Stays true until `batches` drops to 0. */
   readonly contended: boolean
 }

@@ -9,7 +9,7 @@ export type BarrierErrorCode =
   | 'barrier-corrupt'
   /** The keyring was written by a newer version of Plenum. */
   | 'barrier-version'
-  /** The active key has no encryptions left, and a new key could not be stored in the keyring. */
+  /** The active key has reached its usage limit, and a new key could not be stored in the keyring. */
   | 'barrier-exhausted'
 
 export class BarrierError extends CodedError<BarrierErrorCode> {}

@@ -75,7 +75,7 @@ export function withNewTerm(keyring: Keyring, key: Buffer, reserved: number, now
   return { ...keyring, terms: [...keyring.terms, { term: term + 1, installed: now, reserved, key }] }
 }
 
-/** Returns a keyring with the same keys and a larger reservation for the active key. */
+/** Returns a keyring with the same keys, in which the active key's `reserved` count of encryptions is raised. */
 export function withReserved(keyring: Keyring, reserved: number): Keyring {
   const [first, ...rest] = keyring.terms
   const last = rest.pop()

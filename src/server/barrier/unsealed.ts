@@ -1,13 +1,14 @@
 /**
  * The state of an unsealed barrier: the keys and the data derived from them.
  *
- * Invariant: before a key is used, a block of encryptions is reserved for it in the stored keyring. The key never
- * encrypts more often than this reservation allows, and a reservation never exceeds the safe limit for random nonces.
- * If a reservation cannot be stored, encryption fails (with `barrier-exhausted` or the underlying error), but reads
- * continue. If a reservation would exceed the key's limit, the key is rotated automatically.
+ * With random nonces, a key can safely encrypt only a limited number of times. Uses are counted in advance: the barrier
+ * "reserves" a block of encryptions by raising a counter in the stored keyring.
  *
- * Right after unsealing, no reserved encryptions are available, because the remainder of the previously reserved block
- * counts as used.
+ * Invariant: a key never encrypts more often than was reserved. If a reservation would exceed the key's limit, the key
+ * is rotated automatically. If a reservation cannot be stored, encryption fails (with `barrier-exhausted` or the
+ * underlying error), but reads continue.
+ *
+ * After unsealing, a new block must be reserved, because the rest of the previous block counts as used.
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { decryptSealed, encryptSealed, NoncePool, termOf } from './cipher.ts'
@@ -31,7 +32,7 @@ import {
 import { Names } from './names.ts'
 
 export const KEYRING_KEY = 'core/keyring'
-/** The term for data encrypted with the root key. Keyring terms start at 1. */
+/** The term (key number) that marks data as encrypted with the root key. Keyring terms start at 1. */
 const KEYRING_TERM = 0
 
 export interface UnsealedOptions {
@@ -40,7 +41,7 @@ export interface UnsealedOptions {
   readonly now: () => number
   /** Maximum number of encryptions per key. */
   readonly maxEncryptions: number
-  /** Number of encryptions to reserve at a time. */
+  /** How many encryptions to count in advance each time the key's usage counter is stored. */
   readonly reserveAtOnce: number
 }
 
@@ -50,8 +51,8 @@ export interface ActiveKey {
   /** When the key was installed, in Unix milliseconds. */
   readonly installed: number
   /**
-   * An upper bound on the number of encryptions with this key. It includes encryptions that were reserved but never
-   * performed because of a crash.
+   * An upper bound on the number of encryptions with this key. They are counted in advance, so a crash leaves the count
+   * too high.
    */
   readonly encryptions: number
 }
@@ -134,14 +135,14 @@ export class Unsealed {
     )
   }
 
-  /** Checks whether at least `count` reserved encryptions are left. */
+  /** Checks whether the key can encrypt `count` more times before its stored usage counter must be raised. */
   has(count: number): boolean {
     return this.#active.reserved - this.#used >= count
   }
 
   /**
-   * Reserves another block of encryptions, and rejects if the reservation cannot be stored. Check `has` again
-   * afterwards, because other callers may have used up the block.
+   * Raises the key's stored usage counter to allow another block of encryptions. Rejects if the counter cannot be
+   * stored. Check `has` again afterwards, because other callers may have used up the block.
    */
   reserve(count: number): Promise<void> {
     this.#reserving ??= this.#change(() => this.#withMore(count)).finally(() => {
@@ -187,7 +188,7 @@ export class Unsealed {
     if (count > most)
       throw new BarrierError(
         'barrier-exhausted',
-        'the batch has more writes than one encryption key is allowed to encrypt',
+        'cannot encrypt this batch: its number of writes exceeds the usage limit of an encryption key',
       )
     const block = Math.max(count, reserveAtOnce)
     const reserved = this.#active.reserved + block

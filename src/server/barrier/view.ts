@@ -58,7 +58,7 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
       const stored = names.storedPrefix(folder)
       let given = 0
       for (const piece of lower.pieces(stored, most)) {
-        // If the barrier was sealed between two pages, the key in `names` has been wiped.
+        // If the barrier was sealed between two pages of the listing, the key in `names` has been wiped.
         if (unsealed().names !== names) throw sealed()
         yield names.clearNames(folder, stored, piece, given)
         given += piece.length

@@ -101,7 +101,7 @@ function readStorage(file: Section): ConfiguredStorage | undefined {
   if (label === 'raft') readRaft(section)
   section.end()
   return path === undefined
-    ? section.refuse('path is required: set it to the folder for the store')
+    ? section.refuse("path is required: set it to the folder for the server's data")
     : { kind: 'folder', type: label, path }
 }
 

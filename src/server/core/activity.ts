@@ -1,7 +1,8 @@
 /**
  * Tracks in-flight requests and response counts since the server started. Stores no secret values.
  *
- * This runs for every request, so it only keeps a reference to the exchange and builds summaries on demand.
+ * This code runs for every request. To stay cheap, it only keeps a reference to the request's state (`Exchange`) and
+ * builds summaries on demand.
  */
 import type { ResponseCount, InFlightRequest } from '../engines/system/index.ts'
 import { Durations, type DurationSummary } from '../logical/durations.ts'

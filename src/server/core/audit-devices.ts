@@ -51,7 +51,9 @@ export interface AuditEnvironment {
   readonly allowPrefix?: boolean
   /** A warning is reported when a log's disk has fewer free bytes than this. Default: 64 MiB. */
   readonly reserveBytes?: number
-  /** Whether to hold the reserved space in a file that is released when the disk fills up. Default: false. */
+  /**
+   * Whether to preallocate `reserveBytes` in a placeholder file, which shrinks when the disk fills up. Default: false.
+   */
   readonly holdReserve?: boolean
 }
 
@@ -79,7 +81,7 @@ export interface AuditDevices extends AuditPort {
   /** Opens the stored devices. @throws {AuditWriteError} if devices are enabled but none can be opened. */
   load(): void
   reports(): readonly AuditDeviceReport[]
-  /** Closes the disk reserves. The broker closes the devices themselves. */
+  /** Stops managing the disk space reserved for audit logs. The devices themselves are closed by the audit broker. */
   close(): void
 }
 
@@ -287,7 +289,9 @@ function confine(target: DeviceTarget, folders: readonly string[], keepOut: read
 function confinePath(option: string, path: string, folders: readonly string[], keepOut: readonly string[]): void {
   const located = locate(path, folders)
   if (basename(located) === BALLAST_NAME)
-    throw invalidRequest(`${option} uses the name of the file that reserves disk space for audit logs`)
+    throw invalidRequest(
+      `${option} must use a different file name: the server uses this name to reserve disk space for audit logs`,
+    )
   const folder = dirname(located)
   const inside = (allowed: string): boolean => {
     const relativePath = relative(allowed, folder)

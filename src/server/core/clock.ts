@@ -10,7 +10,7 @@
  * No state is persisted, so after a restart this clock matches the system clock again.
  */
 
-/** Steps smaller than this are treated as normal time synchronization. */
+/** Jumps of the system clock that are smaller than this are treated as normal time synchronization. */
 const STEP_MS = 1000
 
 /** Both sources return milliseconds: `wall` is Unix time, and `elapsed` is a monotonic clock. */
@@ -24,7 +24,7 @@ export function createSteadyClock(wall: () => number, elapsed: () => number): ()
     const wallNow = wall()
     const elapsedNow = elapsed()
     const step = wallNow - seenWall - (elapsedNow - seenElapsed)
-    // A backward step increases the offset from the system clock, and a forward step reduces it.
+    // If the system clock jumps back, this clock gets further ahead of it. A jump forward narrows the gap.
     if (Math.abs(step) >= STEP_MS) ahead = Math.max(0, Math.round(ahead - step))
     seenWall = wallNow
     seenElapsed = elapsedNow

@@ -1,5 +1,5 @@
 /**
- * Copies the decrypted contents of one store into a new store, from one barrier to the other.
+ * Copies the contents of one store into a new store, decrypting with the old keys and encrypting with the new ones.
  *
  * Invariant: the old store's keys and tokens do not work on the new store. The new store has new keys, so old batch
  * tokens are invalid. All other tokens are left out of the copy, along with their associated data. Backed-up key shares

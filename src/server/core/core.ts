@@ -132,7 +132,7 @@ export function createCore(options: CoreOptions): Core {
   const activity = new Activity()
   const { configState = {} } = options
   let session: Session | undefined
-  /** Shared by concurrent unseal calls, so that they open only one session. */
+  /** Shared by concurrent unseal calls, so that the unsealed state (`Session`) is created only once. */
   let opening: Promise<void> | undefined
   let sweeper: NodeJS.Timeout | undefined
 
@@ -210,7 +210,7 @@ export function createCore(options: CoreOptions): Core {
       } while (removed > 0)
       if (count > 0) report({ kind: 'tokens-expired', count })
     } catch (error) {
-      // Ignore the error if the server was sealed during the sweep. The next session resumes the work.
+      // Ignore the error if the server was sealed during the cleanup. The work resumes after the next unseal.
       if (session === current) reportBug(error)
     }
   }
@@ -234,7 +234,7 @@ export function createCore(options: CoreOptions): Core {
     beforeCommit,
     content,
   }: InitializeOptions): Promise<{ keys: readonly Buffer[]; rootToken: string }> {
-    // Initialization runs on staged storage with its own barrier, and one final commit makes it permanent.
+    // Initialization uses a separate barrier and buffers its writes. One final commit makes them all permanent.
     const staged = stageStorage(storage)
     const newBarrier = createBarrier({ lower: staged, random, now })
     const newSeal = createSeal({ lower: staged, barrier: newBarrier, random })

@@ -2,9 +2,10 @@
  * Server events for the operator. Events are structured data, and the host program decides how to present them (in a
  * log, on screen, or not at all).
  *
- * Invariant (S10): the only client input in events consists of names that an administrator chose: mount paths, audit
- * device paths and role names. Logs therefore cannot reveal a value, a token or a path under a mount. The `error` field
- * is an exception. Its message may contain anything, so the message must be filtered through
+ * Invariant (S10): events contain no client input except names that an administrator chose: mount paths, audit device
+ * paths and role names. Logs therefore cannot reveal a value, a token or a path under a mount.
+ *
+ * This does not hold for the `error` field. Its message may contain anything, and must be filtered through
  * `terminal/error-reason.ts`.
  */
 import type { AuditEvent, Notice } from '../audit/index.ts'
@@ -62,7 +63,7 @@ export type ServerEvent =
   /** An audit condition that needs the operator's attention, although entries are still being written. */
   | ({ readonly kind: 'audit-notice' } & Notice)
   | ({ readonly kind: 'login-refused'; readonly mount: string } & LoginFailureReason)
-  /** A name was locked out after repeated failed logins. `role` is empty if the auth method has no roles. */
+  /** A user or role was locked out after repeated failed logins. `role` is empty if the auth method has no roles. */
   | { readonly kind: 'login-locked'; readonly mount: string; readonly role: string; readonly seconds: number }
   | { readonly kind: 'tokens-expired'; readonly count: number }
   /** `mount` is the mount path, or empty if the request matched no mount. */

@@ -26,7 +26,7 @@ interface FactSources {
 
 export interface InstalledVersion {
   readonly version: string
-  /** When this version first ran on the store, in Unix milliseconds. */
+  /** When this server version first ran with this store, in Unix milliseconds. */
   readonly installed: number
 }
 

@@ -265,7 +265,8 @@ export class MountTable {
       await before.backend.retire?.()
       await this.#storeChanged(entry)
     } catch (error) {
-      // The upgrade failed, but the old backend may already be retired. Serve a new instance of the old version.
+      // The upgrade failed, but the old backend may already have stopped accepting requests. Serve a new instance of
+      // the old version.
       this.#serve({ entry: before.entry, backend: create(before.entry) ?? before.backend })
       throw error
     }

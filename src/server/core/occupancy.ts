@@ -1,13 +1,13 @@
 /**
- * Counts the in-flight requests of a session, so that its audit devices are closed only after the last entry is
- * written. For example, the request that seals the server must still log its own response.
+ * Counts in-flight requests, so that sealing closes the audit devices only after the last entry is written. For
+ * example, the request that seals the server must still log its own response.
  */
 export class Occupancy {
   readonly #onEmpty: () => void
   #inside = 0
   #ended = false
 
-  /** `onEmpty` is called once, when the session has ended and no requests are in flight. */
+  /** `onEmpty` is called once, when `end` has been called and no requests are in flight. */
   constructor(onEmpty: () => void) {
     this.#onEmpty = onEmpty
   }

@@ -8,7 +8,7 @@ import type { Session } from './session.ts'
 
 export function performRequest(exchange: Exchange): LogicalResponse | Promise<LogicalResponse> {
   const { mounted, request } = exchange
-  if (mounted === undefined) throw new Error('a request without a mount got past the pipeline')
+  if (mounted === undefined) throw new Error('internal error: a request passed all checks although it matches no mount')
   const { operation } = exchange
   if (operation === 'help') {
     const described = { path: mounted.entry.path, backend: mounted.backend }

@@ -68,7 +68,7 @@ export function isReading(operation: Operation | 'help'): boolean {
   return operation === 'read' || operation === 'list' || operation === 'scan' || operation === 'help'
 }
 
-/** The data of an outcome, for the envelope and for the audit log. */
+/** Returns the `data` of a backend's response, for the response body and the audit log. */
 export function dataOf(outcome: Outcome): JsonObject | undefined {
   switch (outcome.kind) {
     case 'data':

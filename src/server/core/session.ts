@@ -124,8 +124,8 @@ export async function openSession(options: SessionOptions): Promise<Session> {
     report,
   })
   /**
-   * Returns a mount's effective lease TTLs. `currentTtl` first looks up the latest entry, because the mount may have
-   * been tuned since its backend was created.
+   * Returns a mount's effective lease TTLs. `currentTtl` does the same but first reloads the mount's settings, which
+   * may have been tuned since its backend was created.
    */
   const leaseTtl = (entry: MountEntry): LeaseTtl => leaseTtlOf(entry, options.leaseTtl)
   const currentTtl = (entry: MountEntry): LeaseTtl =>

@@ -1,10 +1,12 @@
 /**
  * Saves and restores snapshots of the store.
  *
- * Invariant: a restore either replaces the whole store or changes nothing. It verifies the whole archive first, and
- * then replaces the store in one crash-safe step. The server is sealed first, so state from the old store cannot be
- * written into the new one. Without `force`, the archive must be unmodified, must come from this store, and must use
- * the store's current unseal keys. Concurrent saves are limited, because each occupies one of the store's reader slots.
+ * Invariant: a restore either replaces the whole store or changes nothing. It verifies the whole archive, and then
+ * replaces the store in one crash-safe step. The server is sealed before that step, so state from the old store cannot
+ * be written into the new one. Without `force`, the archive must be unmodified, must come from this store, and must use
+ * the store's current unseal keys.
+ *
+ * Concurrent saves are limited, because each occupies one of LMDB's reader slots.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { type Barrier, hasKeyring } from '../barrier/index.ts'
@@ -103,7 +105,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
     throw new SnapshotError(
       'snapshot-other-seal',
       kind === 'same'
-        ? 'the snapshot was altered (its checksums were not sealed by this store), so nothing was changed: use another copy of the file'
+        ? 'the snapshot was altered (its checksums could not be authenticated), so it was not restored and nothing was changed: use another copy of the file'
         : 'could not verify hash file, possibly the snapshot is using a different set of unseal keys; nothing was changed; use the snapshot-force API to bypass this check (you will then need the unseal keys and tokens from when the snapshot was taken)',
     )
   }

@@ -102,8 +102,8 @@ async function init({ body = {} }: CoreRequest, host: StatusHost): Promise<CoreR
   const made = await host.initialize({
     shares,
     threshold,
-    // Encrypt the key shares and the root token before anything is stored. If the store were initialised first and
-    // encryption then failed, no one would receive the shares. No one could then ever unseal the store.
+    // Encrypt the key shares and the root token before anything is stored. Otherwise, a failed encryption would leave
+    // an initialised store whose shares no one has, and that can never be unsealed.
     beforeCommit: async (keys, _, rootToken) => {
       encrypted = await encryptFor(recipients, keys, rootToken)
     },

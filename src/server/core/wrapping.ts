@@ -1,9 +1,8 @@
 /**
  * Response wrapping: stores the response under a wrapping token and returns only that token.
  *
- * Invariant: if wrapping was requested, no response data is sent unwrapped. Errors and empty responses (204, an empty
- * 404) are the only responses that are then sent unwrapped. The request has been fully executed and recorded before its
- * response is wrapped.
+ * Invariant: if wrapping was requested, only errors and empty responses (204, an empty 404) are sent unwrapped. The
+ * request has been fully executed and recorded before its response is wrapped.
  */
 import { stringField } from '../logical/fields.ts'
 import { badWrappingToken, invalidRequest } from '../logical/index.ts'

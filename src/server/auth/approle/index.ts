@@ -47,8 +47,8 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
     isUnauthenticated: (path) => path === 'login',
     needsSudo: () => false,
     exists: (path) => roleExists(roles, path),
-    // A failed login counts toward a lockout only if its role exists. An unknown role ID has no secret ID to guess.
-    // Tracking unknown role IDs would also mean tracking an unlimited number of them.
+    // A failed login counts toward a lockout only if its role exists. An unknown role ID has no secret ID to guess, and
+    // clients could submit an unlimited number of made-up IDs to track.
     aliasOf: (path, data) => (path === 'login' ? roles.byRoleId(roleIdOf(data))?.roleId : undefined),
     handle: router([
       {

@@ -152,10 +152,7 @@ export function showRole(role: Role): JsonObject {
   }
 }
 
-/**
- * Returns the settings that were written using their deprecated names. The result uses the deprecated names as its
- * keys.
- */
+/** Returns the settings that were written using their deprecated names, keyed by those names. */
 export function showDeprecated({ token, deprecated }: Role): JsonObject {
   return showOldNames(token, OLD_NAMES, deprecated)
 }

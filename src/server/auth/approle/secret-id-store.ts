@@ -115,8 +115,8 @@ export class SecretIdStore {
   }
 
   /**
-   * Deletes each secret ID that has expired, or that has lost its role or accessor. Then deletes the accessors that
-   * have no secret ID.
+   * Deletes each secret ID that has expired, or whose role or accessor no longer exists. Then deletes the accessors
+   * that have no secret ID.
    */
   async tidy(folders: ReadonlySet<string>): Promise<void> {
     const { storage, now } = this.#options

@@ -39,11 +39,12 @@ export const SECRET_ID_FIELDS: Fields = {
   },
   cidr_list: {
     type: 'list',
-    about: "CIDR blocks allowed to log in with this secret ID. Must be a subset of the role's.",
+    about: "CIDR blocks allowed to log in with this secret ID. Must be a subset of the role's secret_id_bound_cidrs.",
   },
   token_bound_cidrs: {
     type: 'list',
-    about: "CIDR blocks allowed to use tokens issued with this secret ID. Must be a subset of the role's.",
+    about:
+      "CIDR blocks allowed to use tokens issued with this secret ID. Must be a subset of the role's token_bound_cidrs.",
   },
   num_uses: { type: 'int', about: "Number of logins allowed with this secret ID. Cannot exceed the role's limit." },
   ttl: { type: 'duration', about: "How long this secret ID is valid. Cannot exceed the role's limit." },

@@ -206,7 +206,7 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
       },
       {
         pattern: /revoke-accessor/,
-        about: 'Revokes a token and all its children, given its accessor.',
+        about: 'Revokes the token with the given accessor, and all its children.',
         fields: { accessor: ACCESSOR },
         operations: { update: (request) => revoke(byAccessor(request)) },
       },

@@ -78,7 +78,7 @@ export const TOKEN_ROLE_FIELDS: Fields = {
   token_num_uses: { type: 'int', about: 'Number of requests allowed per token. 0 means unlimited.' },
   token_type: {
     type: 'string',
-    about: 'The token type. With the `default-` prefix, it applies only if the caller does not request a type.',
+    about: 'The token type. A type with the `default-` prefix applies only if the caller does not request a type.',
   },
 }
 

@@ -4,8 +4,8 @@
  * Invariant: paths are resolved under the calling token's ID, so no other token can access them, not even a root token.
  * The token store deletes a cubbyhole in the same commit as its token (`token/record.ts`).
  *
- *     <token ID>/secret/<path>   the secret as UTF-8 JSON, stored as marked entries (`storage/marked.ts`)
- *     <token ID>/mark/<path>
+ *     <token ID>/secret/<path>   the secret as UTF-8 JSON
+ *     <token ID>/mark/<path>     a revision marker that detects rollbacks (`storage/marked.ts`)
  */
 import { type JsonObject, parseJson, stringifyJson } from '../../../base/json/index.ts'
 import {

@@ -4,8 +4,8 @@
  * Invariant: a read returns exactly what was last written, including the exact form of numbers, and never a mix of two
  * writes. If an individual secret is rolled back in storage, the rollback is detected (`secret-store.ts`).
  *
- * When a mount is upgraded to version 2, this engine is retired first, so that it cannot write while the new engine
- * runs.
+ * When a mount is upgraded to version 2, this engine first stops accepting requests, so that it cannot write while the
+ * new engine runs.
  *
  * Leases are not implemented. `lease_duration` is only a hint, taken from the secret or the mount's default, and
  * nothing expires.
@@ -41,7 +41,7 @@ const ROUTES: readonly PathShape[] = [
   {
     pattern: /(?<path>.*)/,
     about:
-      'A secret with any fields. A `ttl` or `lease` field is returned to clients as a hint for how long to cache it.',
+      'A secret with any fields. A `ttl` or `lease` field is returned to clients as a hint for how long to cache the secret.',
     arbitrary: true,
     fields: {
       path: { type: 'string', in: 'path', about: 'The path of the secret, or of the folder to list.' },

@@ -61,10 +61,10 @@ export class UnversionedSecrets {
 
 /**
  * Opens the version 1 secrets of a mount. They are stored in the mount's view of the barrier, with encrypted values and
- * names, as marked entries (`storage/marked.ts`):
+ * names:
  *
  *     v1/secret/<path>   the secret as UTF-8 JSON
- *     v1/mark/<path>
+ *     v1/mark/<path>     a revision marker that detects rollbacks (`storage/marked.ts`)
  *
  * The `v1/` prefix separates these secrets from the version 2 data in the same view after an upgrade. Version 2 storage
  * keys are never longer than the version 1 keys, so every valid path can be upgraded.

@@ -2,7 +2,7 @@
 import type { LogicalRequest } from '../../logical/index.ts'
 import type { KeyMetadata, Transition } from './versions.ts'
 
-/** Adds the caller's identity to a transition. A no-op transition is returned unchanged. */
+/** Records the caller as the author of a change to a key. If the transition changes nothing, it is returned as is. */
 export function attributed(
   { caller, operation }: LogicalRequest,
   before: KeyMetadata | undefined,

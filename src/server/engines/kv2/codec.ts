@@ -23,7 +23,7 @@
  *
  * Invariant (S46): an attacker with write access to the disk cannot roll back a single entry without the engine
  * detecting the rollback. `meta` and `mark` must have the same revision, and each value must have the revision that
- * `meta` records for its version. The metadata, the mark and the value are written in one atomic commit.
+ * `meta` records for its version. All three are written in one atomic commit.
  */
 import type { Attribution, KeyMetadata, MountConfig, VersionMetadata } from './versions.ts'
 

@@ -5,7 +5,7 @@ import type { Engine, Operations } from './operations.ts'
 import { SETTING_FIELDS, settingsParameter } from './settings.ts'
 
 export const CONFIG: Description = {
-  about: 'Reads or updates the mount-wide settings. Individual keys can add their own.',
+  about: 'Reads or updates the mount-wide settings. Each key can also have settings in its metadata.',
   fields: SETTING_FIELDS,
 }
 

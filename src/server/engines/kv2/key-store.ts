@@ -1,9 +1,12 @@
 /**
- * Stores keys and their documents, with a cache of recent reads and writes.
+ * Stores KV version 2 keys and their documents (the JSON data of each version), with a cache of recent reads and
+ * writes.
  *
  * Invariant: a `KeyState` is immutable, and everything that it refers to is in storage. Each change is one atomic
- * commit (value, metadata, mark and pruned values) that the next read sees. A failed commit changes nothing. Every read
- * of a cached document returns the same `RawJson` object, so the audit log hashes the document only once.
+ * commit that the next read sees. It covers the value, the metadata, the revision marker and any pruned versions. A
+ * failed commit changes nothing.
+ *
+ * Every read of a cached document returns the same `RawJson` object, so the audit log hashes the document only once.
  *
  * This class does not serialise writers: `engine.ts` runs one change per key at a time.
  */
@@ -86,7 +89,7 @@ export class KeyStore {
   }
 
   /**
-   * Commits a transition and resolves once the commit is durable. If the transition adds a version, `document` is that
+   * Commits a change to a key and resolves once the commit is durable. If the change adds a version, `document` is that
    * version's value. The writes in `more` go into the same commit.
    */
   async change(
@@ -133,7 +136,8 @@ export class KeyStore {
   }
 
   #load(path: string): KeyState | undefined {
-    // A commit can happen after the metadata is read and before the mark is read. If the two do not match, retry once.
+    // The metadata and its revision marker are read separately, so a commit in between can make them disagree. Retry
+    // once if they do.
     const found = this.#metadata(path) ?? this.#metadata(path)
     if (found === undefined) throw inconsistentKeyError(path)
     if (found === 'absent') {
@@ -145,7 +149,7 @@ export class KeyStore {
     return state
   }
 
-  /** Reads a key's metadata. Returns `undefined` if the metadata and the mark do not match. */
+  /** Reads a key's metadata. Returns `undefined` if its revision differs from the separately stored revision marker. */
   #metadata(path: string): KeyMetadata | 'absent' | undefined {
     const bytes = this.#storage.get(metaKey(path))
     const mark = this.#storage.get(markKey(path))
@@ -176,7 +180,7 @@ export class KeyStore {
 
 function inconsistentKeyError(path: string): KvStorageError {
   const what = `the stored records of secret ${JSON.stringify(path)} are inconsistent`
-  return new KvStorageError(`${what} (one was lost or rolled back): restore the store from a backup`)
+  return new KvStorageError(`${what} (a record was lost or rolled back): restore the store from a backup`)
 }
 
 /**

@@ -7,10 +7,10 @@ import type { KeyMetadata, Transition } from './versions.ts'
 /** `path` is the key's path after the API prefix, or the folder for a list operation. */
 type OperationHandler = (request: LogicalRequest, path: string) => LogicalResponse | Promise<LogicalResponse>
 
-/** The handlers for one prefix. The `update` handler also serves `create`. */
+/** The handlers for one API prefix, such as `data/`. The `update` handler also serves `create`. */
 export type Operations = Readonly<Partial<Record<Exclude<Operation, 'create'>, OperationHandler>>>
 
-/** The path parameter of every prefix except `config`. */
+/** The `path` parameter, which every KV endpoint has except `config`. */
 export const KEY_PATH: Field = {
   type: 'string',
   in: 'path',

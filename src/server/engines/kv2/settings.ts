@@ -12,7 +12,7 @@ export const SETTING_FIELDS: Fields = {
   delete_version_after: {
     type: 'duration',
     about:
-      'How long until a version is automatically deleted. 0 sets no limit. On the mount, a negative value turns this off for all keys.',
+      'How long until a version is automatically deleted. 0 sets no limit. On the mount, a negative value disables automatic deletion for all keys.',
   },
 }
 

@@ -171,8 +171,8 @@ function versionsKept(config: MountConfig, key: KeySettings): number {
 }
 
 /**
- * Returns the number of the oldest version to keep. This number increases once the key has reached its version limit.
- * If the limit was lowered, the number may increase by more than one. The number never decreases.
+ * Returns the oldest version number to keep, given the key's version limit. The result never decreases. It can jump by
+ * more than one if the limit was lowered.
  */
 function oldestKept(oldest: number, current: number, kept: number): number {
   return current - oldest >= kept ? current - kept + 1 : oldest

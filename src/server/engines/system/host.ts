@@ -124,7 +124,7 @@ export interface AuditDeviceStatusView {
 }
 
 export interface LockoutPort {
-  /** Returns the names that are currently locked out, sorted. */
+  /** Returns the usernames and role IDs that are currently locked out, sorted. */
   locked(): readonly LoginName[]
   unlock(accessor: string, alias: string): void
 }
