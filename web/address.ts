@@ -56,8 +56,8 @@ export function setParameter(name: string, value: string): void {
 }
 
 /**
- * The state of each browser history entry is that entry's position in the history. The position makes it possible to
- * undo Back or Forward if the user chooses to stay on the screen.
+ * The current position in the browser history, which is also stored in `history.state`. It is used to undo Back or
+ * Forward if the user chooses to stay on the screen.
  */
 let position: number = history.state ?? 0
 history.replaceState(position, '')

@@ -4,9 +4,8 @@
  */
 
 /**
- * Lists the aliases for the fields of `T`. This type has the same shape as `T`, except that an array is replaced by its
- * item type. Each string is the alias of the field at that position. Fields that are not listed are never visited,
- * because a document may contain field names that users chose, and those must not get aliases.
+ * Maps fields of `T` to their aliases, such as `{ findings: { text: 'message' } }`. For an array, list the fields of
+ * its items. Only the listed fields get aliases, because a document may also contain field names that users chose.
  */
 export type Aliases<T> = T extends readonly (infer Item)[]
   ? Aliases<Item>
@@ -15,8 +14,8 @@ export type Aliases<T> = T extends readonly (infer Item)[]
     : never
 
 /**
- * Returns a copy of `value` in which each listed field is followed by its alias. An alias that ends in `At` is a
- * special case: a time in milliseconds is converted to an ISO string for that alias.
+ * Returns a copy of `value` in which each listed field is followed by its alias. If the alias ends in `At`, a time in
+ * milliseconds becomes an ISO string under the alias.
  */
 export function withAliases<T extends object>(value: T, aliases: NoInfer<Aliases<T>>): object {
   return copy(value, aliases)
@@ -38,5 +37,5 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null
 }
 
-/** The aliases of a problem or finding whose message is in `text`. */
+/** Adds `message` as an alias for the `text` field of a problem or finding. */
 export const MESSAGE = { text: 'message' } as const

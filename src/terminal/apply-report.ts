@@ -67,8 +67,8 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
     })
   )
     screen.fail(
-      'skipped items that have drifted, are blocked or are missing',
-      'see the plan for details; pass --overwrite to overwrite drifted values',
+      'skipped items that are blocked, missing or were changed outside Plenum',
+      'see the plan for details; pass --overwrite to replace values that were changed outside Plenum',
     )
   return isApplied({ plan, applied }) ? 0 : 1
 }

@@ -14,9 +14,9 @@ interface Checked {
 }
 
 /**
- * Runs `check` and returns its exit status. If `check` throws, the SARIF log contains the problems that were found in
- * the hub's files and nothing else. If there are no such problems either, no log is written. CI would conclude from an
- * empty log that all earlier findings were fixed.
+ * Runs `check` and returns its exit status. If `check` throws, the SARIF log lists only the problems found in the hub's
+ * files. If it throws without any such problems, no log is written, because CI would take an empty log to mean that all
+ * earlier findings were fixed.
  */
 export async function reportingToCi(
   file: string | undefined,

@@ -12,7 +12,7 @@ export interface CommandSpec {
   readonly group?: string
   readonly examples: readonly string[]
   readonly arguments?: ParameterTable
-  /** Added to the error for too many arguments. */
+  /** The hint to show if the user passes too many arguments. */
   readonly excessHint?: string
   readonly options?: ParameterTable
   /** Returns the exit status. Absent for a command that only has subcommands. */

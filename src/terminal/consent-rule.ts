@@ -25,8 +25,8 @@ export interface ConsentRule {
 const INSPECTING: ReadonlySet<string> = new Set(['adopt', 'doctor', 'test', 'uses'])
 
 /**
- * These commands run on a project that is not a hub yet. Even in CI, Plenum therefore cannot assume that the project
- * belongs to the user.
+ * Commands that run on a repository before Plenum is set up in it. The repository may be someone else's, so these
+ * commands never trust it automatically, even in CI.
  */
 const NEVER_A_PIPELINE_STEP: ReadonlySet<string> = new Set(['adopt', 'doctor', 'import'])
 

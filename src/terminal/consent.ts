@@ -1,4 +1,7 @@
-/** Gets the user's consent on the command line: from saved records, an option or a prompt. */
+/**
+ * Gets the user's consent to contact a server or run a command that a repository's files specify. Consent comes from a
+ * saved answer, `--trust` or a prompt.
+ */
 import { describeFailure } from '../base/findings/failure.ts'
 import { visible } from '../base/sensitive/index.ts'
 import { configFolder } from '../core/runtime/config-folder.ts'

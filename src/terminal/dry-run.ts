@@ -14,7 +14,7 @@ export function concludeDryRun(screen: Screen, changes: readonly string[], detai
 }
 
 export interface DryRun {
-  /** Pass this function to the operation. The operation then reports its changes instead of making them. */
+  /** Pass this callback to an operation to make it report its changes instead of making them. */
   readonly preview: Preview
   /** Calls `concludeDryRun` with the reported changes. */
   conclude(details?: object): number

@@ -8,13 +8,16 @@
  */
 import { setFlagsFromString } from 'node:v8'
 
-/** Allows almost no garbage. For background work that runs every few seconds and is not latency-sensitive. */
+/**
+ * Makes V8 collect garbage aggressively. Intended for background work that runs every few seconds and is not
+ * latency-sensitive.
+ */
 export function keepHeapSmall(): void {
   setFlagsFromString('--heap-growing-percent=20')
   setFlagsFromString('--semi-space-growth-factor=1')
 }
 
-/** Keeps garbage below the size of the live memory. For servers. */
+/** Limits uncollected garbage to the size of the live heap. Intended for servers. */
 export function keepHeapModest(): void {
   setFlagsFromString('--heap-growing-percent=70')
 }

@@ -10,8 +10,8 @@ import type { Paint } from '../core/plan/index.ts'
 
 const START = '\u001b['
 /**
- * The random marker. It consists entirely of digits, so that the table layout still recognises a marked colour code and
- * treats that code as zero-width.
+ * The random number that identifies Plenum's own colour codes. It must contain only digits, so that the table layout
+ * still recognises the codes and gives them zero width.
  */
 const KEY = String(randomInt(10 ** 13, 10 ** 14))
 const ESCAPED_OWN_START = `${printable(START)}${KEY}`

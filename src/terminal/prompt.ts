@@ -63,8 +63,8 @@ function readLine(stdin: Io['stdin'], draw: (line: Line) => void, signal: AbortS
     }
     const onData = (chunk: Buffer | string) => {
       line = receive(line, decoder.write(chunk))
-      // While a paste without markers is arriving, a line break is part of the paste. Do not show the line count until
-      // the paste has ended and a line break means Enter again.
+      // Delay showing the line count until the paste has ended. Without bracketed paste, an Enter pressed any earlier
+      // would be treated as part of the paste.
       if (!line.isInBurst || !textOf(line).includes('\n')) draw(line)
       stopWaiting()
       // On a busy machine, the timer can fire while input is still waiting to be read. A `setImmediate` callback runs

@@ -30,12 +30,12 @@ export interface ScheduledJob {
 
 export const hardenedLogin = (role: 'renew'): TimerLogin => ({ role, fix: 'run `plenum cluster harden`' })
 
-export const RENEWS_IN_FOLDER: PodNeeds = { folder: 'it writes the new credentials to that folder' }
+export const RENEWS_IN_FOLDER: PodNeeds = { folder: 'the job writes the new credentials to that folder' }
 
 export function scheduleOptions(usual: Period = 'day') {
   return {
     '--schedule <by>': {
-      help: 'write a timer instead of running now; may create its role in Vault',
+      help: "write a timer instead of running now; may create the job's Vault role",
       choices: SCHEDULERS,
     },
     '--every <period>': { help: 'how often the timer runs', choices: Object.keys(PERIODS) as Period[], default: usual },
@@ -51,7 +51,7 @@ export function scheduleOptions(usual: Period = 'day') {
 export const REPLACE_ROLE = {
   '--overwrite-role': {
     formerly: '--replace-role',
-    help: 'for a CronJob: rebind its role to this namespace or audience, which LOCKS OUT the installed job',
+    help: 'for a CronJob: bind its Vault role to this namespace or audience instead; LOCKS OUT the job that is already installed',
     needs: 'namespace',
   },
 } as const
@@ -103,7 +103,7 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   }[schedule]
   if (written.warning !== undefined) screen.warn(written.warning)
   if (dryRun !== undefined) return dryRun.conclude({ name, files: written.files, every })
-  for (const file of written.kept) screen.say(`the file had different contents, which were saved to ${shown(file)}`)
+  for (const file of written.kept) screen.say(`the previous version of a timer file was saved to ${shown(file)}`)
   const { variables = [] } = job
   for (const note of notes) screen.say(note)
   if (variables.length > 0)

@@ -30,7 +30,10 @@ export interface ScreenOptions {
   readonly quiet?: boolean
   /** False with `--no-color`. */
   readonly color: boolean
-  /** See `Screen.calls`. By default, text is returned unchanged. */
+  /**
+   * Adds `--hub` and `--environment` to suggested commands (see `Screen.calls`). By default, text is returned
+   * unchanged.
+   */
   readonly calls?: (text: string) => string
 }
 
@@ -108,8 +111,8 @@ export function createScreen(options: ScreenOptions): Screen {
     document(value) {
       if (!json || documented) return
       documented = true
-      // `airflow config` prints an array. An array has no place for a version field, and it cannot be wrapped in an
-      // object because released programs expect the array.
+      // Leave an array as it is, without `formatVersion`. `airflow config` prints an array, and wrapping it in an
+      // object would break the programs that already parse it.
       const versioned = Array.isArray(value) ? value : { formatVersion: FORMAT_VERSION, ...value }
       io.stdout.write(`${printableJson(JSON.stringify(versioned, replacer, 2))}\n`)
     },

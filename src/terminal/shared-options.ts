@@ -30,7 +30,7 @@ export const DATABASE = {
 /** Options that assign entries to projects. */
 export const PROJECT_RULES = {
   '--project <rule>': {
-    help: 'PATTERN=PROJECT, or just PROJECT for entries that no rule or map assigns',
+    help: 'PATTERN=PROJECT, or just PROJECT as the default for unmatched entries',
     repeat: true,
   },
   '--project-map <file>': 'YAML, JSON or CSV file that maps ids or patterns to projects',

@@ -17,7 +17,10 @@ export interface StatusListener {
   close(): Promise<void>
 }
 
-/** @throws {CommandError} 'listen-port-taken' or 'listen-refused' */
+/**
+ * Starts serving /healthz and /metrics.
+ * @throws {CommandError} 'listen-port-taken' or 'listen-refused'
+ */
 export async function listenForStatus({ host, port }: HostAndPort, status: Status): Promise<StatusListener> {
   const server = createServer((request, response) => answer(request, response, status))
   // An idle client must not hold a connection forever.

@@ -134,7 +134,7 @@ function sharesIn(text: string): WrittenShare[] {
   return printed.length > 0 ? printed : lines.filter(({ share }) => share !== '')
 }
 
-/** In bytes. */
+/** The size limit for a file of unseal shares, in bytes. */
 const MAX_SHARE_FILE_SIZE = 1024 * 1024
 
 async function textOf(path: string, name: string, io: Io): Promise<string> {

@@ -70,7 +70,10 @@ interface Planned extends Failure {
 
 export interface Failures {
   readonly source: FaultSource
-  /** @throws {TestServerError} 'testing-failure' */
+  /**
+   * Injects a failure.
+   * @throws {TestServerError} 'testing-failure'
+   */
   add(options: FailureOptions): Failure
   /** Ends all failures and cancels any delays in progress. */
   close(): void
@@ -113,11 +116,11 @@ export function createFailures(): Failures {
 function plan(options: FailureOptions): Planned {
   const { path = '*', method, times = 1, delayMs = 0 } = options
   if (!(times === Number.POSITIVE_INFINITY || (Number.isInteger(times) && times >= 1)))
-    throw invalidFailureOptions(`times must be a positive integer or Infinity, got ${times}`)
+    throw invalidFailureOptions(`\`times\` must be a positive integer or Infinity, got ${times}`)
   if (!(Number.isFinite(delayMs) && delayMs >= 0))
     throw invalidFailureOptions(`delayMs must be a non-negative number, got ${delayMs}`)
   const fault = faultOf(options)
-  if (fault === undefined && delayMs === 0) throw invalidFailureOptions('specify status, breaks or delayMs')
+  if (fault === undefined && delayMs === 0) throw invalidFailureOptions('specify `status`, `breaks` or `delayMs`')
   const verb = method?.toUpperCase()
   let hits = 0
   let ended = false
@@ -142,7 +145,9 @@ function plan(options: FailureOptions): Planned {
 
 function faultOf({ status, errors = [], breaks }: FailureOptions): Fault | undefined {
   if (breaks === true && status !== undefined)
-    throw invalidFailureOptions('status and breaks cannot be combined, because a broken connection has no status')
+    throw invalidFailureOptions(
+      '`status` and `breaks` cannot be combined, because a dropped connection has no HTTP status',
+    )
   if (breaks === true) return { kind: 'break' }
   if (status === undefined) return undefined
   if (!Number.isInteger(status) || status < 400 || status > 599)

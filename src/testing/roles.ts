@@ -64,7 +64,10 @@ export class Roles {
     return this.#options.access.roles
   }
 
-  /** @throws {TestServerError} 'testing-role' */
+  /**
+   * Returns the role's credentials, which are issued on first use.
+   * @throws {TestServerError} 'testing-role'
+   */
   async credentials(name: string): Promise<TestCredentials> {
     const role = this.#role(name)
     const known = this.#credentials.get(role.name)
@@ -86,7 +89,10 @@ export class Roles {
     return open(appRoleToken({ mount: access.authMount, roleId: sensitive(roleId), secretId, now }), patience)
   }
 
-  /** @throws {TestServerError} 'testing-role' */
+  /**
+   * Returns the environment variables for a program that runs as the role.
+   * @throws {TestServerError} 'testing-role'
+   */
   async env(name: string): Promise<Record<string, string>> {
     const { purpose } = this.#role(name)
     const { access, address, local } = this.#options

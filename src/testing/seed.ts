@@ -145,7 +145,7 @@ function addPlaceholders(
     for (const [name, field] of fields) {
       if (field.kind !== 'vault') continue
       const kind = kindAt(hub, field.path)
-      // The source of a port field must contain a valid port.
+      // If a connection's port refers to this value, the placeholder must be a valid port number.
       const value = entry.kind === 'connection' && name === 'port' ? 'port' : field.field
       add(kind, field.path, field.field, placeholder(value === 'port' ? 'connection' : kind, field.path, value))
     }

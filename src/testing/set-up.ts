@@ -14,7 +14,7 @@ import { allowConfigs, putSecrets, seedServer } from './seed.ts'
 export interface HubFixtureOptions extends HubValues {
   readonly hub?: HubSource | undefined
   readonly secrets?: TestSecrets | undefined
-  /** A mount to create in addition to the hub's own. */
+  /** A KV mount to create in addition to the mount that plenum.yaml declares. */
   readonly mount?: string | null | undefined
 }
 

@@ -22,8 +22,8 @@ export interface TestServerOptions extends HubFixtureOptions {
    */
   readonly secrets?: HubFixtureOptions['secrets']
   /**
-   * The KV version 2 mount to create, or `null` for none. The default depends on whether there is a hub. Without a hub,
-   * the mount `secret` is created. With a hub, the hub's own mount is created and no other.
+   * The KV version 2 mount to create, or `null` for none. By default, only the hub's mount is created, or `secret` if
+   * there is no hub.
    */
   readonly mount?: string | null | undefined
   /** Whether to record the audit log for `auditEntries`. Default true. */

@@ -19,9 +19,9 @@ export interface NewSecretId {
 
 export interface SecretIdInfo {
   readonly accessor: string
-  /** Unix ms. */
+  /** The creation time in Unix ms. */
   readonly createdAt: number
-  /** Unix ms; undefined when it does not expire. */
+  /** The expiry time in Unix ms, or undefined if the secret ID never expires. */
   readonly expiresAt: number | undefined
   /** The number of logins remaining. 0 means unlimited. */
   readonly usesLeft: number
@@ -86,8 +86,8 @@ export async function writeRoleId(
 }
 
 /**
- * Generates a secret ID. After a lost response the request is normally not retried, because a retry could leave an
- * unused secret ID behind. It is retried if the cluster had no active node. Throws 'vault-not-found' if the role does
+ * Generates a secret ID. If the response is lost, the request is retried only if the cluster had no active node. Other
+ * retries are avoided because each could leave an unused secret ID behind. Throws 'vault-not-found' if the role does
  * not exist.
  */
 export async function generateSecretId(

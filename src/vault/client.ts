@@ -249,7 +249,8 @@ export class VaultClient implements LoginTransport {
       } catch (error) {
         if (!(error instanceof ExchangeError)) throw error
         this.#cluster.nodes.leave(call.address)
-        // A standby may already have forwarded the request to the active node before it responded with a redirect.
+        // A redirect does not prove that a write had no effect: the standby may have forwarded it to the active node
+        // first.
         const harmless = reads || (!isRedirected && isHarmless(error))
         if (!harmless) effect = 'unknown'
         const failure = this.#attemptError(
@@ -315,8 +316,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Waits for the rate limit to reset. If the wait would exceed the deadline, the request is sent immediately. The
-   * request then fails with a rate limit error instead of a timeout.
+   * Waits for the rate limit to reset. Skips the wait if it would exceed the deadline, so that the caller gets a rate
+   * limit error instead of a timeout.
    */
   async #waitForQuota(call: VaultCall, deadline: Deadline, effect: VaultEffect): Promise<void> {
     const pause = this.#throttle?.remaining(this.#now()) ?? 0

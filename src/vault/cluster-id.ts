@@ -11,8 +11,8 @@ import { noToken } from './token-providers.ts'
 type Connection = Omit<VaultClientOptions, 'tokens'>
 
 /**
- * The probe timeout is short, because the configured address is often unreachable. When users override that address,
- * the reason is typically a firewall that drops the packets sent to it.
+ * The timeout for requesting a cluster ID from a configured address. It is short because the request often hangs: users
+ * typically override the address precisely because a firewall drops traffic to it.
  */
 const PROBE_TIMEOUT_MS = 3000
 

@@ -54,10 +54,7 @@ export class Cluster {
     return this.#index === undefined ? this.#own.remaining(request, now) : 0
   }
 
-  /**
-   * Checks whether the server's standbys can return stale data without any sign that the data is stale. Queries the
-   * server only once.
-   */
+  /** Checks whether this server's standbys can silently return stale data. Queries the server only once. */
   async lags(askHealth: () => Promise<string | undefined>): Promise<boolean> {
     this.#lags ??= askHealth().then((text) => text !== undefined && standbysLag(text))
     return this.#lags
@@ -76,10 +73,7 @@ export class Cluster {
     return this.#answered && this.isPatient(now)
   }
 
-  /**
-   * Returns whether requests have stopped waiting for the server. This happens if the server responded earlier but has
-   * now been down for too long.
-   */
+  /** Checks whether a server that used to respond has been down for so long that requests no longer wait for it. */
   isGivenUp(now: number): boolean {
     return this.#answered && this.#troubledSince !== undefined && now - this.#troubledSince >= TIMEOUT_MS
   }

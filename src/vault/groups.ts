@@ -45,8 +45,8 @@ export async function findGroup(
 }
 
 /**
- * Creates an external group and returns its ID. The name must be unused. If a group with that name exists, Vault
- * updates the existing group instead.
+ * Creates an external group and returns its ID. The caller must pick an unused name, because Vault would silently
+ * update an existing group with that name.
  */
 export async function createGroup(
   client: VaultRequester,

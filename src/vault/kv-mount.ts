@@ -21,14 +21,14 @@ export interface KvVersion {
   readonly isLive: boolean
   /** The custom metadata of the path. */
   readonly marks: Marks
-  /** Custom metadata that has not been stored in Vault yet. It describes the writes up to this version. */
+  /** Change records (who wrote which version, and when) that still need to be saved to the secret's custom metadata. */
   readonly unsaved?: Marks | undefined
 }
 
 /** Vault's response to a write. */
 export interface KvWritten {
   readonly version: number
-  /** Unix ms, by Vault's clock. */
+  /** When the version was written, in Unix ms by Vault's clock. */
   readonly createdAt?: number | undefined
 }
 
@@ -82,7 +82,9 @@ export interface KvMount {
    * it.
    */
   readonly patchesMarks: boolean
-  /** Returns details about the author of writes through this mount. If omitted, no change records are written. */
+  /**
+   * Returns details about who is writing, which are recorded with each change. If omitted, changes are not recorded.
+   */
   readonly author?: (() => Promise<Readonly<Record<string, string | undefined>>>) | undefined
   /**
    * Checks whether a path contains a connection. When a connection is written, its type, host and port are recorded
@@ -101,9 +103,9 @@ export function isSameData(a: SecretData | undefined, b: SecretData | undefined)
 }
 
 /**
- * Writes the version that follows `cas`. After a lost response, a blind retry could collide with the first attempt and
- * report a false conflict. Before it retries, this function therefore reads the secret. If the version after `cas`
- * contains exactly this data, the write succeeded.
+ * Writes a new version with check-and-set. If the response is lost, reads the secret before retrying: the write
+ * succeeded if version `cas + 1` contains exactly this data. A blind retry could collide with the first attempt and
+ * report a false conflict.
  */
 export async function writeChecked(kv: KvMount, path: string, data: SecretData, cas: number): Promise<KvWritten> {
   let lost: unknown

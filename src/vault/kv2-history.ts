@@ -40,8 +40,8 @@ export async function writeSecretSettings(
 
 export function stateOf({ destroyed, deletedAt, isScheduled }: SecretVersion): 'kept' | 'deleted' | 'destroyed' {
   if (destroyed) return 'destroyed'
-  // An explicit deletion takes effect immediately, but its timestamp comes from Vault's clock, which may be slightly
-  // ahead of the local clock.
+  // Allow for clock skew. An explicit deletion takes effect immediately, but its timestamp can appear to be in the
+  // future if Vault's clock is ahead of ours.
   const skew = isScheduled === true ? 0 : 60_000
   return deletedAt !== undefined && deletedAt <= Date.now() + skew ? 'deleted' : 'kept'
 }

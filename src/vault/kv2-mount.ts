@@ -18,7 +18,7 @@ import {
 } from './kv2.ts'
 import type { VaultRequester } from './requester.ts'
 
-/** The options that a mount needs to record changes. */
+/** Options for recording who changed a secret, and for notifying the caller of changes. */
 export interface Recording extends Pick<KvMount, 'author' | 'isConnection'> {
   /** Called after each request that changes a secret. */
   readonly onChange?: ((path: string) => void) | undefined

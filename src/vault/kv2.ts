@@ -22,7 +22,7 @@ export type SecretRead =
       readonly kind: 'found'
       readonly data: SecretData
       readonly version: number
-      /** Unix ms. */
+      /** When the version was written, in Unix ms. */
       readonly createdAt: number
       /** When Vault will delete this version because of `delete_version_after`, in Unix ms. */
       readonly expiresAt?: number
@@ -49,14 +49,14 @@ export type SecretRead =
 export interface SecretMetadata {
   /** The latest version number, or 0 if the secret has metadata but no data yet. */
   readonly currentVersion: number
-  /** Unix ms. */
+  /** When the secret was last updated, in Unix ms. */
   readonly updatedAt: number
   readonly customMetadata: Readonly<Record<string, string>>
 }
 
 export interface SecretVersion {
   readonly version: number
-  /** Unix ms. */
+  /** When the version was written, in Unix ms. */
   readonly createdAt: number
   /**
    * The deletion time in Unix ms. With `delete_version_after` it can be in the future, and the version is readable
@@ -382,9 +382,9 @@ function decodeDeleted(metadata: Field): SecretRead {
 }
 
 /**
- * Checks whether the creation and deletion timestamps indicate a scheduled deletion. Normally they do if they differ by
- * a whole number of seconds. Timestamps with millisecond precision, as on the embedded server, could do so by
- * coincidence. Such timestamps must therefore differ by a whole number of minutes.
+ * Checks whether a version's timestamps show that `delete_version_after` scheduled its deletion. A scheduled deletion
+ * comes a whole number of seconds after the creation. With millisecond timestamps, as on the embedded server, that can
+ * happen by chance, so a whole number of minutes is required instead.
  */
 function isScheduledDeletion(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()

@@ -15,8 +15,8 @@ import { encodeFolder } from './path.ts'
 const PAUSE_MS = 16 * 60_000
 
 /**
- * Returns a `refusalFolder` that survives a restart. Prefers systemd's StateDirectory, because systemd clears a
- * service's private /tmp when the service restarts.
+ * Returns the folder in which to record rejected logins. The files must survive a restart, so systemd's StateDirectory
+ * is preferred: systemd clears a service's private /tmp when the service restarts.
  */
 export function refusalFolderOf(env: NodeJS.ProcessEnv): string {
   return env['STATE_DIRECTORY']?.split(':')[0] || env['TMPDIR'] || tmpdir()
@@ -50,8 +50,8 @@ export class LoginGuard {
     try {
       return await loginAppRole(transport, { mount, roleId, secretId })
     } catch (error) {
-      // Record a 400 response, but not a 403. A role that is already locked gets a 403, and Vault does not count that
-      // as a failed login.
+      // Only a 400 counts as a rejected login. A 403 means that the role is already locked out, and Vault does not
+      // count it as another failure.
       if (error instanceof VaultError && error.code === 'vault-bad-request') {
         const at = this.#now()
         if (file === undefined || !record(file, at)) this.#last = { digest, at, error }

@@ -1,7 +1,6 @@
 /**
- * Logs in to Vault by exchanging credentials for a token. This file is separate from `approle.ts`, which manages roles
- * through a `VaultClient`. A client requires a token provider, so token providers cannot depend on the client. They use
- * this file instead.
+ * Logs in to Vault by exchanging credentials for a token. Token providers use this file rather than `approle.ts`, which
+ * needs a `VaultClient`. That avoids a dependency cycle, because a `VaultClient` itself needs a token provider.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { Field } from './decode.ts'

@@ -10,10 +10,7 @@
 /** The time to allow for replication. The highest standby lag measured on a busy machine was half a second. */
 const LAG_MS = 600
 
-/**
- * Matches the paths of POST requests that do not count as writes, because other requests do not depend on any change
- * that they make.
- */
+/** Matches POST paths, such as logins and lookups, that later requests never need to wait for. */
 const NO_WRITE = /\/login$|\/lookup$|^sys\/capabilities/
 
 export interface OwnRequest {
@@ -45,8 +42,8 @@ export class OwnWrites {
 
   #newestBelow(method: string, path: string): number {
     if (method === 'LIST') return this.#newest
-    // Metadata writes do not depend on the standby's data: the active node handles them and creates the secret's
-    // metadata if needed.
+    // A metadata write does not need to wait for replication. The active node handles it, and creates the metadata if
+    // needed.
     if (method === 'POST' && /\/metadata\//.test(path)) return this.#settings
     return Math.max(this.#settings, this.#secrets.get(secretOf(path)) ?? Number.NEGATIVE_INFINITY)
   }

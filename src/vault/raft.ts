@@ -14,8 +14,8 @@ export interface RaftMember {
 }
 
 /**
- * Requests two things from an unsealed node: the active node's address, and the index of the last Raft log entry that
- * the queried node has stored. Returns undefined during an election. Does not require a token.
+ * Asks an unsealed node for the active node's address and for its own latest Raft log index. Returns undefined during
+ * an election. Does not require a token.
  */
 export async function readLeader(
   client: VaultClient,

@@ -43,7 +43,10 @@ export class Relay {
     this.#transport = new Transport({ ...tls, ...limits, now: Date.now })
   }
 
-  /** @throws {VaultError} if no node responds */
+  /**
+   * Forwards one request to Vault.
+   * @throws {VaultError} if no node responds
+   */
   async pass(request: Relayed): Promise<ExchangeResponse> {
     for (let others = this.#addresses.length - 1; ; others -= 1) {
       const address = await this.#servingAddress()
@@ -102,7 +105,7 @@ export class Relay {
         return (await this.#transport.exchange({ origin, path, method: 'GET', headers: {}, body: undefined, signal }))
           .status
       } catch (error) {
-        // If no node responds, the actual request fails in the same way and reports the cause.
+        // Ignore a failed health check. If no node responds, the forwarded request fails too and reports the cause.
         if (error instanceof ExchangeError) return undefined
         throw error
       }

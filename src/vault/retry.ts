@@ -74,7 +74,7 @@ export interface RetryContext {
   readonly retry: number
   readonly status: number | undefined
   readonly retryAfter: string | undefined
-  /** Unix ms. */
+  /** The current time in Unix ms. */
   readonly now: number
   /** A random number in [0, 1), used for jitter. */
   readonly random: number

@@ -20,7 +20,8 @@ export interface SealStatus {
   readonly version: string
   readonly storageType: string | undefined
   /**
-   * Undefined while Vault is sealed. Restoring a snapshot replaces this ID with the cluster ID stored in the snapshot.
+   * The cluster ID, or undefined while Vault is sealed. Restoring a snapshot replaces it with the ID stored in the
+   * snapshot.
    */
   readonly clusterId?: string | undefined
 }

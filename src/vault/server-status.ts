@@ -38,6 +38,7 @@ export interface AuditDeviceHealth {
 }
 
 /**
+ * Reads the embedded server's status.
  * @throws {VaultError} 'vault-denied' if the token lacks permission, or 'vault-not-found' if this is not the embedded
  * server
  */

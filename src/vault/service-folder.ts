@@ -45,7 +45,10 @@ export interface ServiceFile extends FolderVault {
   readonly isOnlyProject?: boolean
 }
 
-/** @throws {VaultUsageError} */
+/**
+ * Reads and validates `service.json` in a credential folder.
+ * @throws {VaultUsageError}
+ */
 export function readServiceFile(folder: string): ServiceFile {
   const text = readIn(folder, SERVICE_FILE)
   let file: Partial<ServiceFile>
@@ -111,10 +114,12 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
 }
 
 /**
- * Throws if VAULT_ADDR points to a Vault other than the one that issued the folder's credentials. The check compares
- * cluster IDs. Folders written by older releases store no cluster ID, so the ID is requested from the addresses that
- * the folder lists. If those addresses are unreachable, the check is skipped. Otherwise, upgrading Plenum could break a
- * container that relies on VAULT_ADDR.
+ * Throws if VAULT_ADDR points to a different Vault than the one that issued the folder's credentials. The check
+ * compares cluster IDs.
+ *
+ * Folders written by older releases store no cluster ID, so it is requested from the addresses that the folder lists.
+ * If they are unreachable, the check is skipped, so that upgrading Plenum cannot break a container that relies on
+ * VAULT_ADDR.
  */
 async function assertIssuingVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
   const { addresses, clusterId } = readServiceFile(folder)

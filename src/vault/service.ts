@@ -169,10 +169,7 @@ async function readAll(
   return fields.flat()
 }
 
-/**
- * Finds the items in `fields` that are missing from `others` or have a different value there, and returns the names of
- * their secrets.
- */
+/** Returns the names of the secrets that have a new or changed field in `fields`, compared with `others`. */
 function changedSecretNames(others: readonly ServiceField[], fields: readonly ServiceField[]): string[] {
   const whole = (one: ServiceField) => JSON.stringify({ ...one, value: one.value.reveal() })
   const known = new Set(others.map(whole))

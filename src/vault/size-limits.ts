@@ -1,7 +1,7 @@
 /**
  * Checks whether a server would reject data as too large, without writing the data. A token cannot read the server's
- * limits. To test large data, this module therefore builds filler with the same structure and sends it to an endpoint
- * that changes nothing. This does not test the storage limit (`max_entry_size`), which only a real write can hit.
+ * limits, so this module sends dummy data of the same size and structure to an endpoint that changes nothing. This does
+ * not test the storage limit (`max_entry_size`), which only a real write can hit.
  */
 import { exactJsonText, type Json } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
@@ -10,8 +10,8 @@ import type { SecretData } from './kv-mount.ts'
 import { describeSizeLimit } from './responses.ts'
 
 /**
- * JSON that is shorter than this is not tested. The smallest JSON that can exceed a default size limit is a list of
- * 10,000 single digits. The depth limit is the one default limit that shorter JSON can exceed.
+ * Only JSON of at least this length is tested against the server's limits. Apart from the depth limit, shorter JSON
+ * cannot exceed any default limit: the smallest JSON that can is a list of 10,000 single digits.
  */
 const MIN_TESTED_LENGTH = 20_000
 
@@ -42,7 +42,8 @@ export async function exceededLimit(
 }
 
 /**
- * Returns filler with the same structure and string sizes. Vault measures strings in bytes as sent, including escapes.
+ * Returns dummy JSON with the same structure and string sizes as `value`. Vault measures strings in bytes as sent,
+ * including escapes.
  */
 function fillerFor(value: Json): Json {
   if (typeof value === 'string') return 'x'.repeat(Buffer.byteLength(JSON.stringify(value)) - 2)

@@ -25,7 +25,7 @@ export interface TokenProvider {
    * which case the client calls `token()` again and retries the request once.
    */
   invalidate(used: Sensitive<string>): boolean
-  /** A hint for 403 errors that is specific to this login. */
+  /** The hint to show when Vault rejects this provider's token with a 403. */
   readonly deniedHint?: string | undefined
 }
 
@@ -62,7 +62,7 @@ export function fileToken(path: string): TokenProvider {
 }
 
 export interface AppRoleTokenOptions extends AppRoleCredentials {
-  /** Unix ms. */
+  /** Returns the current time in Unix ms. */
   readonly now: () => number
   /**
    * The folder in which to record a rejected secret ID, so that a restarted process does not retry it. Default: in
@@ -84,7 +84,7 @@ export function appRoleToken(options: AppRoleTokenOptions): TokenProvider {
 export interface PlatformTokenOptions extends Omit<PlatformCredentials, 'jwt'> {
   /** The file in which the platform provides a current token. It is read at each login. */
   readonly tokenFile: string
-  /** Unix ms. */
+  /** Returns the current time in Unix ms. */
   readonly now: () => number
 }
 
@@ -123,15 +123,12 @@ export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): T
 }
 
 /**
- * A token is replaced when a fifth of its TTL remains. For a token with a long TTL, that margin is capped at this
- * value.
+ * The earliest that a token is replaced before it expires. Within this limit, a token is replaced when a fifth of its
+ * TTL remains.
  */
 const MAX_MARGIN_MS = 60_000
 
-/**
- * After a 403, the provider logs in again. If the new token is also denied within this time, the provider assumes that
- * a policy is the cause. It then does not repeat the login.
- */
+/** A 403 triggers a new login. A second 403 within this time does not, because a policy is then the likely cause. */
 const RELOGIN_PAUSE_MS = 30_000
 
 interface HeldToken {

@@ -16,7 +16,7 @@ export interface TokenInfo {
   readonly type: string
   /** The remaining TTL in seconds. 0 means that the token never expires. */
   readonly ttlSeconds: number
-  /** Unix ms; undefined when it does not expire. */
+  /** The expiry time in Unix ms, or undefined if the token never expires. */
   readonly expiresAt: number | undefined
   readonly renewable: boolean
   readonly metadata: Readonly<Record<string, string>>

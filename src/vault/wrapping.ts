@@ -6,7 +6,7 @@ import type { VaultRequester } from './requester.ts'
 
 export interface Wrapped {
   readonly token: Sensitive<string>
-  /** Unix ms, by the server's clock. */
+  /** When the wrapping token expires, in Unix ms by the server's clock. */
   readonly expiresAt: number
 }
 

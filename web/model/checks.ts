@@ -53,16 +53,16 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
 }
 
 /**
- * Returns a warning if the changed fields affect a login that Plenum rotates. `plenum restore` tests the login after
- * such a change, but a browser cannot run that test.
+ * Returns a warning if the changed fields affect credentials that Plenum rotates. `plenum restore` tests the
+ * credentials after such a change, but a browser cannot.
  */
 export function rotationWarnings(env: string, entry: Entry, changed: readonly string[]): string[] {
   const rule = entry.declared?.rotate
   if (rule === undefined || rule.by === 'generate' || !changed.some((name) => affectsLogin(rule, name))) return []
   const check = `plenum rotate ${entryName(entry.catalog?.entries ?? [], entry)} --check -e ${env}`
-  const advice = rule.by === 'hand' ? 'Test it after saving.' : `After saving, run \`${check}\`.`
+  const advice = rule.by === 'hand' ? 'Test the credentials after saving.' : `After saving, run \`${check}\`.`
   return [
-    `This entry has a rotation rule, and saving changes it only in Vault. The login will fail if the provider expects a different ${rule.field}, as it does after a rotation. ${advice}`,
+    `This entry has a rotation rule. Saving updates Vault, but not the service that the credentials are for. Logins will fail if that service expects a different ${rule.field}, for example after a rotation. ${advice}`,
   ]
 }
 

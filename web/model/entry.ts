@@ -13,7 +13,10 @@ import { applyCommand } from '../format.ts'
 export type Kind = CatalogEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
 
-/** The catalogs that the user can read. Hub-wide settings are taken from the first one. */
+/**
+ * The catalogs (each project's declarations from plenum.yaml, as stored in Vault) that the user can read. Hub-wide
+ * settings are taken from the first catalog.
+ */
 export type Catalogs = readonly [Catalog, ...Catalog[]]
 
 export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
@@ -36,7 +39,7 @@ export interface Written {
 
 export interface Version extends Written {
   readonly number: number
-  /** Who wrote this version to the original entry, and when. Set if this path holds a copy of that version. */
+  /** Set if this version is a copy of a shared entry: who wrote the version that was copied, and when. */
   readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
   /** Who deleted this version, and when. */
@@ -108,8 +111,8 @@ export function nameOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
 }
 
 /**
- * Finds the project that owns an undeclared entry in a shared folder. Uses the entry's marks first, and then the prefix
- * of its id.
+ * Finds the project that owns an undeclared entry in a shared folder. Checks the entry's custom metadata first, and
+ * then the prefix of its id.
  */
 export function projectOf(catalogs: Catalogs, id: string, history: History | undefined): Catalog | undefined {
   const marked = history?.marks[PROJECT]
@@ -159,8 +162,8 @@ export function isWrittenByPlenum({ marks, number }: History): boolean {
 }
 
 /**
- * Returns whether the stored value is expected to match the catalog. Returns false if the entry has drifted. Also
- * returns false after `plenum set` has changed a declared value, because that command does not update the catalog.
+ * Returns whether the value in Vault should still match its declaration in the catalog. False if the value was changed
+ * outside Plenum, or with `plenum set`, which does not update the catalog.
  */
 export function matchesCatalog(history: History): boolean {
   return isWrittenByPlenum(history) && history.marks[PENDING_SET] === undefined
@@ -183,7 +186,7 @@ export function attentionOf(
 ): Attention | undefined {
   if (history?.state !== 'there') {
     const label = history?.state ?? 'missing'
-    const fix = isDefinedInConfig(entry) ? `Run ${applyCommand(env)}.` : 'Open it to add it.'
+    const fix = isDefinedInConfig(entry) ? `Run ${applyCommand(env)}.` : 'Open the entry to add a value.'
     return entry.declared && { tone: 'warn', label, text: `Declared, but ${label} in ${env}. ${fix}` }
   }
   if (loss !== undefined) {

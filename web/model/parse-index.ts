@@ -1,9 +1,8 @@
 /**
- * Validates a stored index. Pure.
+ * Validates a project's index, the summary of its entries that is stored in Vault. Pure.
  *
- * With `teams: apart` each team writes its own index, so the content is untrusted. Each index is stored under one
- * project, and the validated index keeps only the paths in that project's folders. There is one exception: an entry
- * that is shared with the project may have a path in the folder that all teams read.
+ * With `teams: apart` each team writes its own index, so the content is untrusted. Only paths in the project's folders
+ * are accepted. As an exception, an entry that is shared with the project may be in the folder that all teams read.
  */
 import { fieldsIn, parseRecord } from '../../src/base/json/record.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'

@@ -33,9 +33,9 @@ export function indexedVersion(
 }
 
 /**
- * Returns the type, host and port of the current version, or undefined if they are unknown. `isPartial` means that the
- * values come from plenum.yaml and that at least one of them is a reference. In that case, a missing field is unknown
- * rather than empty.
+ * Returns the type, host and port of the current version, or undefined if they are unknown. If `isPartial` is set, a
+ * missing field is unknown rather than empty. This happens when the values come from plenum.yaml and one of them is a
+ * reference, such as `env`.
  */
 export function summaryOf(
   entry: Entry,
@@ -61,7 +61,7 @@ export function summaryOf(
 }
 
 export interface NextRotation {
-  /** Short enough for a table cell. */
+  /** The rotation status, short enough for a table cell. */
   readonly text: string
   /** A full sentence that explains `text`. */
   readonly detail: string
@@ -79,7 +79,8 @@ export function nextRotation(
   const { state, everyMs } = row.rotation
   const unknown = (detail: string): NextRotation => ({ text: 'unknown', detail, tone: 'quiet' })
   if (history?.state !== 'there') return unknown('There is no value to rotate.')
-  if (state === undefined) return unknown('The rotation status has not been published. Run plenum rotate to see it.')
+  if (state === undefined)
+    return unknown('The rotation status is not available in the web UI yet. Run plenum rotate to see it.')
   const checked = `Checked ${agoText(now - state.checkedAt)}.`
   const isChanged = indexedVersion(row, history) === undefined
   // If the entry has changed since the index was published, the change may have been a rotation. In that case, report
@@ -93,12 +94,12 @@ export function nextRotation(
         }
       : { text, detail: `${detail} ${checked}`, tone }
   if (state.isStopped) return problem('stopped', 'A rotation stopped before it finished.', 'bad')
-  if (state.login === 'stale') return problem('rejected', 'The provider rejected the stored login.', 'bad')
+  if (state.login === 'stale') return problem('rejected', 'The target service rejected the stored credentials.', 'bad')
   if (state.stage !== null) return problem('in progress', `A rotation is in progress (${state.stage}).`, 'quiet')
   if (state.dueAt !== null && state.dueAt <= now)
     return problem('overdue', `The rotation was due ${agoText(now - state.dueAt)}.`, 'warn')
-  if (state.login === 'expiring') return problem('expiring', 'The login expires before its next rotation.', 'warn')
-  if (everyMs === undefined) return { text: 'on demand', detail: 'The rule has no schedule.', tone: 'quiet' }
+  if (state.login === 'expiring') return problem('expiring', 'The credentials expire before the next rotation.', 'warn')
+  if (everyMs === undefined) return { text: 'on demand', detail: 'The rotation rule has no schedule.', tone: 'quiet' }
   if (state.dueAt === null) return unknown(`The entry had no value at the last check. ${checked}`)
   const left = `in ${ageText(Math.max(state.dueAt - now, MINUTE))}`
   return isChanged

@@ -7,8 +7,8 @@ import type { Attention, Entry, History } from './entry.ts'
 import { type Indexed, indexedVersion } from './published.ts'
 
 /**
- * How many recent versions to check. An older version may have lost its change record, and would then look as if it had
- * been written outside Plenum.
+ * How many recent versions to check for writes made outside Plenum. Plenum may no longer have metadata about who wrote
+ * an older version, so checking it could raise a false alarm.
  */
 const RECORDED_VERSIONS = 5
 
@@ -23,23 +23,26 @@ function teamAt({ vault }: Catalog, kind: Entry['kind'], path: string): string {
   return kind === 'secret' ? '' : (path.slice(objectFolder(vault, kind).length + 1).split('/')[0] ?? '')
 }
 
-/** Returns the Vault name of the project that owns the original, or undefined if the entry is not a copy. */
+/**
+ * For a copy of a shared entry, returns the project that shares it, as named in Vault. Returns undefined if the entry
+ * is not a copy.
+ */
 export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefined): string | undefined {
   const original = history && copiedFrom(history.marks)
   return catalog && original !== undefined ? teamAt(catalog, kind, original) : undefined
 }
 
 /**
- * Returns the copies that were stale when the entry's current version was published to the index. Returns undefined if
- * that version is not in the index. Also returns undefined if the copies were not checked when the index was published.
+ * Returns the copies of a shared entry that the project's index lists as stale. Returns undefined if the index does not
+ * cover the entry's current version, or was written without checking the copies.
  */
 export function publishedStale(indexed: Indexed | undefined, history: History): readonly string[] | undefined {
   return indexedVersion(indexed?.row, history) && indexed?.row?.staleCopies
 }
 
 /**
- * Returns the first problem with the copies at `paths`. If `copies` has no history for one of these paths, the
- * information in the index is used for that path.
+ * Returns the first problem with a shared entry's copies at `paths`. Falls back to the project's index for any path
+ * that is missing from `copies`.
  */
 export function copyIssue(
   {
@@ -55,7 +58,7 @@ export function copyIssue(
   const apply = applyCommand(env)
   for (const path of paths) {
     const team = teamAt(entry.catalog, entry.kind, path)
-    const its = `The copy for ${team === SHARED ? 'all teams' : team} in ${env}`
+    const its = `The copy shared with ${team === SHARED ? 'all teams' : team} in ${env}`
     const stale = (text: string): Attention => ({ tone: 'bad', label: 'stale copy', text })
     const copy = copies.get(path)
     if (copy === 'hidden' || !copies.has(path)) {
@@ -73,14 +76,13 @@ export function copyIssue(
 }
 
 function isBehind(original: History, copy: History, path: string, indexed: Indexed | undefined): boolean {
-  // Prefer the result in the index, because the actual values are compared when the index is published. If the original
-  // entry was rewritten with the same value, the index therefore does not flag its copies as stale.
+  // Prefer the index's verdict, which comes from comparing the actual values. Timestamps alone would flag a copy as
+  // stale even if the shared entry was rewritten with the same value.
   const published = publishedStale(indexed, original)
   if (indexed && published) return published.includes(path) && copy.at <= indexed.at
   if (copy.at < original.at) return true
-  // A copy can be stale even if it was written after the original entry. When individual fields of the original change,
-  // just those fields are written to the copy. If the copy missed an earlier change to other fields, it still lacks
-  // that change.
+  // A copy can be stale even if it is newer than the shared entry. Only changed fields are written to a copy, so a
+  // later write does not repair a change that the copy missed earlier.
   const { newest, staleCopies } = indexed?.row ?? {}
   if (indexed === undefined || newest === undefined) return false
   const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)
@@ -94,6 +96,6 @@ export function hidingIssue(env: string, { kind, catalog }: Entry, owner: string
   return {
     tone: 'bad',
     label: 'conflict',
-    text: `In ${env}, this entry hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, then delete it.`,
+    text: `In ${env}, this entry has the same id as the ${kind} that ${owner} shares with ${catalog?.project}. The conflict blocks plenum apply. Save this entry’s values under another id, then delete it.`,
   }
 }

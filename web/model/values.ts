@@ -30,8 +30,8 @@ export function readingOf(entry: Entry, data: JsonObject): Reading {
 
 /** Returns whether "Show settings" might show this field. The final decision depends on the field's value. */
 export function mayBeSetting(entry: Entry, type: string, field: string): boolean {
-  // Use a number as the test value. A number counts as a setting whenever the field's name and source allow it. The
-  // result therefore depends on the name and the source alone.
+  // The real value is not known yet, so test with a number. A number never looks like a secret, so the result depends
+  // only on the field's name and source.
   return entry.kind === 'connection' && isSetting(entry, type, field, 0)
 }
 

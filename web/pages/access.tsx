@@ -48,8 +48,8 @@ function areasOf(catalogs: Catalogs): Area[] {
 }
 
 function entryArea(catalogs: Catalogs, find: string): Area | undefined {
-  // With `teams: apart`, several teams may declare the same id. Include every matching entry. If just one were
-  // included, the screen would not show who has access to the other teams' entries.
+  // Include every entry with this id, so that the screen shows access to all of them. With `teams: apart`, several
+  // teams may declare the same id.
   const found = catalogs.flatMap(({ entries }) => entries).filter(({ id, path }) => id === find || path === find)
   if (found[0])
     return { title: found[0].id, paths: found.flatMap(({ path, copies = [] }) => [path, ...copies]), isEntry: true }

@@ -102,8 +102,8 @@ function searchableOf(row: Row): Searchable {
 }
 
 /**
- * Returns the rows that match every word of the query, in any environment. A row that needs one of its details in order
- * to match is listed last, with `match` set to that detail.
+ * Returns the rows that match every word of the query, in any environment. Rows that match only through a detail, such
+ * as the host or a DAG, come last and have `match` set to that detail.
  */
 export function search(rows: readonly Row[], query: string): readonly Row[] {
   const words = query.toLowerCase().split(' ').filter(Boolean)

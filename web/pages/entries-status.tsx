@@ -10,8 +10,8 @@ import { agoText, applyCommand, entryCount, MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**
- * Shows two kinds of age. For each environment, it shows the age of the oldest version information in `rows`. For
- * `env`, it also shows the age of the published data.
+ * Shows how fresh the list is: the age of the oldest version information in each environment, and the age of the DAG
+ * usage and rotation data in `env`.
  */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)
@@ -26,8 +26,7 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   }
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
-  // Every index stores the count for the whole hub folder, so adding the counts would count the same lookups several
-  // times. Use the maximum instead.
+  // Each project's index counts the run-time lookups of the whole hub, so take the maximum rather than the sum.
   const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
     (max, count) => Math.max(max, count),
     0,
@@ -36,7 +35,7 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   return (
     <span>
       Versions as of {isSame ? ages[0]?.text : ages.map(({ where, text }) => `${text} in ${where}`).join(', ')}
-      {published < Infinity && ` · DAGs and rotation published ${agoText(now - published)}`}
+      {published < Infinity && ` · DAG usage and rotation status as of ${agoText(now - published)}`}
       {lookups > 0 && ` · ${plural(lookups, 'lookup uses', 'lookups use')} an id that is only known at run time`}
     </span>
   )
@@ -59,8 +58,9 @@ export function Gaps({
     items.some(({ asOf, indexed }) => asOf !== undefined && asOf === indexed?.at) &&
     [...indexes.values()].some(({ hasOverflowed }) => hasOverflowed)
   const toApply = [
-    absent.length > 0 && `No index is published for ${abridged(absent, 3)} in ${env}, so some details are unknown.`,
-    damaged.length > 0 && `The index of ${abridged(damaged, 3)} in ${env} is damaged and was ignored.`,
+    absent.length > 0 &&
+      `Some details are unknown for ${abridged(absent, 3)} in ${env}, because no entry index has been written to Vault.`,
+    damaged.length > 0 && `The entry index for ${abridged(damaged, 3)} in ${env} is corrupt and was ignored.`,
     unchecked > 0
       ? `${entryCount(unchecked)} in ${env} changed since the last apply and may be out of date here. Click Refresh to check.`
       : isBehind &&

@@ -204,7 +204,9 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
         </small>
       )}
       {isRotated && (
-        <small>This field has a rotation rule. Saving changes it in Vault only, not at the provider.</small>
+        <small>
+          This field has a rotation rule. Saving updates Vault, but not the service that the credentials are for.
+        </small>
       )}
     </div>
   )

@@ -59,7 +59,11 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
       {items.length > 0 ? (
         <CollapsibleList items={items} />
       ) : (
-        <p>{caveats.length > 0 ? 'None found, but a DAG may still use it.' : 'No DAG in the hub’s folder uses it.'}</p>
+        <p>
+          {caveats.length > 0
+            ? 'No uses found, but a DAG may still use this entry.'
+            : 'No DAG in the hub’s folder uses this entry.'}
+        </p>
       )}
       {indexed.row?.useTotals && (
         <p class="quiet">
@@ -108,7 +112,7 @@ const METHODS = {
 const LOGINS: Readonly<Record<LoginState, readonly [text: string, tone?: string]>> = {
   works: ['Passed its last test'],
   expiring: ['Expires before the next rotation', 'warn'],
-  stale: ['Rejected by the provider', 'bad'],
+  stale: ['Rejected by the target service', 'bad'],
   untested: ['Not tested since the last change', 'warn'],
 }
 
@@ -124,8 +128,8 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   }
   const state = row?.rotation?.state
   const login = loginOf(seen, rule, indexed)
-  // Ignore the login state in the index. A separate line shows the login state from the entry's metadata, which is more
-  // recent than the index.
+  // Ignore the credential test result in the index. The entry's metadata has a more recent result, which is shown on a
+  // separate line.
   const next = nextRotation(
     row && { ...row, rotation: { ...rule, state: state && { ...state, login: null } } },
     history,
@@ -182,7 +186,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
               {isChanged && '. The entry has changed since, so the dates may be out of date.'}
             </>
           ) : (
-            'The rotation status has not been published yet.'
+            'The rotation status is not available in the web UI yet.'
           )}
         </small>
       )}
@@ -198,7 +202,7 @@ function loginOf(
   if (by === 'generate' || history?.state !== 'there') return undefined
   const mark = readLoginMark(history.marks)
   if (mark) return mark.version === history.number ? mark.state : 'untested'
-  // Earlier releases did not write the login mark, so fall back to the index.
+  // Earlier releases did not store the credential test result in the entry's metadata, so fall back to the index.
   const published = indexed?.row?.rotation?.state?.login ?? undefined
   return published && (indexedVersion(indexed?.row, history) ? published : 'untested')
 }

@@ -80,7 +80,7 @@ function InAirflow({ seen: { env, entry, history, names }, indexed, reading, may
   return (
     <Section title="Airflow" aside={<a href={lookup}>Look it up</a>}>
       {history?.state !== 'there' ? (
-        <p>Airflow will not find it in Vault.</p>
+        <p>Airflow will not find this entry in Vault.</p>
       ) : (
         <>
           {loss ? (

@@ -126,8 +126,8 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           : [],
       ),
     )
-    // Do not take the connection summary from plenum.yaml, because it may not match the stored value. Once a summary is
-    // recorded, `plenum apply` relies on the summary and no longer checks the stored value.
+    // Do not take the previous type, host and port from plenum.yaml, which may differ from Vault. They are saved in the
+    // entry's metadata, and `plenum apply` then trusts them without reading the stored value.
     const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
     if (patch.size > 0) setReview({ write: preparePatch({ ...base, summary: before }, patch), isOfForm: true })
   }
@@ -243,7 +243,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
                 {mayRead
                   ? values.revealed
                     ? 'One value is revealed at a time, for 60 seconds.'
-                    : 'Secrets hidden. Revealing or copying one counts as a read.'
+                    : 'Secrets are hidden. Revealing or copying a secret reads it from Vault.'
                   : `You do not have permission to read the values${mayWrite && names.some((name) => isEditable(entry, name)) ? ', but you can replace them' : ''}.`}
               </span>
               {mayRead && (settings || hasHiddenSettings) && (

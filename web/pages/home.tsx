@@ -27,7 +27,7 @@ export function Home() {
     let isOpen = true
     const stop = new AbortController()
     const open = (address: string) => {
-      // The overview runs its own checks.
+      // Cancel the pending checks when the overview opens, because it runs them again.
       if (address === '/ui/overview') stop.abort()
       if (isOpen) replace(address)
       isOpen = false

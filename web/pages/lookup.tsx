@@ -181,7 +181,7 @@ function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
       <div class={`verdict ${isLost || issue ? 'lost' : isUsable && isExact ? 'found' : ''}`} role="status">
         <p class="quiet">
           {isLost
-            ? 'Unless it has a fallback, Airflow reports'
+            ? 'Unless the entry is also set outside Vault, Airflow reports'
             : isExact
               ? 'Checked with Airflow’s own requests'
               : 'Checked without reading a value'}

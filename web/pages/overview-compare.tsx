@@ -69,7 +69,7 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
         Finds secrets that are reused across environments, and entries whose fields differ.{' '}
         {compared.length < 2
           ? 'Sign in to at least two environments to compare them.'
-          : `This reads ${plural(total, 'value')} with your login, and the audit log records each read. No value is shown or stored.`}
+          : `This reads ${plural(total, 'value')} under your account, and the audit log records each read. No value is shown or stored.`}
       </p>
       {compared.length > 1 && (
         <div class="tools">

@@ -37,8 +37,8 @@ export function isRequired({ reason }: Gap): boolean {
 }
 
 /**
- * Returns one list of gaps for each entry that is missing from at least one environment. Entries that are missing from
- * an environment that declares them come first in the result.
+ * Returns, for each entry that is missing somewhere, the environments that lack it. Entries that are declared but
+ * missing come first.
  */
 export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[][] {
   return rows

@@ -71,14 +71,14 @@ export function needLine(need: Need) {
 export function uncheckedNeeds(env: string, { indexes }: Inventory): string | undefined {
   const index = indexes.get(WHOLE_HUB)?.index
   const all = 'whether every id that DAGs need exists.'
-  if (index === undefined) return `${all} This check requires a role on the whole hub.`
+  if (index === undefined) return `${all} This check requires a role in all projects.`
   if (typeof index === 'string' || index.missing === undefined)
     return `${all} Run ${applyCommand(env)} for the whole hub, in a folder with the DAG code.`
   const { missing, unreadFiles = 0 } = index
   const lookups = computedCount(index)
   const more = missing.count - missing.ids.length
   const parts = [
-    lookups > 0 && `${plural(lookups, 'lookup')} in DAG code whose id is only known at run time`,
+    lookups > 0 && `${plural(lookups, 'lookup')} in DAG code with an id that is only known at run time`,
     unreadFiles > 0 && `${plural(unreadFiles, 'file')} of DAG code that could not be parsed`,
     more > 0 && `${plural(more, 'more id')} needed by DAGs but not found in Vault`,
   ].filter(Boolean)

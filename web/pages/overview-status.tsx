@@ -94,7 +94,9 @@ export function StatusCard({ env, status }: { env: string; status: StatusLoad })
             ))}
             {absent.map((name) => (
               <Line key={name} name={name} state="not-checked">
-                <p class="quiet">{value.source === 'denied' ? 'Needs a role on the whole hub' : 'Not published yet'}</p>
+                <p class="quiet">
+                  {value.source === 'denied' ? 'Requires a role in all projects' : 'Not published yet'}
+                </p>
               </Line>
             ))}
           </dl>
@@ -103,7 +105,7 @@ export function StatusCard({ env, status }: { env: string; status: StatusLoad })
               <Button look="link" label={`Run full check of ${env}`} isBusy={isBusy} onClick={checkFully}>
                 Run full check
               </Button>
-              <small>Reads values, which the audit log records</small>
+              <small>Reads secret values. Each read is recorded in the audit log.</small>
             </p>
           )}
           {!isLive && (

@@ -46,8 +46,8 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   }[action]
   const close = () => isBusy || onClose()
 
-  // This function is also called after a failure. It then plans the steps again from Vault's current state, as
-  // rerunning the command would.
+  // Plans the steps of the change. After a failure, it plans them again from Vault's current state, as rerunning the
+  // command would.
   const review = async () => {
     const asked = requestOf(task, draft)
     setRequest(asked)

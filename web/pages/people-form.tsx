@@ -82,8 +82,8 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
     return (
       <>
         <p>
-          Use this for a forgotten password or a lost invite. Their current password, sessions and earlier links will
-          stop working.
+          Use this for a forgotten password or a lost invite. The user’s current password, sessions and earlier links
+          will stop working.
         </p>
         {expiry}
       </>
@@ -121,7 +121,9 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
           </label>
         ))}
         {draft.role === 'replace' && (
-          <small>Anyone who can change a connection’s host can make Airflow send its password there.</small>
+          <small>
+            Anyone who can change a connection’s host can make Airflow send the password to a server of their choice.
+          </small>
         )}
       </fieldset>
       <fieldset class="project-choice">

@@ -57,11 +57,14 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
           This link points at {location.hostname}, so a colleague cannot open it on another machine.{' '}
           {isEmbedded
             ? `The Vault for ${env} also runs on this machine, so they need an SSH tunnel to port ${location.port}.`
-            : 'They can use it with the command below.'}
+            : 'They can accept the invite with the command below.'}
         </Notice>
       )}
       <div class="field">
-        <p class="quiet">To accept without a browser, they can run this in a clone of the hub and paste the link:</p>
+        <p class="quiet">
+          To accept the invite without a browser, they can run this in a clone of the hub’s repository and paste the
+          link:
+        </p>
         <Command
           text={`${isEmbedded ? `export VAULT_ADDR=${location.origin}/env/${env}; ` : ''}plenum login --invite -e ${env}`}
         />

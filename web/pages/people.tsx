@@ -27,8 +27,8 @@ export function People({ env }: { env: string }) {
   const [find, setFind] = useState('')
   const [task, setTask] = useState<Task>()
   const screen = loaded.value
-  // A confined hub uses the same dialogs, but their last stage shows what the user must request from Vault's
-  // administrator.
+  // In a `confined` environment, only Vault's administrator can change access. The same dialogs open, but they end by
+  // showing what to request from the administrator.
   const start = screen && (screen.mayManage || kindOf(env) === 'confined') ? setTask : undefined
   return (
     <>
@@ -61,7 +61,7 @@ export function People({ env }: { env: string }) {
           <RoleLegend />
           <p class="quiet">
             {screen.people !== 'hidden' &&
-              'Pending invites are not marked, because Vault does not report whether a link was used. '}
+              'This list does not show which invites are pending, because Vault does not report whether a link was used. '}
             <a href={addressOf(`${env}/access`)}>Access</a> also covers Airflow, pipelines and policies assigned outside
             Plenum.
           </p>
@@ -93,8 +93,8 @@ function Limits({ env, screen: { people, mayManage } }: { env: string; screen: S
       {!mayManage &&
         (kindOf(env) === 'confined' ? (
           <Notice>
-            {env} is confined: only Vault’s administrator can change who has access. Prepare a change here to see what
-            to request from them.
+            In {env}, only Vault’s administrator can change who has access. Prepare a change here to see what to request
+            from them.
           </Notice>
         ) : (
           people !== 'hidden' && (

@@ -91,7 +91,7 @@ export function SignInCommand({ env }: { env: string }) {
   if (!isLocal) return null
   return (
     <div class="by-command">
-      <p>To sign in with your command-line login, run:</p>
+      <p>To sign in with the credentials that the CLI uses, run:</p>
       <Command text={`plenum ui -e ${env}`} />
     </div>
   )
@@ -154,7 +154,7 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
       {type === 'oidc' && onDone === undefined ? (
         <p>
           <a target="_blank" href={addressOf('sign-in', { env, way: 'sso' })}>
-            Sign in in a new tab
+            Open a new tab to sign in
           </a>
           . This tab will keep your changes and be signed in too.
         </p>

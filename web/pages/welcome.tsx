@@ -22,7 +22,7 @@ export function Welcome({ env }: { env: string }) {
   const [wrapped] = useState(takeWrapped)
   const [password, setPassword] = useState('')
   const [again, setAgain] = useState('')
-  // Store the unwrapped login for retries, because the link can be unwrapped only once.
+  // Keep the unwrapped credentials for retries, because the link's token can be unwrapped only once.
   const first = useRef<FirstLogin>(null)
   const { run, isBusy, error } = useAction()
   if (wrapped === null) {

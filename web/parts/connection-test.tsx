@@ -34,7 +34,7 @@ export function ConnectionTest({ env, entry }: Props) {
   if (isLocal) return <LocalTest key={`${env}/${entry.path}`} env={env} entry={entry} />
   return (
     <div class="connection-test">
-      <small>Test it from a machine that can reach the host:</small>
+      <small>Test this connection from a machine that can reach the host:</small>
       <Command text={commandOf({ env, entry })} />
     </div>
   )
@@ -93,7 +93,7 @@ function LocalTest({ env, entry }: Props) {
       <ErrorNotice error={error ?? recheck.error} />
       {isIncomplete && (
         <>
-          <small>The command has more options, and can use Airflow’s own hooks:</small>
+          <small>For more options, including a test with Airflow’s own hooks, run:</small>
           <Command text={commandOf({ env, entry })} />
         </>
       )}
@@ -135,6 +135,6 @@ function Outcome({ status, method, message, address, note, hint, differs, versio
 
 function commandOf({ env, entry: { id, catalog } }: Props): string {
   const project = catalog?.teams === 'apart' ? ['--project', catalog.project] : []
-  // Without `--`, an id that begins with a dash would be an option.
+  // Without `--`, an id that begins with a dash would be parsed as an option.
   return ['plenum', 'test', '-e', env, ...project, ...(id.startsWith('-') ? ['--'] : []), id].map(shellQuote).join(' ')
 }

@@ -1,4 +1,4 @@
-/** Shows warnings about ignored content in an environment's catalogs. */
+/** Warns if the web UI ignored part of a project's catalog (its declarations, as stored in Vault). */
 import { readIgnored } from '../vault/read-catalogs.ts'
 import { useLoad } from './hooks.ts'
 import { Notice } from './notices.tsx'

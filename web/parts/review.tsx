@@ -53,7 +53,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   const checked = useLoad(() => check(writes), writes)
   const isCurrent = writes.every((write, index) => checked.value?.writes[index] === write)
   const { ids, due = [], edit } = (isCurrent ? checked.value : undefined) ?? {}
-  // Loading these notes does not block saving, because another environment may be slow.
+  // The notes about other environments may be slow to load, so saving does not wait for them.
   const elsewhere = useLoad(
     async () =>
       new Map(
@@ -138,7 +138,7 @@ function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
           ))}
         </ul>
       )}
-      <Lines tone="bad" texts={[...errors, ...(loss ? [`Airflow cannot use it: ${loss}.`] : [])]} />
+      <Lines tone="bad" texts={[...errors, ...(loss ? [`Airflow cannot use this entry: ${loss}.`] : [])]} />
       <Lines tone="warn" texts={warnings} />
       <Lines
         tone="quiet"
@@ -149,7 +149,7 @@ function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
         ]}
       />
       <ErrorNotice error={failure} owner={entry.catalog?.owner}>
-        {isWritten(write) && `The entry was saved, but not ${left.join(', ')}.`}
+        {isWritten(write) && `The entry was saved. Not updated: ${left.join(', ')}.`}
       </ErrorNotice>
     </section>
   )
@@ -195,7 +195,7 @@ function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edi
       ) : (
         <p>
           The declaration stays in plenum.yaml, so <code>plenum verify</code> will report the entry as missing.{' '}
-          <code>plenum remove</code> removes both.
+          <code>plenum remove</code> removes both the entry and its declaration.
         </p>
       )}
     </section>

@@ -17,8 +17,8 @@ export function Undeclared({ seen: { env, entry, history } }: { seen: EntrySnaps
 }
 
 export function untilDeclared({ kind, id, catalog }: Entry): string {
-  if (kind === 'secret') return 'plenum exec passes it to services once it is declared.'
+  if (kind === 'secret') return 'plenum exec passes this secret to services only after it is declared.'
   return catalog && (catalog.newIds === null || !id.startsWith(catalog.newIds))
-    ? `Airflow can use it. People with a role only in ${catalog.project} get access once it is declared.`
-    : 'Airflow can use it, and apply never deletes it.'
+    ? `Airflow can already use this entry. Users whose role covers only ${catalog.project} get access once the entry is declared.`
+    : 'Airflow can already use this entry, and plenum apply never deletes it.'
 }

@@ -22,8 +22,8 @@ export interface Holder {
   readonly isPlenums: boolean
   readonly acl: Acl
   /**
-   * False if the holder or one of its policies could not be read or parsed. Its real permissions may then differ from
-   * `acl`.
+   * False if this role, user or group, or one of its policies, could not be read or parsed. Its real permissions may
+   * then differ from `acl`.
    */
   readonly isKnown: boolean
   readonly oldest: SecretId | undefined
@@ -49,8 +49,8 @@ export async function readPolicy(env: string, name: string): Promise<Policy | st
 }
 
 /**
- * Reads all policy holders and their permissions. Returns undefined if the user cannot list policies. `closed` lists
- * the paths that could not be read.
+ * Reads all roles, users and groups with their permissions. Returns undefined if the user cannot list policies.
+ * `closed` lists the paths that could not be read.
  */
 export async function readAccess(env: string) {
   if ((await list(env, POLICIES).catch(expecting('denied'))) === undefined) return undefined

@@ -29,11 +29,11 @@ export interface EntrySnapshot {
   readonly history: History | undefined
   readonly names: readonly string[]
   /**
-   * The copies that must be updated whenever this entry is written. The catalog may list further copies that are not in
-   * this list.
+   * The paths of the entry's copies in team folders, which every write must also update. May be a subset of the copies
+   * that the catalog lists (see `allowedCopies`).
    */
   readonly copies: readonly string[]
-  /** The connection summary that a patch should preserve. Used if no summary is recorded for the snapshot's version. */
+  /** The connection's type, host and port before a patch. Used if this version's metadata does not record them. */
   readonly summary?: ConnectionSummary | undefined
 }
 
@@ -42,7 +42,7 @@ export async function readEntrySnapshot(env: string, entry: Entry): Promise<Entr
   if (history?.state === 'there' && isCopy(history.marks))
     throw new RequestFailure(
       'refused',
-      `${entry.id} is a copy of an entry that another project shares. Only the original can be changed.`,
+      `${entry.id} is a read-only copy of an entry that another project shares. Change the entry in that project instead.`,
     )
   const [names, copies] = await Promise.all([
     readNames(env, entry.path, history),
@@ -52,9 +52,9 @@ export async function readEntrySnapshot(env: string, entry: Entry): Promise<Entr
 }
 
 /**
- * Returns the declared copies that can be trusted. A team can list any path as a copy in its catalog, so each path must
- * be confirmed in one of two ways. Either the path's marks in Vault identify it as a copy of this entry, or the team's
- * pipeline policy allows writing to the path. The team cannot edit that policy.
+ * Returns the paths of an entry's copies that are safe to write to. A team can list any path as a copy in its catalog,
+ * so each path needs independent evidence. Either its custom metadata identifies it as a copy of this entry, or the
+ * team's pipeline policy, which the team cannot edit, allows writing to it.
  */
 async function allowedCopies(env: string, { kind, path, catalog, declared }: Entry): Promise<readonly string[]> {
   const copies = declared?.copies ?? []
@@ -67,18 +67,17 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
     const history = await readHistory(env, copy).catch(expecting('denied'))
     const isOurs = history !== undefined && isCopyOf(history.marks, path)
     if (history?.state === 'there' && isCopy(history.marks)) return isOurs ? [copy] : []
-    // If the user cannot read the policy, they have roles in individual projects but no hub-wide role. Outside the
-    // folders of those projects, the only paths that Vault lets the user write are real copies. It is therefore safe to
-    // accept a listed path outside those folders.
+    // A user who cannot read the policy has roles only in individual projects. It is safe to accept a path outside
+    // those projects' folders, because Vault rejects the user's write there unless the path is a real copy.
     return acl === undefined && (isOurs || !open.some((folder) => copy.startsWith(folder))) ? [copy] : []
   })
   return allowed.flat()
 }
 
 /**
- * With `teams: moving`, each connection and variable has a copy in its team's folder. Returns that copy, which a write
- * must update along with the entry. Returns no copy for an existing entry that has none yet, because only an apply may
- * create that copy.
+ * With `teams: moving`, each connection and variable has a copy in its team's folder. Returns the copy's path, so that
+ * a write can update both. If an existing entry has no copy yet, returns nothing, because only `plenum apply` may
+ * create the copy.
  */
 async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
   if (catalog?.teams !== 'moving' || kind === 'secret') return []

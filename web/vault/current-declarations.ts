@@ -7,8 +7,8 @@ import { runLocally } from './local.ts'
 import { isRequestFailure } from './request.ts'
 
 /**
- * Sends the requests one at a time. The server runs only a few actions at once, and the status checks need some of that
- * capacity.
+ * The last queued request. Requests are sent one at a time, because the local server runs only a few actions at once
+ * and must also serve the status checks.
  */
 let previous: Promise<unknown> = Promise.resolve()
 

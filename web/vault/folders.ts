@@ -52,8 +52,8 @@ export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> 
     const { kind, catalog, path } = folder
     const ofCopies =
       catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
-    // A team can create a name that is not valid in a request. The resulting error must not prevent the other folders
-    // from being listed.
+    // Catch errors per folder, so that one team cannot break the whole listing by creating a name that is invalid in a
+    // request.
     const listed = await listFolder(env, path, ofCopies).catch((error: unknown) => {
       if (!isRequestFailure(error, 'denied', 'refused')) throw error
       return isRequestFailure(error, 'denied') ? ('denied' as const) : ('refused' as const)

@@ -1,4 +1,7 @@
-/** Reads the indexes and change lists that the user has access to. An unusable index affects only its own project. */
+/**
+ * Reads each accessible project's index (a summary of its entries, written by `plenum apply`) and change list (the
+ * entries changed since then). An unusable index affects only its own project.
+ */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { parseChangeList } from '../../src/core/store/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -44,10 +47,7 @@ export interface Published {
 /** The published indexes, keyed by the project's name in Vault or by `WHOLE_HUB`. */
 export type Indexes = ReadonlyMap<string, Published>
 
-/**
- * Caches the result of `read`. The result is validated against the catalogs, so it is dropped from the cache when those
- * catalogs are dropped.
- */
+/** Caches the result of `read` for as long as the catalogs are cached, because the result is validated against them. */
 function cached(read: (env: string, catalogs: Catalogs) => Promise<Indexes>): (env: string) => Promise<Indexes> {
   const recent = new WeakMap<Catalogs, Promise<Indexes>>()
   return async (env) => {
@@ -111,10 +111,7 @@ export async function indexedEntry(env: string, entry: Entry): Promise<Indexed |
   return indexedIn(await readBareIndexes(env), entry)
 }
 
-/**
- * Uses the index to find an entry that another project shares with the given entry's project. The shared entry must
- * have the same id as the given entry.
- */
+/** Searches the index for an entry with the same id that another project shares with this entry's project. */
 export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): SharedEntry | undefined {
   const index = catalog && indexes.get(catalog.vaultName)?.index
   return typeof index === 'object' ? index.shared.get(`${kind} ${id}`) : undefined

@@ -53,7 +53,7 @@ export interface Item {
   readonly env: string
   entry: Entry
   /**
-   * Which data `complete` still needs to fetch. The value `right` means that the user has no permission to read the
+   * Which data `complete()` still needs to fetch from Vault, or `'right'` if the user has no permission to read the
    * entry.
    */
   lacks: 'history' | 'names' | 'copies' | 'right' | undefined
@@ -73,8 +73,7 @@ export interface Item {
 
 export interface Inventory {
   /**
-   * The catalogs from the last apply. Writes use these catalogs. Unlike the catalogs, `items` may reflect changes that
-   * were made to plenum.yaml after that apply.
+   * The catalogs from the last apply, which writes are based on. `items` may also reflect later changes to plenum.yaml.
    */
   readonly catalogs: Catalogs
   /** The catalogs of the projects in which the user can add entries. */
@@ -103,8 +102,8 @@ const PRELOAD_TTL_MS = 2000
 const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
 /**
- * Starts loading an inventory. The next `readInventory` reuses the result. The web UI loads the inventory to choose the
- * first screen, and that screen then does not have to repeat the requests.
+ * Starts loading an inventory, which the next `readInventory` reuses. This lets the home route inspect the inventory
+ * before it redirects, without the next screen repeating the requests.
  */
 export function preloadInventory(env: string): Promise<Inventory> {
   const memory = memoryOf(env)
@@ -229,10 +228,7 @@ function isIn(folders: ReadonlySet<string>, { id, path }: Entry): boolean {
   return folders.has(path.slice(0, -id.length - 1))
 }
 
-/**
- * Returns the entries that are shared with the user's projects and whose owning project the user cannot see. The result
- * is keyed by path.
- */
+/** Returns the entries that are shared with the user's projects by projects that the user cannot see, keyed by path. */
 function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entry> {
   const open = new Set(catalogs.map(({ project }) => project))
   const entries = [...indexes.values()].flatMap(({ catalog, index }) =>
@@ -291,8 +287,8 @@ function attachIndexData(item: Item, history: History | undefined, isIndexed = f
   const { catalogs, indexes } = item.sources
   if (!entry.declared && entry.sharedBy === undefined && !hasOwnFolder(catalogs[0], entry.kind))
     item.entry = { ...entry, catalog: projectOf(catalogs, entry.id, history) }
-  // Distinguishing a copy from a team's own entry requires a history that was read from Vault. A history that comes
-  // from an index is not enough.
+  // Only metadata read from Vault shows whether this is a copy of a shared entry or the team's own entry. The index
+  // does not.
   if (!entry.declared && catalogs[0].teams === 'apart' && history && !isIndexed) {
     const owner = ownerOfCopy(entry, history)
     const isOwn =
@@ -319,7 +315,10 @@ function fillFromCache(item: Item, changed: ReadonlySet<string>, isListed: boole
   if (known === earlier) compareWithIndex(item)
 }
 
-/** Records whether the index is out of date for an item whose history was read after the index was published. */
+/**
+ * Compares an item's history from Vault with the index, and records whether the index is out of date. The history must
+ * have been read after the index was published.
+ */
 function compareWithIndex(item: Item): void {
   const { env, entry, history, indexed, copies = NO_COPIES } = item
   const published = indexed?.row && indexedHistory(indexed)
@@ -367,8 +366,8 @@ function fillCopiesFromCache(item: Item, history: History): void {
 }
 
 /**
- * Returns the items to check individually, most urgent first. If a project has no index, only its changed entries and
- * its copies are checked. Copies must be checked because they would otherwise be counted as separate entries.
+ * Returns the items to fetch individually from Vault, most urgent first. For a project without an index, these are only
+ * its changed entries and its copies of shared entries. An unchecked copy would be counted as a separate entry.
  */
 function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalogs: Catalogs): Item[] {
   const copies = new Set(catalogs.flatMap(({ entries }) => entries.flatMap((entry) => entry.copies ?? [])))
@@ -426,7 +425,7 @@ export async function complete(item: Item): Promise<void> {
   try {
     const isOld = item.lacks === 'history' || item.asOf !== undefined
     const current = isOld ? await readHistory(env, entry.path) : item.history
-    // Read the copies after the original entry, because a write updates the original first and the copies last.
+    // Read a shared entry before its copies, which is the order in which a write updates them.
     if (current?.state === 'there' && entry.declared?.copies?.length)
       item.copies = await readCopies(env, entry.declared.copies)
     setItemHistory(item, current)

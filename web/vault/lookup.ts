@@ -43,7 +43,7 @@ export interface Lookup {
   readonly seen: EntrySnapshot | undefined
   /** Whether the user can write the entry in `seen`. */
   readonly mayWrite: boolean
-  /** A sharing problem. Because of it, the task may get a different value from the one in the original entry. */
+  /** A problem with a shared entry, such as a stale copy, that may give the task the wrong value. */
   readonly issue?: Attention | undefined
   /** Existing ids, used to suggest a correction. */
   readonly others: readonly string[]
@@ -102,7 +102,7 @@ export async function runAirflowLookup({ env, kind, id, project, mayRead }: Look
     }
   const policy = isExact ? undefined : await readPolicy(env, role)
   const acl = typeof policy === 'object' ? aclOf([policy]) : undefined
-  const why = mayRead ? 'You cannot log in with this role.' : 'Not tried until you press “Look up”.'
+  const why = mayRead ? 'You cannot log in with Airflow’s role.' : 'Not tried until you press “Look up”.'
   const steps: LookupStep[] = [
     isExact
       ? {
@@ -113,7 +113,7 @@ export async function runAirflowLookup({ env, kind, id, project, mayRead }: Look
       : {
           ...first,
           state: 'unknown',
-          text: `${why} Its policy ${acl ? 'was checked instead' : 'could not be checked either'}.`,
+          text: `${why} The role’s policy ${acl ? 'was checked instead' : 'could not be checked either'}.`,
         },
   ]
   let outcome: Outcome = { is: 'absent' }
@@ -141,14 +141,14 @@ export async function runAirflowLookup({ env, kind, id, project, mayRead }: Look
     }
   if (outcome.is === 'found') {
     const valid = isExact
-      ? 'Airflow can use its fields and values.'
+      ? 'Airflow can use the entry’s fields and values.'
       : 'The field names are valid. The values were not checked.'
     const { loss } = outcome
     steps.push({
       title: 'Check the format',
       state: loss ? 'failed' : 'passed',
       request: `provider ${asker.airflow.provider}`,
-      text: loss ? `Airflow cannot use it: ${loss}.` : valid,
+      text: loss ? `Airflow cannot use this entry: ${loss}.` : valid,
     })
     return {
       outcome,

@@ -102,9 +102,9 @@ function refuseAdministrator(_: unknown, name: string): never {
 }
 
 /**
- * Adds a removal to the revocation log in Vault. Unlike the CLI, the web UI logs the removal even if Vault has no
- * record of a backup. A browser cannot check the machine that makes the backups, so it cannot rule out that a backup
- * exists.
+ * Records removed access in Vault's revocation log, so that restoring a backup does not bring the access back. Unlike
+ * the CLI, the web UI does this even if Vault knows of no backup, because a browser cannot check the machine that makes
+ * the backups.
  */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at
@@ -116,7 +116,7 @@ async function logRemoval(env: string, at: PeopleVault, removal: Revocation, com
       observer,
       `the removal is not in the revocation log, so restoring a backup would undo it. ${messageOf(error)}`,
       removal.kind === 'removed-person'
-        ? `run \`${command}\` to record it, even though the user no longer exists`
+        ? `run \`${command}\` to record the removal; this works even though the user no longer exists`
         : `after a restore, run \`${command}\``,
     )
   }

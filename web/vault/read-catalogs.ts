@@ -148,10 +148,11 @@ export function projectOf(vaultName: string): string {
 }
 
 /**
- * Returns the `teams:` mode that was applied in this environment, which may lag behind plenum.yaml. A catalog that says
- * `apart` is trusted, because `apart` is the only mode in which teams can write catalogs. If a catalog gives any other
- * mode, that mode is verified against Vault. The test is whether Airflow's hub-wide read policy exists: as long as it
- * does, teams are not isolated.
+ * Returns the `teams:` mode that was applied in this environment, which may lag behind plenum.yaml.
+ *
+ * Teams can write their catalogs only in `apart` mode, so a catalog cannot falsely claim `apart`, but it can falsely
+ * claim another mode. Other modes are therefore verified in Vault: if Airflow's hub-wide read policy exists, teams are
+ * not isolated.
  */
 async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['teams']> {
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'
@@ -169,6 +170,6 @@ function foldersOf([first, ...rest]: readonly Named[]): Catalog['vault'] {
   if (site.layout !== undefined) return site.layout.vault
   if (first && rest.every(({ vault }) => JSON.stringify(vault) === JSON.stringify(first.vault))) return first.vault
   throw new Error(
-    'The catalogs specify different Vault folders. Save a new copy of /ui/hub.json from a running plenum ui.',
+    'The projects’ catalogs in Vault disagree about which folders the hub uses. Replace /ui/hub.json with a new copy from a running plenum ui.',
   )
 }

@@ -73,7 +73,8 @@ export async function send<Data>(
 ): Promise<VaultResponseBody<Data>> {
   const { token, body, query, exact, wrapSeconds } = sending
   const segments = path.split('/')
-  // The browser would normalize these segments, which would let a crafted link send the token to any path.
+  // Reject empty, `.` and `..` segments. The browser would normalize the URL, so a crafted link could send the token to
+  // any path.
   if (segments.some((one) => /^\.{0,2}$/.test(one)))
     throw new RequestFailure('refused', 'A name cannot be empty, "." or "..".')
   const search = new URLSearchParams(method === 'LIST' ? { list: 'true' } : query).toString()

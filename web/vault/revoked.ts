@@ -14,7 +14,7 @@ import { site } from './site.ts'
 
 export interface Revoked {
   readonly fields: readonly string[]
-  /** False if the record of the entry's own project could not be read. */
+  /** False if the list of revoked values for the entry's project could not be read. */
   readonly isChecked: boolean
 }
 

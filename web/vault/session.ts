@@ -98,7 +98,7 @@ export function prefer(env: string): void {
   storeSessions(sessions, preferred)
 }
 
-/** The maximum length of `Session.replaced`. Older logins have usually expired. */
+/** How many earlier sign-ins to remember in `Session.replaced`. The tokens of older ones have usually expired. */
 const MAX_REPLACED = 20
 
 export async function beginSession(env: string, token: string): Promise<void> {

@@ -23,8 +23,8 @@ function mayHide({ kind, catalog, declared, sharedBy }: Entry): boolean {
 }
 
 /**
- * Takes a team's undeclared entry. If another project shares an entry that has the same id with that team, returns that
- * project. Uses only the catalogs and indexes.
+ * Returns the project, if any, that shares an entry with this team under the same id as the team's undeclared `entry`.
+ * Uses only the catalogs and indexes.
  */
 export function knownSharer(entry: Entry, catalogs: Catalogs, indexes: Indexes): string | undefined {
   if (!mayHide(entry) || entry.catalog === undefined) return undefined
@@ -87,7 +87,7 @@ export async function locateToRead(env: string, kind: Kind, id: string, project 
 
 /**
  * Returns an entry's sharing problem, if any. `paths` limits which copies are checked (default: all). If the entry is
- * itself a copy, it is checked only when the user can see the original entry.
+ * itself a copy, it is checked only if the user can see the entry that it was copied from.
  */
 export async function sharingIssue(seen: EntrySnapshot, paths?: readonly string[]): Promise<Attention | undefined> {
   const { env, entry, history } = seen

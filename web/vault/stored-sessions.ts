@@ -22,8 +22,8 @@ export interface Session extends Login {
   readonly renewAt: number
   readonly hasEnded?: boolean
   /**
-   * The earlier logins that this session replaced. A closed tab may still have one of these logins stored, so signing
-   * out invalidates them along with the current login.
+   * The earlier sign-ins that this session replaced. Signing out invalidates them too, because a closed tab may still
+   * have one of their tokens.
    */
   readonly replaced: readonly Login[]
 }

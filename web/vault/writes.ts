@@ -1,6 +1,6 @@
 /**
  * Prepares every write of the web UI for review. A prepared write has a description of the change, without values, and
- * the `core/store` steps that execute the change. The steps write the original entry first, then the entry's marks, and
+ * the `core/store` steps that execute the change. The steps write the entry's data first, then its custom metadata, and
  * then the copies that other teams read.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -105,8 +105,8 @@ async function runSteps({ steps }: Write): Promise<void> {
 }
 
 /**
- * Adds changed entries to the change lists, so that other users see the changes. Their entry list is built from the
- * index, and their browsers refetch only the entries that are on a change list.
+ * Adds entries to their projects' change lists in Vault, so that other users see the changes. Other browsers build the
+ * entry list from the index, and refetch only the entries on a change list.
  */
 async function addToChangeLists(changed: readonly EntrySnapshot[]): Promise<void> {
   for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {
@@ -151,7 +151,7 @@ export function prepareReplace(seen: EntrySnapshot, entered: JsonObject): Write 
   const data = inStoredForm(seen.entry, entered)
   const { errors = [], loss, ...write } = putWrite(seen, data)
   if (write.steps.length === 0) return write
-  const unusable = loss === undefined ? [] : [`Airflow cannot use it: ${loss}.`]
+  const unusable = loss === undefined ? [] : [`Airflow cannot use this entry: ${loss}.`]
   return blockIfErrors({ ...write, errors: [...missingParts(seen.entry, data), ...unusable, ...errors] })
 }
 
@@ -278,7 +278,7 @@ function skippedCopies({ env, entry, copies }: EntrySnapshot): string[] {
   const unconfirmed = entry.declared?.copies?.filter((path) => !copies.includes(path)) ?? []
   if (unconfirmed.length === 0) return []
   return [
-    `These shared copies cannot be verified and will not be updated: ${unconfirmed.join(', ')}. If the sharing is intended, run ${applyCommand(env)}.`,
+    `These paths will not be updated, because Plenum cannot confirm that they are copies of this entry: ${unconfirmed.join(', ')}. If the entry should be shared there, run ${applyCommand(env)}.`,
   ]
 }
 
@@ -287,7 +287,9 @@ function copySteps({ env, entry, copies }: EntrySnapshot, change: CopyChange): S
     const update = copyUpdate(kvMount(env), { hub: site.hub, path: entry.path }, path, change)
     const run = async () => {
       if (!(await update()))
-        throw new Error(`The copy is not in the state that Plenum expects. Run ${applyCommand(env)} for details.`)
+        throw new Error(
+          `A copy of this entry was not updated, because it is in an unexpected state. Run ${applyCommand(env)} for details.`,
+        )
     }
     return { name: `the copy ${path}`, run }
   })
@@ -309,11 +311,14 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
   }
   const steps: Step[] = [
     { name: 'the entry', run: write },
-    ...(marks ? [{ name: 'its metadata', run: () => writeMarks(kv, written, () => marks) }] : []),
+    ...(marks ? [{ name: 'the entry’s metadata', run: () => writeMarks(kv, written, () => marks) }] : []),
     ...copies,
   ]
   const exists = history?.state === 'there'
-  const notes = [...(copies.length > 0 ? ['Also updates its copies in team folders.'] : []), ...skippedCopies(seen)]
+  const notes = [
+    ...(copies.length > 0 ? ['Also updates the entry’s copies in team folders.'] : []),
+    ...skippedCopies(seen),
+  ]
   if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret' && copies.length === 0)
     notes.push(`Team isolation is being set up. The next ${applyCommand(env)} copies this entry to its team’s folder.`)
   const type = (summaryOf(entry, history, undefined) ?? seen.summary)?.type
@@ -328,14 +333,16 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
 }
 
 /**
- * Returns the marks to write with a new version, or undefined to leave the marks unchanged. The marks record the new
- * version number only if the entry can drift. If they recorded it for any other entry, sync would assume that Airflow's
- * database also had that version. Sync would then overwrite the new version with the old value from the database.
+ * Returns the custom metadata to write with a new version, or undefined to leave it unchanged.
+ *
+ * The new version number is recorded only for entries that are checked for drift. On any other entry, `plenum sync`
+ * would take it to mean that Airflow's database already has this version, and would overwrite it with the database's
+ * old value.
  */
 function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
-    // Drop any marks left by a deleted copy at this path.
+    // If this path used to hold a copy of a shared entry, drop the custom metadata that the copy left behind.
     const kept = Object.entries(history?.marks ?? {}).filter(([key]) => !Object.hasOwn(copyMarks('', '', 1), key))
     return {
       ...Object.fromEntries(kept),
@@ -343,8 +350,8 @@ function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[
       [SOURCE]: UI_SOURCE,
     }
   }
-  // If the entry was changed manually before this write, updating the version mark would hide that change. The next
-  // apply would then overwrite the change without confirmation.
+  // If the entry was changed outside Plenum, recording the new version as Plenum's would hide that drift. The next
+  // apply would then overwrite the outside change without confirmation.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
   return isDefinedInConfig(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift

@@ -59,8 +59,8 @@ function integerOf(written: string): GoScalar | undefined {
 }
 
 /**
- * A number with more digits than this is not converted, because the conversion would be slow. Even the largest double
- * has fewer digits.
+ * The maximum number of digits to convert. Longer numbers would be slow to convert, and even the largest double is
+ * shorter.
  */
 const MAX_DIGITS = 400
 

@@ -3,9 +3,9 @@
  * ...) and turns them into entries for Vault. Each source has a reader, and all readers return the types in `found.ts`.
  * Nothing in this folder writes anything: `features/import` stores the entries in Vault.
  *
- *   read...         reads everything in one source
- *   selectObjects   decides which entries to import from all sources, and which to skip and why
- *   importReport    describes the selection as plain data, for users and for programs
+ *   read...                 reads everything in one source
+ *   selectEntriesToImport   decides which entries to import from all sources, and which to skip and why
+ *   importReport            describes the selection as plain data, for users and for programs
  */
 export { createRowReader, readAirflowDatabase, type RowReader } from './airflow-db/index.ts'
 export { readAirflowExport } from './airflow-export/index.ts'

@@ -12,6 +12,6 @@ import type { Note } from './found.ts'
 
 export function keptTypeNotes(type: string): readonly Note[] {
   if (normalizeConnType(type) === type) return []
-  const text = `the type is stored unchanged, but provider 4.7.2 and later read it from Vault as ${normalizedTypeText(type)}`
+  const text = `the connection type is stored unchanged, but version 4.7.2 and later of the HashiCorp provider read it as ${normalizedTypeText(type)}`
   return [{ kind: 'normalised', text }]
 }

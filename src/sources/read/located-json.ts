@@ -55,10 +55,7 @@ class JsonProblem extends Error {
 const SPACE = /[ \t\n\r]*/y
 const PLAIN = /-?(?:\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|Infinity)|true|false|null|NaN/y
 
-/**
- * Syntax from other formats that often ends up in JSON files. Each item gives the start of the syntax and the message
- * to show.
- */
+/** Syntax that is invalid in JSON but often ends up in JSON files, as pairs of opening characters and error message. */
 const FOREIGN = [
   ['//', 'comments are not allowed in JSON'],
   ['/*', 'comments are not allowed in JSON'],

@@ -37,7 +37,7 @@ export interface LocatedYamlOptions extends LocatedOptions {
   readonly hasNamesAlone?: boolean
 }
 
-/** The maximum number of values that aliases may add. The number of other values is bounded by the file size. */
+/** The maximum number of values that expanding YAML aliases may add. Without aliases, the file size is limit enough. */
 const MAX_ADDED = 100_000
 
 /** Returns the YAML documents in the text. A document that cannot be parsed is omitted and reported as a finding. */
@@ -136,8 +136,8 @@ function parse(
   const tokens: CST.Token[] = []
   const beginnings: ParsedPrefixes = new Map()
   const keptWhole = new Set<Block>()
-  // Do not use batches if the text has a directive. A directive changes what tags mean, and each batch would be parsed
-  // without the directive.
+  // A `%TAG` or `%YAML` directive changes what tags mean. Batches would not see the directive, so such a file is parsed
+  // in one piece.
   const hasDirective = /^%(?:TAG|YAML)/m.test(text)
   lines.addNewLine(0)
   for (const lexeme of new Lexer().lex(text)) {

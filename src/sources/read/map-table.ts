@@ -31,8 +31,8 @@ export function mapRows(text: string): MapRow[] {
   const filled = recordsOf(linesOf(text)).filter(({ written }) => isRow(written))
   const heads = filled.slice(0, MAX_TITLES + 1).map(({ written }) => headOf(cellsOf(written, separatorOf(written))))
   const found = heads.findIndex((head) => head !== undefined)
-  // Rows above the header are skipped as titles. If one of those rows could be a rule, assume that there is no header,
-  // so that no rule is dropped.
+  // Rows above the header are normally skipped as titles. If one of them looks like a `pattern,project` rule, treat the
+  // table as having no header, so that the rule is not lost.
   const at = found > 0 && filled.slice(0, found).some(({ written }) => isRule(written)) ? -1 : found
   const separator = separatorOf(filled[Math.max(at, 0)]?.written ?? '')
   const { pattern, project } = heads[at] ?? { pattern: 0, project: 1 }

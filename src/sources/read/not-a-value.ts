@@ -28,8 +28,8 @@ export function notAValueFinding(standIn: StandIn, id: string | undefined, where
 }
 
 /**
- * Returns the first ciphertext or reference in any field of an entry. Entries from Airflow's database or another Vault
- * are exempt, because no tool rewrites their values before a task gets them.
+ * Returns the first ciphertext or secret reference in any field of an entry. Entries from Airflow's database or another
+ * Vault are not checked, because tasks get those values exactly as stored.
  */
 export function standInOf(found: FoundEntry): StandIn | undefined {
   const { id, data, origin } = found

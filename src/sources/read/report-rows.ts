@@ -124,8 +124,8 @@ function leftOutRows({ leftOut }: ImportReport, wanted: string): ReportRow[] {
     .filter(({ reason }) => reason === wanted)
     .map(({ kind, id, where, reason, text, hint }) => {
       const note = hint === undefined ? where : `${where}; ${hint}`
-      // A `name-class` row needs a text that explains why the entry was skipped. For every other reason, the group
-      // title already gives the explanation.
+      // Only rows excluded by `--names` or `--class` need their own explanation. The group title explains all other
+      // rows.
       return { kind, id, text: reason === 'name-class' ? text : '', note, below: [] }
     })
 }

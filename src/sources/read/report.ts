@@ -16,7 +16,7 @@ export interface ReportedEntry extends Pick<ImportedEntry, 'kind' | 'id' | 'proj
 
 export interface ReportCounts {
   readonly found: number
-  /** The number of found items that became part of an entry. */
+  /** How many of the items found in the sources are selected for import. */
   readonly taken: number
   /**
    * The number of entries to import. It can differ from `taken` for three reasons. Several environment variables can

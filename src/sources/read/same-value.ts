@@ -1,6 +1,7 @@
 /**
- * Merges candidates that become one entry. An item that was found in several locations with the same value becomes one
- * unit, and a project's environment variables become the fields of one secret.
+ * Merges the items found in the sources into units. A unit is a group of items that will be imported as one entry. For
+ * example, a connection with the same value in two files is one unit, and so are all the environment variables of a
+ * project, which become the fields of one secret.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -66,7 +67,10 @@ export function placesOf(units: readonly Unit[]): string[] {
   return [...new Set(units.flatMap(({ origins }) => origins.map(({ where }) => where)))]
 }
 
-/** Returns one entry for each spelling of the unit's id. Each entry lists the origins that need its spelling. */
+/**
+ * Returns one entry for each spelling of the id, such as `tide_table` and `Tide_Table`. Each entry lists the source
+ * locations that it is imported from.
+ */
 export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
   const parts = members.flatMap((member) => member.targets.map((target) => ({ member, target })))
   return [...groupBy(parts, ({ target }) => target.id)].map(([id, group]) => {

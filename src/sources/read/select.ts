@@ -2,16 +2,16 @@
  * Decides which of the found items are imported, and which entries they become. Pure. The steps are:
  *
  * - Check each item. It must be selected, of a selected class, valid for Vault and Airflow, and not too big. It must
- *   not
- *   be one of Airflow's default connections.
+ *   not be one of Airflow's default connections.
  * - Skip environment variables that have different values in different compose services.
  * - Group by id. Equal values from several locations become one entry, and different values are a collision.
  * - Merge each project's environment variables into the fields of one secret.
  * - If several ids cannot coexist in plenum.yaml, skip some or all of them.
  * - Create one entry for each needed spelling of an id.
  *
- * Invariant: every `FoundEntry` is either skipped or is listed as an origin of each entry that it becomes. An
- * environment variable matches every spelling of its id, so all spellings are imported together or not at all.
+ * Invariant: every `FoundEntry` is either skipped or is listed as an origin of each entry that it becomes. All
+ * spellings of an id (`my_db`, `MY_DB`) are imported together or not at all, because one environment variable provides
+ * the value for all of them.
  */
 import { classifyName } from '../../airflow/detect/index.ts'
 import { projectAssigner } from './assign.ts'
@@ -60,8 +60,8 @@ class Selector {
   readonly #collisions: Collision[] = []
   readonly #findings: Finding[] = []
   /**
-   * The environment variables that were skipped because of their class. They are still checked for duplicates, because
-   * an imported entry may have the same value.
+   * The environment variables that were skipped because their class (secret, configuration or unknown) is not selected.
+   * They are kept for the duplicate check, because an imported entry may have the same value.
    */
   readonly #otherNames: Named[] = []
 
@@ -123,7 +123,7 @@ class Selector {
   /**
    * Skips environment variables that have different values in different compose services, such as POSTGRES_PASSWORD for
    * two databases. Vault stores one value per name, and the services would not read these values from Vault anyway.
-   * Each service keeps its own variable, and clean-up never removes that variable.
+   * `plenum import finish` never removes these variables from the files.
    */
   #leaveToServices(units: readonly Unit[]): readonly Unit[] {
     const groups = new Map<string, Unit[]>()
@@ -246,7 +246,7 @@ function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
     const [where = ''] = placesOf(ofTeam)
     const ids = ofTeam.slice(0, MAX_NAMED).map(({ id }) => id)
     const names = [...ids, ...(ofTeam.length > MAX_NAMED ? [`${ofTeam.length - MAX_NAMED} more`] : [])].join(', ')
-    const text = `these entries belong to team ${team} in Airflow, but in Vault the tasks of ${areApart ? 'a project with a different name' : 'every team'} can read them: ${names}`
+    const text = `these entries belong to team ${team} in Airflow, but after the import, tasks of ${areApart ? 'a project with a different name' : 'every team'} can read them from Vault: ${names}`
     const hint = 'pass --open-teams if this is intended, or skip the entries with --except'
     return { severity: 'warning', code: 'import-team-opened', where, id: undefined, text, hint }
   })
@@ -260,21 +260,20 @@ function obstacleText({ kind, others }: IdConflict): {
   if (kind === 'case') {
     return {
       code: 'import-case-twins',
-      text: `differs only in case from ${others.join(', ')}, so in Airflow they share one environment variable and, with MySQL, one row`,
+      text: `this id differs only in case from ${others.join(', ')}; Airflow maps such ids to the same environment variable, and MySQL treats them as the same row`,
       hint: 'rename all but one of the entries, or skip them with --except',
     }
   }
   return {
     code: 'import-path-below',
-    text: `the Vault paths of this entry and ${others.join(', ')} would be nested, and Airflow would treat the parent path as a team`,
+    text: `this entry conflicts with ${others.join(', ')}: one Vault path would be inside the other, and Airflow would mistake the parent path for a team name`,
     hint: 'use _ instead of / in the key',
   }
 }
 
 /**
- * Maps each additional spelling of an id to the id's first spelling, so that the values under all spellings are
- * compared. This is needed because an environment variable overrides an entry from another source, regardless of how
- * that entry's id is spelled.
+ * Maps each additional spelling of an id to the first one, such as `Tide_Table` to `tide_table`. The values under all
+ * spellings must be compared, because `AIRFLOW_VAR_TIDE_TABLE` overrides every one of them.
  */
 function spellingsOf(units: readonly Unit[]): ReadonlyMap<string, string> {
   const names = units.flatMap((unit) => {

@@ -1,9 +1,9 @@
 /**
  * Types that describe which items are imported, and which are skipped and why. `select.ts` makes the selection.
  *
- * Invariant: every `FoundEntry` is either skipped exactly once or is listed as an origin of an entry. If its id is
- * needed in several spellings, it is an origin of one entry for each spelling. Values appear in the `data` fields and
- * nowhere else.
+ * Invariant: every `FoundEntry` is either skipped exactly once or listed as an origin of an imported entry. An id that
+ * is imported in several spellings (`my_db`, `MY_DB`) produces one entry per spelling, each with the same origin.
+ * Values appear only in the `data` fields.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import type { FingerprintKey, Sensitive } from '../../base/sensitive/index.ts'
@@ -11,7 +11,9 @@ import type { ProjectRules } from './assign.ts'
 import type { Finding, FoundEntry, Note, Origin, SourceKind } from './found.ts'
 import type { DagSpellings } from './dag-spellings.ts'
 
-/** The classes of environment variables that are not Airflow connections or variables. */
+/**
+ * The categories of plain environment variables, meaning those that do not define an Airflow connection or variable.
+ */
 export const CLASSES = ['secret', 'configuration', 'unknown'] as const
 export type NameClass = (typeof CLASSES)[number]
 
@@ -26,8 +28,8 @@ export interface Declared {
   readonly external: boolean
   readonly project: string
   /**
-   * Whether the entry is declared in the project's own file under `teams: apart`. Such a declaration does not override
-   * the user's rules. Default false.
+   * Whether the entry is declared in a team's project file under `teams: apart`. Such a declaration cannot override a
+   * rule by which the user assigns the entry to another project. Default false.
    */
   readonly isByTeam?: boolean
 }
@@ -154,7 +156,7 @@ export interface Selection {
 }
 
 export interface SpellingRules {
-  /** The spellings that the DAGs use. */
+  /** How the DAGs spell each id, such as `tide_table` or `Tide_Table`. */
   readonly asked: DagSpellings
   /** The case to use for an id with no known spelling. */
   readonly otherwise: 'lower' | 'upper'

@@ -53,13 +53,13 @@ export function createSpeller(
       ? [
           {
             id: lower,
-            because: `no source shows the case of this id; pass --spelling upper to import it as ${upperCase}`,
+            because: `no source shows whether this id is upper or lower case; pass --spelling upper to import it as ${upperCase}`,
           },
         ]
       : [
           {
             id: upperCase,
-            because: `no source shows the case of this id; pass --spelling lower to import it as ${lower}`,
+            because: `no source shows whether this id is upper or lower case; pass --spelling lower to import it as ${lower}`,
           },
         ]
   }

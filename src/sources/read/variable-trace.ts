@@ -17,7 +17,7 @@ export interface Trace {
   readonly hasEmpty: boolean
 }
 
-/** Returns the trace of the value of the variable `name`. */
+/** Looks up which variables were substituted into the value of the variable `name`. */
 export type TraceOf = (name: string) => Trace
 
 export const NO_TRACE: Trace = { fromShell: [], hasEmpty: false }
@@ -29,7 +29,9 @@ export function mergeTraces(traces: readonly Trace[]): Trace {
   }
 }
 
-/** Returns the trace for a name without a value, which passes through the variable of the same name. */
+/**
+ * Returns the trace for a bare `NAME` without `=value`, which inherits its value from the variable of the same name.
+ */
 export function passedThrough(trace: Trace, value: string): Trace {
   return { ...trace, hasEmpty: trace.hasEmpty || value === '' }
 }
@@ -39,9 +41,8 @@ export function withTrace(found: FoundEntry, { fromShell }: Trace): FoundEntry {
 }
 
 /**
- * Returns a finding if an empty variable leaves a value incomplete. Ordinary configuration gets no finding, because a
- * value such as `${EXTRA_OPTIONS:-}` is meant to be empty. Also, the program that uses such a value never reads from
- * Vault.
+ * Returns a finding if a value is incomplete because it refers to an empty variable. Non-secret configuration is
+ * exempt: a value such as `${EXTRA_OPTIONS:-}` is meant to be empty, and is never read from Vault.
  */
 export function emptyVariableFinding(
   name: string,

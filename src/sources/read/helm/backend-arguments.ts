@@ -7,8 +7,8 @@ const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'
 const FOR_ALL_PODS = /^(?:airflow\.)?(?:env|extraEnv|secret)$/
 
 /**
- * Returns all definitions of the backend's arguments. `options` are the options under `config`, and `decided` are the
- * variables whose values were found in the files.
+ * Returns every definition of the secrets backend's keyword arguments. `options` are the Airflow options under the
+ * chart's `config` key. `decided` are the environment variables whose values were found in the files.
  */
 export function backendArguments(
   options: ReadonlyMap<string, Sensitive<string>>,

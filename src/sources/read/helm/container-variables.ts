@@ -42,7 +42,7 @@ export interface ChartVariable {
 export type Key = ChartVariable & { readonly holder: SecretOrConfigMap }
 
 export interface ChartVariables {
-  /** The variables that env lists set. */
+  /** The variables that are set in lists such as `env` and `extraEnv`. */
   readonly set: readonly ChartVariable[]
   /**
    * The keys of the Secrets and ConfigMaps that the chart creates. Their `holder` names are as written in the values.
@@ -77,7 +77,7 @@ export function collectChartVariables(
   }
 }
 
-/** The top-level keys that are not searched for a component's `env` list. */
+/** The top-level chart keys to skip when searching for the `env` lists of components. */
 const NO_COMPONENTS: ReadonlySet<string> = new Set(['env', 'config', 'extraSecrets', 'extraConfigMaps', 'airflow'])
 
 /**
@@ -199,7 +199,8 @@ export class VariableCollector {
       return this.#shape(placed, key, 'the value is a list or a mapping', 'write the value as a string')
     if (this.#isStrict && containsTemplate(node.text)) return this.#template(placed, key, TEMPLATE_IN_VALUE)
     const { text, notes } = scalarText(node, 'kubernetes')
-    // Do not decode a placeholder, so that it is later rejected as a placeholder rather than as invalid base64.
+    // Leave a placeholder undecoded. A later check then reports it as a placeholder, which is more helpful than
+    // "invalid base64".
     if (!isEncoded || findStandIn(text) !== undefined || /^(?:\$\{|\{\{)/.test(text))
       return this.#given(key, path, placed, { kind: 'text', value: sensitive(text), notes })
     const decoded = base64Text(node.text)

@@ -25,14 +25,18 @@ export interface Decision {
   readonly notes: readonly Note[]
   /** Every definition of the variable, plus the Secret and ConfigMap keys that the definitions refer to. */
   readonly parts: readonly ChartVariable[]
-  /** If clean-up cannot remove the variable automatically, the instructions to show to the user. */
+  /**
+   * Instructions for removing the variable by hand. Set only if Plenum cannot remove it from the files automatically.
+   */
   readonly obstacle: string | undefined
 }
 
 /**
- * Returns the winning value of each variable. `outer` contains the Secret and ConfigMap keys from manifests. A key in
- * `outer` is used only if a variable refers to it or a container takes all keys of its Secret or ConfigMap. This
- * function adds every referenced key to `reached`.
+ * Chooses the value to import for each environment variable.
+ *
+ * `outer` contains the Secret and ConfigMap keys that Kubernetes manifests define. Such a key is used only if a
+ * variable refers to it, or if a container loads the whole Secret or ConfigMap. Every referenced key is added to
+ * `reached`.
  */
 export function decide(
   { set, held, taken }: ChartVariables,
@@ -56,8 +60,8 @@ export function decide(
   return [...byName.values()].flatMap((places) => {
     const won = winner(places, findings)
     if (won === undefined) return []
-    // Exclude a key if `extraEnvFrom` also passes it to containers under the key's own name, because the key is then a
-    // separate variable.
+    // Collect the Secret and ConfigMap keys that this variable refers to. Skip keys that `extraEnvFrom` also passes to
+    // containers, because each of those is an environment variable in its own right.
     const behind = places.flatMap((one) => keyBehind.get(one) ?? []).filter((key) => !isGivenWhole(key))
     const parts = [...new Set([...places, ...behind])]
     const obstacles = [
@@ -177,7 +181,7 @@ function differs(given: ChartVariable, other: ChartVariable): Finding {
     code: 'import-helm-differs',
     where: formatYamlLocation(other.placed),
     id: given.name,
-    text: `${other.path} sets a different value from ${given.path} at ${formatYamlLocation(given.placed)}; the latter is imported, because tasks use it`,
+    text: `${other.path} and ${given.path} set different values; the value at ${formatYamlLocation(given.placed)} is imported, because tasks use it`,
     hint: 'if you need both values, rename one of the variables, because Vault stores one value per name',
   }
 }

@@ -53,8 +53,8 @@ function listed(object: LocatedNode): LocatedNode[] {
 const ARGO_SOURCES = ['spec.source', 'spec.sources.*', 'spec.template.spec.source', 'spec.template.spec.sources.*']
 
 /**
- * Two lists of paths for each manifest kind. The first gives the locations at which the manifest specifies a chart. The
- * second gives the location of the chart's values, relative to each path in the first list.
+ * Where each kind of manifest embeds chart values. `sources` are the paths at which the manifest specifies a chart, and
+ * `values` are relative to them. For example, a HelmRelease has its values at `spec.values`.
  */
 const RELEASES: Readonly<Record<string, readonly [sources: readonly string[], values: readonly string[]]>> = {
   Application: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],

@@ -17,10 +17,11 @@ export const CHART_KEY: RegExp =
   /^(?:connection|kedaConnection|password|basicAuth|gitSshKey|(?:fernet|webserver-secret|api-secret)-key|jwt-secret|GIT_?SYNC_\w+)$/
 
 /**
- * Checks whether a file uses `key` of the Secret or ConfigMap named `holder`. The file is read on its own, so a use
- * counts even if another values file overrides it. A file that cannot be parsed is assumed to use the key if it
- * mentions both `holder` and `key`. `envFrom` counts as a use only if `pods` is `other`, because Airflow's own pods
- * read the value from Vault instead.
+ * Checks whether a file uses `key` of the Secret or ConfigMap named `holder`. A use counts even if another values file
+ * overrides it. If the file cannot be parsed, mentioning both `holder` and `key` counts as a use.
+ *
+ * Loading all keys with `envFrom` counts only if `pods` is `'other'`. Airflow's pods do not need the key, because they
+ * read the value from Vault.
  */
 export function usesKey(source: TextFile, holder: string, key: string, pods: 'airflow' | 'other' = 'airflow'): boolean {
   const file = readYamlFile(source, [])
@@ -45,8 +46,8 @@ export function usesKey(source: TextFile, holder: string, key: string, pods: 'ai
 }
 
 /**
- * Given a mapping that mentions the Secret, checks whether the mapping uses the Secret's key `key`. Within the mapping,
- * the Secret's name is stored under `field`. Within its parent, the mapping itself is stored under `above`.
+ * Checks whether a mapping that names a Secret uses `key` of that Secret. `field` and `above` say where the name
+ * appears. In `secretKeyRef: { name: my-secret }`, `field` is `name` and `above` is `secretKeyRef`.
  */
 function refersTo(key: string, { entries }: YamlMap, field: string, above: string): boolean {
   const named = (entries.get('secretKey') ?? entries.get('key') ?? entries.get(`${field}Key`))?.node

@@ -2,8 +2,8 @@
  * Selects what to import from Kubernetes manifests: the environment variables of Airflow's containers, Secrets with
  * Airflow's labels, and other keys that are named like environment variables.
  *
- * Invariant: there is no precedence between containers or between Secrets. If they have different values for a name,
- * both are returned and the selection step rejects them.
+ * Invariant: no container or Secret takes precedence over another. If two of them set different values for a name, both
+ * values are returned, and `select.ts` reports the conflict.
  */
 import { groupBy } from '../../../base/collections/groups.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
@@ -144,7 +144,7 @@ function sealedFinding(object: LocatedNode): Finding {
     code: 'import-helm-reference',
     where: placeOf(object),
     id: undefined,
-    text: `the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))} has no readable values; they are only in the Secret in the cluster`,
+    text: `the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))} contains no readable values; the values are in the Secret that it creates in the cluster`,
     hint: 'import the Secret instead: `kubectl get secret NAME -o yaml | plenum import helm -`',
   }
 }

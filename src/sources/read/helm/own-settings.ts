@@ -96,7 +96,7 @@ function secretFinding(path: string, placed: LocatedNode): Finding {
     where: formatYamlLocation(placed),
     id: path,
     text: `${path} contains a plaintext secret; it configures Airflow or a supporting service, so it is not imported`,
-    hint: "store the value in a Kubernetes Secret, and refer to it with the chart's matching Secret name setting",
+    hint: "store the value in a Kubernetes Secret, and set that Secret's name in the chart values instead",
   }
 }
 

@@ -97,7 +97,7 @@ function maskTemplates(text: string): Masked | undefined {
   return { text: lines.join('\n'), templates, alone }
 }
 
-/** Returns the line twice: with its templates removed, and with each template replaced by a placeholder. */
+/** Returns two versions of the line: one with the templates removed, and one with a placeholder for each template. */
 function maskLine(line: string, templates: string[]): readonly [bare: string, masked: string] {
   let bare = ''
   let masked = ''
@@ -121,9 +121,8 @@ function unmask(text: string, templates: readonly string[]): string {
 }
 
 /**
- * Returns the line of the file on which the embedded text starts. Returns 0 if the lines of the embedded text do not
- * correspond to lines of the file. In that case, everything in the text is reported at the line of the key that
- * contains it.
+ * Returns the line number in the file at which a string of embedded YAML starts. Returns 0 if the string's lines do not
+ * match the file's lines. Findings then use the line number of the string's key.
  */
 function firstLineOf(text: string, { span }: LocatedNode): number {
   let end = text.length

@@ -8,8 +8,8 @@
  * Invariant: `found` contains the latest version of each entry. `history` contains the earlier versions by path, oldest
  * first. Writing the earlier versions in order, followed by the latest one, leaves the entry with its current value.
  *
- * Version timestamps are not imported, because Vault assigns its own. The marks of another Plenum hub are not imported
- * either.
+ * Version timestamps are not imported, because Vault assigns new ones. Custom metadata that Plenum wrote in the source,
+ * such as `managed-by`, is not imported either.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
@@ -103,8 +103,8 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
 }
 
 /**
- * Checks whether a path is in a hub's catalog. The catalog is not imported, because every apply generates it from
- * plenum.yaml.
+ * Checks whether a path belongs to the catalog that `plenum apply` generates from plenum.yaml. The catalog is not
+ * imported, because every apply regenerates it.
  */
 function isCatalog(path: string): boolean {
   return path.startsWith(`${catalogFolder(path.split('/')[1] ?? '')}/`)
@@ -185,7 +185,7 @@ function deletedText({ version, destroyed, standing }: Extract<RawSecret, { kind
 
 function placeNotes(where: string, { kind, superfluous }: Recognised): Note[] {
   if (superfluous === undefined) return []
-  const right = kind === 'secret' ? 'clients never look it up' : "Airflow's backend never finds it"
+  const right = kind === 'secret' ? 'clients never find the secret' : "Airflow's secrets backend never finds the entry"
   const text = `the path ${where} has an extra ${JSON.stringify(superfluous)}, so ${right}; the entry is imported to the correct path`
   return [{ kind: 'normalised', text }]
 }

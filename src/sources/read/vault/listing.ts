@@ -1,8 +1,8 @@
 /**
  * Lists all secrets under a folder of the source Vault, and checks that the mount has the expected KV version.
  *
- * A mount responds to requests for the other KV version as if the folder were empty. An empty folder is therefore
- * listed again with the other version's API. If that returns keys, the mount has the other version.
+ * Listing a folder with the wrong KV version's API returns no keys instead of an error. So if a folder looks empty,
+ * both APIs are tried in order to detect a version mismatch.
  *
  * A subfolder that the token cannot list is reported as a finding, and the other folders are still read. If the token
  * cannot list the top folder, the import fails.

@@ -92,7 +92,7 @@ export async function readRawSecret(client: VaultClient, path: string, options: 
 async function readPlain(client: VaultClient, path: string, { mount, signal }: ReadOptions): Promise<RawSecret> {
   const data = await readPlainSecret(client, mount, path, signal, true)
   if (data === undefined) return { kind: 'absent' }
-  // These fields belong to KV version 2 metadata, so the mount is really version 2 and the path is under metadata/.
+  // If the data has these KV version 2 metadata fields, the mount is really version 2 and the path is under metadata/.
   const { versions, current_version: current } = data.reveal()
   if (typeof versions === 'object' && typeof current === 'number') throw otherVersion(mount, 2)
   const newest = { version: 0, createdAt: undefined, data }

@@ -162,12 +162,12 @@ function readingNotes(kept: JsonObject, connection: ReadConnection, isOwnExtra: 
 
 const URI: Note = {
   kind: 'lossy',
-  text: 'the connection is a URI, which cannot have a description, upper case in the host, or non-string query values; it is stored as the eight connection fields',
+  text: 'the connection is converted from a URI to separate fields; a URI cannot preserve a description, upper case in the host, or non-string query values',
 }
 
 /**
- * Returns the JSON string of the `extra`, taken from the `extra` field or from the URI. Returns undefined unless the
- * `extra` has numbers that JavaScript cannot represent exactly.
+ * Returns `extra` as its original JSON string if it contains numbers that JavaScript cannot represent exactly, and
+ * undefined otherwise. The string comes from the `extra` field or from the URI.
  */
 function ownText({ extra, uri, conn_uri: connUri }: JsonObject): string | undefined {
   const written = connUri ?? uri
