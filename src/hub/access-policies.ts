@@ -113,12 +113,12 @@ export function syncRules(hub: Hub): PolicyRule[] {
 }
 
 /**
- * Returns the rules for the `operator` role, which has CI's permissions plus the permissions that CI must not have. The
- * operator can rewrite its own policy, so it is effectively a Vault administrator, and these rules only guard against
- * mistakes. In a confined environment, `confinement.ts` turns the rules into an enforced limit.
+ * Returns the rules for the `operator` role, which has CI's permissions and more. The operator can rewrite its own
+ * policy, so it is effectively a Vault administrator, and these rules only guard against mistakes. With `confined:
+ * true`, `confinement.ts` turns the rules into an enforced limit.
  *
  * The operator may not remove a mount or an auth method, or delete metadata (`destroy` removes the data but leaves the
- * metadata). As the one exception, it may delete the metadata of undo records, because those records belong to Plenum.
+ * metadata). The one exception is the metadata of the records that Plenum keeps to undo a cleanup.
  */
 export function operatorRules(hub: Hub): PolicyRule[] {
   const { mount } = hub.vault

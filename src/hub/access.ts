@@ -6,7 +6,7 @@
  *   plenum-<hub>-project-<project>   a project's services: the project's service secrets
  *   plenum-<hub>-ci                  a pipeline that runs plan and apply
  *   plenum-<hub>-sync                `plenum sync`: connections and variables, and its own key
- *   plenum-<hub>-operator            the hub's operator, who administers the whole Vault unless it is confined
+ *   plenum-<hub>-operator            the hub's operator, who administers all of Vault unless `confined: true`
  *
  * With `teams: apart`, the following roles replace Airflow's role. With `teams: moving`, the first two exist alongside
  * it.
@@ -126,8 +126,8 @@ export function withoutCopies(hub: Hub, paths: readonly string[]): Hub {
 const NO_COPY = '# no copy, because another team has an entry there: '
 
 /**
- * Returns `access` without the permissions that team pipelines would have on the copies at `paths`. Each excluded path
- * is listed in a comment in the pipeline's policy, because the pipeline cannot read the path itself to check it.
+ * Returns `access` without the permissions of team CI pipelines on the shared copies at `paths`. A pipeline then cannot
+ * read those paths, so a comment in its policy tells it which ones were excluded.
  */
 export function withoutCopiesAt(hub: Hub, access: HubAccess, paths: readonly string[] = []): HubAccess {
   if (paths.length === 0) return access
@@ -150,7 +150,7 @@ export function excludedCopies(policy: string): string[] {
 
 /**
  * Returns the HCL text of the user policies for one project or all projects, keyed by policy name. `plan` compares
- * these policies with Vault in a confined environment, and not in other environments.
+ * these policies with Vault only in an environment with `confined: true`.
  */
 export function grantPolicies(
   hub: Hub,
@@ -256,7 +256,7 @@ export function layoutPolicies(hub: Hub): readonly [common: string, shared: stri
 
 /**
  * Builds the policy text of a role. `mounts` lists the auth mounts, other than AppRole, that have roles for clients.
- * `pipelineMounts` lists the auth mounts whose roles are all pipeline roles.
+ * `pipelineMounts` lists the auth mounts that only CI pipelines use.
  */
 function textOf(
   hub: Hub,

@@ -24,7 +24,10 @@ interface Sources {
   readonly files: HubFiles
 }
 
-/** Checks whether a Vault path is outside the connections, the variables and the project's own service secrets. */
+/**
+ * Checks whether a Vault path is outside all of these folders: the hub's connections, the hub's variables and the
+ * project's service secrets.
+ */
 export function isOutsidePath(hub: Hub, project: string, path: string): boolean {
   return !isBelow(path, [hub.vault.connections, hub.vault.variables, projectFolder(hub, project)])
 }
@@ -98,7 +101,7 @@ export function reservedComplaint(what: string): Complaint {
   return {
     code: 'hub-reference-credential',
     text: `${what} is reserved for Plenum, Vault or CI runner credentials`,
-    hint: 'a project file cannot read these credentials: give the project its own value under another name',
+    hint: 'a project file cannot read these credentials: create a separate credential for the project, under a different name',
   }
 }
 

@@ -19,7 +19,7 @@ export interface EntryStates {
   readonly changed: readonly Entry[]
   /** Entries that Vault will delete because of `delete_version_after`. */
   readonly expiring: readonly (Entry & { readonly expiresAt: number })[]
-  /** Entries that the login is not allowed to see. */
+  /** Entries that the current token is not allowed to see. */
   readonly hidden: readonly Entry[]
 }
 
@@ -33,8 +33,8 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
     return copy === undefined ? [] : [copy]
   })
   const entries = read.flat()
-  // Include the copies of external entries, because Plenum writes the copies even though it does not write the
-  // originals.
+  // Check only what Plenum writes. Plenum does not write an `external` entry itself, but it does write the copies of
+  // that entry that are shared with other teams.
   const own = entries.filter(
     ({ path, declared, stored }) => (declared?.external === false || declared?.path !== path) && isLive(stored),
   )

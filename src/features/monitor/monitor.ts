@@ -27,7 +27,7 @@ import { withClient } from '../../vault/with-client.ts'
 export interface MonitorOptions {
   /** The interval between checks of seal status, sync and the audit logs. */
   readonly interval: number
-  /** The interval between rounds of the other checks. */
+  /** How often to run the checks that `interval` does not cover. */
   readonly fullEvery: number
   /** How long a failed lookup counts as recent. */
   readonly window: number
@@ -132,7 +132,7 @@ export class Monitor {
     try {
       const endpoint = await endpointOf(hub)
       await withClient(connect(hub, { as: 'monitor', endpoint }), async (client) => {
-        // Test the login before the checks. If Vault rejects the login, it is then attempted once instead of once per
+        // Log in once before running the checks. Invalid credentials then cause one failed login instead of one per
         // check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }

@@ -1,6 +1,6 @@
 /**
- * Checks for rotations that are overdue or stopped halfway, and for rotated entries that are stale or untested. Reads
- * no secrets.
+ * Checks for rotations that are overdue or stopped halfway, and for rotated entries whose current value was rejected or
+ * is untested. Reads no secrets.
  */
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { expiringFix, orphanFix, type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'
@@ -26,8 +26,8 @@ function samplesOf(session: Session, rotation: Rotation): Sample[] {
     ...(dueAt === null ? [] : [sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), labels)]),
     sample('plenum_rotation_stopped', isStopped && isReplacing, { ...labels, phase: 'replace' }, resumeHint),
     sample('plenum_rotation_stopped', isStopped && !isReplacing, { ...labels, phase: 'retire' }, resumeHint),
-    // Do not report a stale or untested login while the value is being replaced, because the fix in that case is to
-    // finish the rotation.
+    // Do not report a rejected or untested value while a rotation is replacing it. The fix in that case is to finish
+    // the rotation.
     sample('plenum_login_stale', login === 'stale' && !isReplacing, labels, [staleFix(name, { by, admin })]),
     sample('plenum_login_expiring', login === 'expiring', labels, [expiringFix(name)]),
     sample('plenum_login_untested', login === 'untested' && !isReplacing, labels, [untestedFix(name, rotation)]),

@@ -28,8 +28,8 @@ const OVERWRITE = 'run `plenum plan` to see the difference, or `plenum apply --o
 const NONE_DECLARED = note('none declared')
 
 /**
- * Returns the `entries` section for a hub that has no store. Every declared entry is then missing, and the values of
- * external entries can exist only in another Vault or in a backup.
+ * Returns the `entries` section when the embedded server has no data on this machine. Every declared entry is then
+ * missing. The values of `external` entries can exist only in another Vault or in a backup.
  */
 export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSection {
   if (hub.entries.length === 0) return section('entries', null, [NONE_DECLARED])
@@ -73,7 +73,7 @@ export async function entriesSection(
       ),
     ),
     ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
-    ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} hidden from this login`)]),
+    ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} that your token cannot see`)]),
     ...undeclared,
   ])
 }
@@ -85,7 +85,7 @@ export async function entriesSection(
 export function driftOfVersions({ changed }: EntryStates): StatusSection {
   return section('drift', null, [
     ...versionFindings(changed, "ask the hub's operator to review this with `plenum plan`"),
-    notChecked("values, policies and roles, which need the operator's login"),
+    notChecked('values, policies and roles (requires the `operator` role)'),
   ])
 }
 
@@ -127,7 +127,7 @@ export async function driftSection(
   const pending = await unlessDenied(() => readPending(session))
   const findings = [
     ...(pending === 'hidden'
-      ? [notChecked('pending revocations (hidden from this login)')]
+      ? [notChecked('pending revocations (your token cannot see them)')]
       : pending.map(pendingProblem).map(({ message, hint }) => problem(message, hint))),
     ...warnings,
     ...listed(present(plan.drifted), 'changed in Vault', OVERWRITE),
@@ -142,7 +142,7 @@ export async function driftSection(
       ),
     ),
     ...(hasValues ? [] : [notChecked(open)]),
-    ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)} (hidden from this login)`)]),
+    ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)} (not visible to your token)`)]),
   ]
   const isEqual = findings.length === 0 && missing.size === 0
   return section('drift', isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : null, findings)
@@ -157,7 +157,7 @@ function withValues(hub: OpenHub): OpenHub | string {
     return reopenHub(hub, 'required')
   } catch (error) {
     if (!(error instanceof ProblemsError)) throw error
-    return `values, because ${plural(error.problems.length, 'reference')} cannot be resolved here; see \`plenum plan\``
+    return `values (${plural(error.problems.length, 'reference')} cannot be resolved on this machine; see \`plenum plan\`)`
   }
 }
 

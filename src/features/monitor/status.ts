@@ -1,6 +1,6 @@
 /**
- * `plenum status`: runs the monitor's checks once with the user's own login and groups the results into sections. It
- * skips the checks that log in as other roles or read audit logs, and changes nothing.
+ * `plenum status`: runs the monitor's checks once as the current user and groups the results into sections. It skips
+ * the checks that log in as other roles or read audit logs, and changes nothing.
  */
 import { describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { plural } from '../../base/text/plural.ts'
@@ -46,7 +46,7 @@ const AFTER_FAILURE = {
   login: 'not logged in',
   entries: 'fix the entries first',
 } as const
-const DENIED = "needs the operator's login"
+const DENIED = 'requires the `operator` role'
 
 interface StatusOptions extends Pick<OperationOptions, 'signal'> {
   /** Checks drift without reading entry values, so that no secret reads appear in the audit log. Default false. */
@@ -68,10 +68,10 @@ export async function readStatus(
     const missing = isStopped ? findMissingStore(hub) : undefined
     if (missing !== undefined) {
       done.set('server', section('server', null, [problem(missing.message, missing.hint)]))
-      return finish('the store is missing')
+      return finish("the embedded server's data is missing")
     }
     if (isStopped && !hasStore(hub.run.home) && !hub.stores.copies.includes(hub.environment)) {
-      const hint = 'start it with `plenum run -- COMMAND` or `plenum up`'
+      const hint = 'start the server with `plenum run -- COMMAND` or `plenum up`'
       done.set('server', section('server', null, [note('embedded, never started on this machine', hint)]))
       done.set('login', section('login', null, [note('none')]))
       done.set('entries', entriesWithoutStore(hub))
@@ -81,8 +81,8 @@ export async function readStatus(
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
-    // Reading a stopped server normally needs no login, so a failure here is reported as a problem with the server's
-    // store. A web UI user always has a login, so for that user a failure is reported as a login problem.
+    // Choose the section that reports a failure below. Reading a stopped embedded server needs no login, so the failure
+    // belongs under `server`. A web UI user always authenticates with a token, so their failure belongs under `login`.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
     if (hasLogin) step = 'login'
     await withVault({
@@ -114,8 +114,8 @@ export async function readStatus(
 }
 
 /**
- * Returns the credentials, rotations and backup sections, which need the operator's login but no per-entry requests.
- * Does not check this machine's files.
+ * Returns the credentials, rotations and backup sections. They require the `operator` role and make no per-entry
+ * requests. Does not check this machine's files.
  */
 export function readHubSections(session: Session): Promise<StatusSection[]> {
   return Promise.all([
@@ -155,7 +155,7 @@ async function authenticatedSections(
 }
 
 /**
- * Runs a section's check, turning errors into findings. `known` is the summary to show if the login is not allowed to
+ * Runs a section's check, turning errors into findings. `known` is the summary to show if the token is not allowed to
  * run the check.
  */
 async function guarded(
@@ -199,7 +199,7 @@ function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: read
 function stoppedFinding(hub: OpenHub): StatusFinding {
   if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
   return problem(
-    'embedded, stopped; outside `plenum run`, Airflow falls back to its environment and its database',
+    'embedded, stopped; unless started with `plenum run`, Airflow falls back to its environment variables and database',
     `run \`${commandLineFor('up --detach', hub)}\``,
   )
 }
@@ -236,7 +236,7 @@ async function credentialsSection(
   { isStopped, hasFiles }: { readonly isStopped: boolean; readonly hasFiles: boolean },
 ): Promise<StatusSection> {
   const { samples = [], hidden, files, hasAny } = await checkCredentials(session)
-  // Starting the embedded server renews the operator's secret ID and rewrites the files.
+  // The next start of the embedded server renews the operator's secret ID and rewrites the credential files.
   const atStart = samples.filter(({ labels }) => isStopped && labels['role'] === 'operator')
   const isServingHere = !isStopped && session.endpoint.kind === 'embedded'
   const ofFiles = () => [
@@ -250,7 +250,7 @@ async function credentialsSection(
     ),
     ...findingsOf(session, atStart).map(({ message }) => note(message, 'run `plenum run` or `plenum up` to renew it')),
     ...(hasFiles ? ofFiles() : []),
-    ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} hidden from this login`)]),
+    ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} that your token cannot see`)]),
   ]
   if (found.length > 0) return section('credentials', null, found)
   if (!hasAny) return section('credentials', null, [note('no secret ID or certificate')])
@@ -261,8 +261,8 @@ async function credentialsSection(
 async function rotationsSection(session: Session): Promise<StatusSection> {
   const { samples = [] } = await checkRotations(session)
   const found = findingsOf(session, samples)
-  // An unfinished rotation whose rule was removed can be found only by listing the rotation records. If the login
-  // cannot list the records, report that limitation. Otherwise the check would silently miss such rotations.
+  // If an entry's `rotate` rule is removed mid-rotation, only a listing of the rotation records in Vault reveals the
+  // unfinished rotation. If the token cannot list them, say that the check is incomplete.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
   if ((await capabilitiesOn(session.client, [records], session.signal))(records, 'list') === false)
     found.push(notChecked(DENIED))

@@ -1,9 +1,9 @@
 /**
  * Revokes the access of a cluster administrator. This reads the audit log, so it is not available in the web UI.
  *
- * All administrators share one policy, so adding a denial to that policy would lock out all of them. Instead, the
- * shared policy is removed from the revoked administrator, who gets the hub's personal policy for their name. The
- * revocation is stored in the personal policy. Other users of the mount are not affected.
+ * All administrators share one policy, so a deny rule in that policy would lock out all of them. Instead, the revoked
+ * user loses the shared policy and gets a per-user policy, which stores the revocation. Other users of the auth mount
+ * are not affected.
  */
 import { randomBytes } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -82,14 +82,14 @@ export async function planAdministratorRevocation(
     gaps: [
       ...(findAuditLogs(at, auditLogs).logs.length === 0
         ? [
-            `without an audit log, the orphan tokens and invite links that ${name} created cannot be found: run \`plenum revoke ${name} --audit-log FILE\` first, because that command no longer works after \`plenum people remove ${name}\``,
+            `an audit log is needed to find the orphan tokens and invite links that ${name} created. Run \`plenum revoke ${name} --audit-log FILE\` first: it will not work after \`plenum people remove ${name}\``,
           ]
         : []),
       ...orphans
         .filter((one) => !ended.includes(one))
         .map(
           (one) =>
-            `${describeToken(one)} is still valid, because no available audit log shows that ${name} created it. If ${name} may have this token, run \`vault token revoke -accessor ${one.accessor}\``,
+            `${describeToken(one)} was not revoked, because no available audit log shows that ${name} created it. If ${name} may have this token, run \`vault token revoke -accessor ${one.accessor}\``,
         ),
       `administrators can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for anything that ${name} created`,
     ],

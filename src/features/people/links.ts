@@ -1,9 +1,9 @@
 /**
- * Finds the invite links that a revoked login created, and invalidates the unused ones.
+ * Finds the invite links that a revoked person or role created, and invalidates the unused ones.
  *
- * A link outlives its creator's session, and Vault does not store who created it. The creator can be found in the audit
- * log, because creating a link sets the invited user's password. Replacing that password invalidates the link. If a
- * user's link cannot be traced in the log, the user is listed in a warning.
+ * A link outlives its creator's session, and Vault does not store who created it. However, creating a link sets the
+ * invited user's password, and the audit log shows who made that write. Replacing the password invalidates the link. If
+ * the log does not show who invited a user, that user is listed in a warning.
  */
 import { randomBytes } from 'node:crypto'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
@@ -72,7 +72,7 @@ export async function planLinkRemoval(
       ...gap(
         used,
         (names) =>
-          `${maker.name} created an invite link for ${names}, which has since been used or replaced. If someone else used the link, they know the password`,
+          `${maker.name} created an invite link for ${names}. The link has since been used or replaced, and anyone who used it knows the password`,
       ),
       ...gap(
         unknown,
@@ -98,9 +98,11 @@ export async function planLinkRemoval(
 type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
 
 /**
- * Classifies a user's invite link from the password writes in the audit log. If the password was written again after
- * `maker` created the link, the link is treated as used, because a restore may have reactivated it. A link created by a
- * token or a role is `unknown`, because `maker` may control that token or role.
+ * Classifies a user's invite link from the password writes in the audit log.
+ *
+ * Any link by `maker` that was followed by another password write counts as `used`. This includes a replaced link,
+ * which restoring a backup may have made valid again. A link created by a token or a role is `unknown`, because `maker`
+ * may control that token or role.
  */
 function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkCreator, isComplete: boolean): LinkState {
   const isBy = ({ who }: AuditRecord, one: LinkCreator): boolean =>

@@ -41,7 +41,9 @@ export interface PersonOptions extends AccessOptions, PreviewOptions {
 export interface PersonChanged extends AccessChanged, PersonOutcome {}
 
 export interface GroupOptions extends AccessOptions, PreviewOptions {
-  /** The mount path under `auth/`. Defaults to Vault's only auth method of type `oidc`. */
+  /**
+   * The path of the OIDC auth method under `auth/`. Can be omitted if Vault has only one auth method of type `oidc`.
+   */
   readonly oidcMount?: string | undefined
 }
 

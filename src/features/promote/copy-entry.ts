@@ -1,9 +1,10 @@
 /**
- * Writes one entry of a promotion. The writes happen in this order: the promotion record (marked as open), the versions
- * (with check-and-set), the entry's shared copies, and Plenum's marks in the entry's metadata.
+ * Writes one entry of a promotion to the target Vault. It first records in the entry's metadata that a promotion is in
+ * progress. It then writes the versions (with check-and-set), the copies shared with other teams, and the final
+ * metadata.
  *
- * Invariant: the record stays open until every version has been verified, so a second run can finish an interrupted
- * promotion.
+ * Invariant: the metadata shows the promotion as in progress until every version has been verified, so a second run can
+ * finish an interrupted promotion.
  */
 import { authoredMount } from '../../core/runtime/author.ts'
 import {
@@ -49,8 +50,8 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
 }
 
 /**
- * Writes the pending versions. A new entry inherits the source's settings. An existing entry keeps its settings and its
- * latest version, so that the promotion can be undone.
+ * Writes the pending versions. A new entry inherits the source's KV settings, such as `max_versions`. An existing entry
+ * keeps its settings, and its current version stays in its history so that the promotion can be undone.
  */
 async function writeDue(
   kv: KvMount,

@@ -1,6 +1,6 @@
 /**
- * Builds an entry's custom_metadata after a promotion by merging the target's metadata, the source's metadata and
- * Plenum's marks, in that order. Pure.
+ * Builds an entry's custom_metadata after a promotion. Merges the target's metadata, the source's metadata and the keys
+ * that Plenum sets, in that order. Pure.
  */
 import {
   type CustomMetadata,
@@ -35,17 +35,18 @@ export function promotedMarks(
   present: CustomMetadata,
   version: number,
 ): CustomMetadata {
-  // Do not copy change records or the sync record, because they describe only the source Vault.
+  // Do not copy the metadata keys that track past changes and `plenum sync`, because they apply only to the source
+  // Vault.
   const carried = Object.entries(withoutRecords(source?.stored?.customMetadata ?? {})).filter(
     ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN, PENDING_SET].includes(key),
   )
   const { [PROMOTED]: _, ...own } = present
-  // An entry created only from its declaration has no source, so it gets no promotion record.
+  // Record which source version was promoted. An entry built only from plenum.yaml has no source version to record.
   const record = source && recordMark(from, { source: versionOf(source), target: version, isOpen: false })
   const marks = { ...own, ...Object.fromEntries(carried), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
-  // Do not set `WRITTEN_VERSION` for a value that a person wrote, because this mark allows an import or sync to
+  // Do not set `WRITTEN_VERSION` for a value that a person wrote, because this metadata key allows an import or sync to
   // overwrite the value.
   return isInSync(source?.stored) ? { ...marks, [WRITTEN_VERSION]: String(version) } : marks
 }

@@ -30,8 +30,10 @@ export interface PromotionStep {
   readonly kind: Kind
   readonly id: string
   /**
-   * `mark`: only the metadata and copies need updating. `conflict`: the target's value was set directly. `blocked`: a
-   * manual fix is needed first. `skip`: the entry is not meant to be promoted.
+   * `mark`: only the entry's metadata and shared copies need updating.
+   * `conflict`: someone set the value directly in the target.
+   * `blocked`: a manual fix is needed first.
+   * `skip`: the entry is not meant to be promoted.
    */
   readonly action: 'create' | 'update' | 'mark' | 'unchanged' | 'conflict' | 'blocked' | 'skip'
   /** Why the entry is blocked, skipped or in conflict. */
@@ -43,8 +45,8 @@ export interface PromotionStep {
   /** The source versions that are skipped because they are deleted or destroyed. */
   readonly gone: readonly number[]
   /**
-   * Whether some older source versions are skipped. They are skipped if the target has its own history. They are also
-   * skipped if one of them contains a value that the target has already replaced.
+   * Whether older source versions are skipped. This happens if the target's current value did not come from this
+   * source, or if an older version contains a value that the target has already replaced.
    */
   readonly leavesHistory: boolean
   /** The fields that will change in the target's existing value. */
@@ -61,7 +63,7 @@ export interface PlannedEntry {
   readonly source: Entry | undefined
   readonly target: Entry
   readonly due: readonly Version[]
-  /** The values that come from a sample file. */
+  /** The values that come from a sample file, such as `.env.example`. */
   readonly fromSamples?: readonly string[]
 }
 
@@ -84,10 +86,15 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
   const isDecided = target.declared?.external === false
   const marks = target.stored?.customMetadata ?? {}
   if (isCopy(marks) || isOfOtherHub(target, to))
-    return idle(target, 'blocked', `its path in ${to.environment} already contains a copy or another hub's entry`)
+    return idle(
+      target,
+      'blocked',
+      `its path in ${to.environment} is taken by a shared copy of another entry, or by another hub's entry`,
+    )
   const misplaced = notMoved(to.hub, target, to.byAddress.get(addressOfEntry(target)) ?? [])
   if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${NOT_MOVED_HINT}`)
-  // Also create entries that the target's declaration fully defines, so that a new environment ends up complete.
+  // Even if there is nothing to copy from the source, create an entry that plenum.yaml fully defines for the target,
+  // so that a new environment ends up complete.
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
   const carried = stays === undefined ? source : undefined
@@ -117,9 +124,9 @@ function promotionSkipReason(
   }
   if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`
   if (!isLive(source.stored)) return `deleted in ${from.environment}`
-  // Never promote a shared copy. A team writes the copies of the entries that it shares. It could therefore make a copy
-  // in another team's folder look like an original entry.
-  if (from.copies.has(source.path)) return `only a copy of another entry in ${from.environment}`
+  // Never promote the copy that sharing an entry puts in another team's folder. The sharing team can write to that
+  // copy, and could disguise it as an entry of the receiving team.
+  if (from.copies.has(source.path)) return `in ${from.environment}, this is only a shared copy of another entry`
   if (isOfOtherHub(source, from)) return 'belongs to another hub'
   return target.declared === undefined && needsDeclaration(from.hub, source) ? 'no longer declared' : undefined
 }
@@ -129,8 +136,9 @@ function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
 }
 
 /**
- * Whether an earlier promotion of the entry was interrupted. A new entry with a single version is written without an
- * open promotion record. In that case, the sign of an interruption is that the entry has no metadata.
+ * Whether an earlier promotion of the entry was interrupted. Usually the entry's metadata then shows a promotion in
+ * progress. A new entry with a single version gets its metadata last, so missing metadata also indicates an
+ * interruption.
  */
 function isUnfinished(target: Entry, from: string): boolean {
   const marks = target.stored?.customMetadata ?? {}
@@ -193,7 +201,8 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     present === undefined ? [] : [...differences(fieldsOf(target, present), fieldsOf(target, last.data)).keys()].sort()
   if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
-    const reason = present === undefined ? `deleted in ${to.environment}` : `${to.environment} has its own value`
+    const reason =
+      present === undefined ? `deleted in ${to.environment}` : `the value was set directly in ${to.environment}`
     return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
   }
   if (returns.length > 0 && !overwrite)

@@ -47,7 +47,7 @@ export interface PromotionPlan {
   readonly formatVersion: 1
   readonly from: string
   readonly to: string
-  /** The target's address. */
+  /** The URL of the target Vault. */
   readonly address: string
   /** The changes that create the mount, auth method, policies and roles missing from the target. */
   readonly setUp: readonly Change[]
@@ -109,8 +109,8 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   await setUp(to, settings)
-  // Publish before copying the entries. If the run were interrupted after copying, a retry would find nothing left to
-  // copy and would return without publishing.
+  // Publish the hub's catalogs to the target Vault before copying the entries. In the opposite order, a retry after
+  // an interruption could find nothing left to copy and return without ever publishing.
   if (ids.length === 0) await publishHub(to.hub, { ...to, project })
   const result = await copyAll(work, from.environment, to)
   if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)

@@ -27,7 +27,7 @@ interface VersionCheckContext {
 }
 
 interface Checked extends Hold {
-  /** The values from sample files that are allowed to be written. */
+  /** The values that come from a sample file, such as `.env.example`, but may be written anyway. */
   readonly written: Hold['samples']
   /**
    * The versions to write. If an older version would revert a secret to an earlier value, this list contains only the

@@ -1,9 +1,9 @@
 /**
  * Adapts an entry's versions to match its declaration for the target environment.
  *
- * Invariant: after the promotion, an apply in the target would not change the latest version. To ensure this, every
- * version gets the target's value for two kinds of field. The first kind is a field that either environment overrides.
- * The second is a field to which the target's files give a different value.
+ * Invariant: after the promotion, `plenum apply` in the target would not change the latest version. To ensure this, a
+ * field gets the target's value in every version if either environment overrides it, or if the target's files give it a
+ * different value.
  */
 import { randomBytes } from 'node:crypto'
 import { entryData, entryFoldersOf, sourceField } from '../../core/apply/index.ts'
@@ -61,7 +61,8 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   ])
   if (own.size === 0 && declared.override === undefined && inSource?.override === undefined)
     return { versions, own: [] }
-  // Never copy an unparsed URI or extra, because it could contain any field, including an overridden one.
+  // Never copy a connection URI or `extra` that is an unparsed string. It could contain any field, including an
+  // overridden one.
   const isCopied = (field: string): boolean =>
     !own.has(field) &&
     !isOverriddenField(field) &&

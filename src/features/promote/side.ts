@@ -23,7 +23,7 @@ export interface Side extends Session {
    * that plenum.yaml declares.
    */
   readonly byAddress: ReadonlyMap<Address, readonly Entry[]>
-  /** The paths of the declared copies. */
+  /** The paths at which entries are copied to share them with other teams. */
   readonly copies: ReadonlySet<string>
   /** The declared entries that the token is not allowed to see. */
   readonly hidden: readonly Entry[]

@@ -1,9 +1,9 @@
 /**
  * Decides which of several environments may use the `VAULT_*` variables and `~/.vault-token`. Pure.
  *
- * Invariant: the variables never change an environment's address, and their credentials and `~/.vault-token` are sent
- * to at most one server. If VAULT_ADDR is set, it names that server. Otherwise, that server is the only one that is not
- * embedded.
+ * Invariant: the variables never change an environment's Vault address. Credentials from the variables or from
+ * `~/.vault-token` go to at most one server: the one that VAULT_ADDR names. Without VAULT_ADDR, they are sent only if
+ * there is exactly one non-embedded server.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readVaultEnvironment } from '../../vault/index.ts'
@@ -33,7 +33,8 @@ export function variablesFor(
   const remote = all.filter((other) => other.target.kind === 'remote')
   const meant = remote.filter((other) => addressesIn(other).includes(given ?? target.address))
   if (meant.includes(one) && (given !== undefined || meant.length === remote.length))
-    // If several environments share the server, each of them keeps its own namespace and its declared login.
+    // If several environments share the server, each uses the namespace and `auth` settings that plenum.yaml declares
+    // for it.
     return meant.length === 1
       ? env
       : { ...env, VAULT_NAMESPACE: undefined, ...(takesAmbient ? {} : { VAULT_TOKEN: undefined }) }

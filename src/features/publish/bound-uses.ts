@@ -1,14 +1,22 @@
-/** Limits how many uses an index row lists, because a single helper module can link every DAG to every entry. Pure. */
+/**
+ * Limits how many uses in DAG code the web UI's index lists per entry. Without a limit, a single helper module could
+ * link every DAG to every entry. Pure.
+ */
 import type { ComputedUses, EntryIndex, IndexedEntry, IndexedNeed, IndexedUse } from '../../hub/entry-index.ts'
 
 type BoundedUses = Pick<IndexedEntry, 'uses' | 'useTotals'>
 
 const CERTAIN = { places: 50, names: 200 }
-/** The limits for possible uses are low, because one id built at run time can match thousands of entries. */
+/**
+ * The limits for uses whose id is built at run time. They are low, because one such id can match thousands of entries.
+ */
 const POSSIBLE = { places: 3, names: 10 }
 
 const COMPUTED = { places: 20, names: 100 }
-/** The limits for missing ids, which are repeated in every part of an index. */
+/**
+ * The limits for ids that DAGs use but that do not exist. When a large index is split into parts, every part repeats
+ * this list.
+ */
 const MISSING = { ids: 100, places: 3, names: 3, idLength: 250 }
 
 export function boundComputed(uses: readonly IndexedUse[], withPlaces: boolean): ComputedUses | undefined {

@@ -1,9 +1,10 @@
 /**
- * Publishes each project's index after an apply, for the web UI and the page in Airflow. Like the catalog, the index is
- * not part of a plan.
+ * After an apply, writes an index of each project's entries to Vault, for the web UI and for Plenum's page in Airflow.
+ * Like the hub's catalog, the index does not appear in `plenum plan`.
  *
- * Invariant: a row without `newest` means that Vault has no value. An entry that the token cannot see therefore gets no
- * row. If the token cannot list a project's folders, the project keeps its previous index.
+ * Invariant: a row without `newest` means that Vault has no value. An entry that the token cannot see gets no row at
+ * all, so that it does not look empty. If the token cannot list a project's folders, the project keeps its previous
+ * index.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -77,8 +78,8 @@ async function publish(session: Session, project: string | undefined, planned: P
 }
 
 /**
- * Reads the indexes to update and their change lists. The change lists are read before the entries, so that clients
- * refetch any entry that changes between the two reads.
+ * Reads the indexes to update, each with its list of recently changed entries. These lists are read before the entries
+ * themselves, so that clients refetch any entry that changes between the two reads.
  */
 async function readTargets(session: Session, project: string | undefined) {
   const { hub, client } = session
@@ -104,7 +105,7 @@ async function readTargets(session: Session, project: string | undefined) {
 
 /**
  * Groups entries and their shared copies by project. Entries without a project are grouped under the key `undefined`.
- * The project of an undeclared entry is determined from its folder, the mark in its metadata or its id prefix.
+ * The project of an undeclared entry is determined from its folder, its custom metadata or its id prefix.
  */
 function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
   const unseen = new Set(hidden)

@@ -38,8 +38,8 @@ export function reusableReads(
   { plan, actual }: Planned,
   earlier: readonly Earlier[],
 ): Map<string, SecretVersions> {
-  // An entry may have changed while the plan awaited approval. Such an entry either appears in a change list, or has an
-  // index row that differs from what the plan read.
+  // Do not reuse the read of an entry that changed while the plan awaited approval. Such an entry is either listed in
+  // `changed`, or has an index row that differs from what the plan read.
   const news = earlier.map(({ index, changed }) => changed.filter(({ since }) => since > (index?.changesSeen ?? 0)))
   if (news.some(({ length }) => length >= MAX_CHANGES)) return new Map()
   // A shared entry has a row in several indexes. The row in the owning project's index takes precedence over the rows

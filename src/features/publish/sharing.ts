@@ -15,9 +15,10 @@ import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
 
 /**
- * Returns the paths of the entry's outdated copies, or undefined if the token cannot check a copy. If the metadata is
- * inconclusive, the values are compared. A copy can be older than the original and still be up to date. This happens
- * because an apply does not rewrite a copy that already has the right value.
+ * Returns the paths of the entry's outdated shared copies, or undefined if the token cannot check a copy.
+ *
+ * A copy that is older than the entry may still be up to date, because an apply does not rewrite a copy that already
+ * has the right value. The values are therefore compared whenever the metadata is inconclusive.
  * @throws {VaultError}
  */
 export async function staleCopiesOf(
@@ -54,8 +55,8 @@ async function haveSameValue({ client, mount, signal }: Session, ...paths: [stri
 }
 
 /**
- * Returns the rows for the entries shared with `project`, or undefined if there are none. Makes no requests for entries
- * that the survey did not see.
+ * Returns the index rows for the entries shared with `project`, or undefined if there are none. Makes no requests for
+ * entries that are absent from `survey`.
  * @throws {VaultError}
  */
 export async function sharedRowsOf(
@@ -72,7 +73,8 @@ export async function sharedRowsOf(
     const sharedBy = entry.project ?? ''
     if (row && !survey.stored.has(path)) return { ...row, sharedBy }
     const stored = survey.stored.get(path)
-    // The project may have its own entry at the copy's path, which does not count as shared.
+    // The path meant for the shared copy may hold an entry that belongs to `project`. Do not report that entry as
+    // shared.
     const isShared = stored !== undefined && (path === declared?.path || isCopy(stored.customMetadata))
     const newest = isShared ? await newestOf(session, { ...entry, stored }, row?.newest) : undefined
     return { kind, id, path, sharedBy, newest, checkedAt: at }

@@ -1,6 +1,6 @@
 /**
- * Publishes the sections of `plenum status` that need the operator's login, so that a company-wide web UI can show
- * them.
+ * Saves to Vault the sections of `plenum status` that require the `operator` role, so that a company-wide web UI can
+ * show them.
  */
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { Session } from '../../core/entries/find.ts'

@@ -32,7 +32,8 @@ export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Surve
   const facts = await gatherFacts({ ...files, paths })
   const { dags } = facts
   if (dags.files.length + dags.uses.length === 0) return undefined
-  // Exclude the hub's own definitions, so that the `missing` state identifies the entries that only Vault can provide.
+  // Ignore the definitions in plenum.yaml and Vault. `joinUses` then reports an id as `missing` if nothing else defines
+  // it, and those ids are compared with Vault below.
   const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
     ({ store }) => store !== 'hub' && store !== 'vault',
   )

@@ -1,6 +1,6 @@
 /**
  * Generates the scripts that a Vault administrator runs to finish or lift a revocation. The scripts are needed when the
- * revocation was started with a confined token. Pure.
+ * operator's token is not allowed to write policies. Pure.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import {
@@ -31,9 +31,8 @@ export interface RevocationStart {
 }
 
 /**
- * Returns shell code that exits unless the revocation is still pending. Lifting a revocation restores the policy's
- * original text, so the policy does not show whether the script is outdated. The script must check the record of the
- * pending revocation instead.
+ * Returns shell code that exits unless Vault still lists the revocation as pending. Checking the policy instead would
+ * not detect an outdated script: after a revocation is lifted, the policy is the same as before the revocation.
  */
 function requirePending({ hub }: OpenHub, id: string): string {
   const path = `${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`
@@ -54,7 +53,10 @@ const HALFWAY =
  */
 export const NO_SCRIPT = "echo 'This is not a script: plenum revoke failed, and printed the reason.' >&2; exit 1"
 
-/** A placeholder for the `safeAt` time, which the script computes when it runs. */
+/**
+ * A placeholder for `safeAt`, the time after which the revocation can safely be lifted. The script computes the real
+ * time when it runs.
+ */
 const SAFE_AT = -1
 
 /**
@@ -116,8 +118,9 @@ function endAppRole(role: string): string {
 }
 
 /**
- * Returns the script that lifts a revocation. `signingIn` lists the policies of roles that could still log in through
- * their platform. The script revokes the tokens of those roles first.
+ * Returns the script that lifts a revocation. `signingIn` lists the policies of roles that log in with a platform
+ * identity, such as a Kubernetes service account. Those roles could still log in while revoked, so the script revokes
+ * their tokens first.
  */
 export function liftScript(open: OpenHub, of: string, denying: Policies, signingIn: readonly string[]): string {
   return script(open, [

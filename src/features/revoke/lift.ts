@@ -32,7 +32,10 @@ export interface Revocation {
    */
   readonly safeAt: number | undefined
   readonly policies: readonly string[]
-  /** Set in a confined hub until both the administrator's script and the follow-up `plenum revoke` have run. */
+  /**
+   * Set while a revocation is waiting for a Vault administrator's script, or for the `plenum revoke` that must follow
+   * the script. This happens only with `confined: true`, where the operator cannot write policies.
+   */
   readonly isPending?: true
 }
 
@@ -43,13 +46,16 @@ export interface LiftOptions extends Omit<AccessOptions, 'url'>, PreviewOptions 
 
 export interface Lifted extends AccessChanged {
   /**
-   * Set if the revocation was still pending and no policy had a denial yet. In that case, lifting changed nothing
-   * except that it removed the record of the pending revocation.
+   * Set if the revocation was still waiting for a Vault administrator, so no policy denied anything yet. Lifting then
+   * only removed it from the list of pending revocations.
    */
   readonly isWithdrawn?: true
   /** The commands that issue new credentials. */
   readonly next: readonly string[]
-  /** In a confined hub, the script that a Vault administrator must run. The revocation stays in force until then. */
+  /**
+   * The script that a Vault administrator must run if the operator cannot write policies (`confined: true`). The
+   * revocation stays in force until then.
+   */
   readonly commands?: string
 }
 
@@ -59,7 +65,7 @@ export function listRevocations(hub: OpenHub, options: EntryOptions): Promise<Re
     if (isConfined(session.target) && (await readAdministrators(session)) === 'hidden')
       warn(
         session.observer,
-        'a confined token cannot see whether a person is revoked',
+        'this token is not allowed to see which people are revoked',
         "use an administrator's token to list revoked people",
       )
     return withPending(session, revocationsIn(await readHubPolicies(session)))
@@ -135,7 +141,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
         platforms.map(({ policy }) => policy),
       )
       options.preview?.(
-        `print a script for Vault's administrator that removes the denial of ${of} from ${revocation.policies.join(', ')}`,
+        `print a script for your Vault administrator that removes the deny rules for ${of} from ${revocation.policies.join(', ')}`,
       )
       return { ...(await executeAccessSteps(session, [withdraw], options)), next, commands }
     }
@@ -145,7 +151,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       {
         says: platforms.map(
           ({ name, mount }) =>
-            `trust auth/${mount} again for ${name}: first revoke any stolen identity on the platform that issued it`,
+            `give role ${name} access through auth/${mount} again (first revoke any stolen identity on the platform that issued it)`,
         ),
         // Revoke these roles' tokens, because the roles could still log in while the revocation was in force.
         take: async () =>
@@ -157,7 +163,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       },
       { says: options.preview === undefined ? danger : [], take: async () => undefined },
       ...revocation.policies.map((policy) => ({
-        says: [`remove the denial of ${of} from policy ${policy}`],
+        says: [`remove the deny rules for ${of} from policy ${policy}`],
         take: () => editPolicy(session, policy, (text) => withoutDenials(text, of)),
       })),
       withdraw,
@@ -187,10 +193,10 @@ async function riskOf(session: Session, { of, safeAt }: Revocation, logins: read
     return { text: `some credentials of ${of} were not revoked and would work again`, fix: again }
   for (const login of logins)
     if ((await revokeLoginCredentials(session, login, true)).secretIds > 0)
-      return { text: `a new secret ID was issued for ${login.name} after it was revoked`, fix: again }
+      return { text: `a new secret ID was issued for role ${login.name} after the role was revoked`, fix: again }
   if ((await serverTime(session.client, session.signal)) >= safeAt) return undefined
-  const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and could read the new values`
-  return { text, fix: 'wait until then' }
+  const text = `if you lift the revocation now, a stolen batch token of ${of} could read the new values until ${new Date(safeAt).toISOString()}`
+  return { text, fix: 'wait until the batch tokens have expired' }
 }
 
 async function issuersOf(session: Session, logins: readonly Login[]): Promise<string[]> {

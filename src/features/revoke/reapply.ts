@@ -1,6 +1,6 @@
 /**
- * Reapplies a revocation in a restored Vault. It rotates nothing, for two reasons. The credentials at the providers
- * have changed since the backup, and a restore into a test cluster must not change production passwords.
+ * Reapplies a revocation in a restored Vault. It rotates nothing, for two reasons. The passwords in the databases and
+ * services have changed since the backup, and a restore into a test cluster must not change production passwords.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -24,14 +24,22 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
   const { observer } = session
   if (scope === undefined) return []
   if (scope.reach.length === 0 && scope.denials.every(({ loses }) => loses !== 'everything'))
-    warn(observer, `${of} was revoked and has no value in this backup`, 'do not apply its leaked value again')
+    warn(
+      observer,
+      `${of} was revoked and has no value in this backup`,
+      'do not write the leaked value to Vault again with `plenum apply`',
+    )
   if (scope.denials.length + scope.reach.length === 0) return []
   const take = async (): Promise<void> => {
     const { notEnded, commands } = await blockAccess(session, scope, false)
     if (commands !== undefined)
-      throw new CommandError('administrator-needed', `a confined token cannot reapply the revocation of ${of}`, {
-        hint: "run this command with a Vault administrator's token",
-      })
+      throw new CommandError(
+        'administrator-needed',
+        `cannot reapply the revocation of ${of}: this token is not allowed to write policies`,
+        {
+          hint: "run this command with a Vault administrator's token",
+        },
+      )
     if (notEnded.length > 0)
       throw new CommandError('revocation-denied', `this token is not allowed to revoke ${notEnded.join(', ')}`)
     if (!(await rememberValues(session, scope))) warn(observer, VALUES_NOT_RECORDED)
@@ -39,7 +47,7 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
     if (scope.reach.length > 0)
       warn(
         observer,
-        `values from before ${of} was revoked have been restored in ${abridged(scope.reach.map(titleOf), 8)}`,
+        `the restore brought back values from before ${of} was revoked: ${abridged(scope.reach.map(titleOf), 8)}`,
         'replace these values before you lift the revocation; `plenum revoke NAME` lists them all and rotates the ones that have a rotation rule',
       )
   }

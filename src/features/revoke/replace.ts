@@ -8,7 +8,7 @@ import { sourcesToUpdate } from './values.ts'
 export interface Replacement {
   /** The entry as `kind:id`, such as `connection:broker`. */
   readonly entry: string
-  /** The outcome. A drill reports `has-rule` for an entry that it would have rotated. */
+  /** The outcome. With `--drill`, an entry that would have been rotated is reported as `has-rule`. */
   readonly state: 'rotated' | 'failed' | 'by-hand' | 'has-rule'
   readonly text: string
   /** The variables and files that still contain the old value after Vault has a new one. */
@@ -54,7 +54,7 @@ async function replace(
   const failed = (why: readonly string[]) =>
     ({
       state: 'failed',
-      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}, or change the value at its provider now and store it with \`plenum set ${nameOf(hub, entry)}\``,
+      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}, or change the value in the database or service now and store it with \`plenum set ${nameOf(hub, entry)}\``,
     }) as const
   const { rotateEntry } = await import('../rotate/index.ts')
   try {

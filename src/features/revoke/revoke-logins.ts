@@ -23,7 +23,7 @@ const DEFAULT_MAX_TTL = 32 * 86_400
 
 export interface LoginRevocation {
   readonly secretIds: number
-  /** How long the login's batch tokens can remain valid. */
+  /** How long the batch tokens of the role or person can remain valid. */
   readonly lingersMs: number
 }
 
@@ -35,8 +35,8 @@ export function pathsToRevokeLogin(login: Login): string[] {
 }
 
 /**
- * Revokes a login's credentials, or only counts them in a drill. Administrators are handled by a separate step in the
- * scope. Set `keepsRoleId` for a confined token, which cannot replace the role ID.
+ * Revokes the credentials of a role or person. With `--drill`, only counts them. Administrators are handled separately,
+ * by `Scope.administrator`. Set `keepsRoleId` if the token is not allowed to replace the role ID.
  */
 export async function revokeLoginCredentials(
   { client, signal }: Session,
@@ -66,7 +66,7 @@ export async function revokeLoginCredentials(
 }
 
 /**
- * Revokes the service tokens that have one of these policies, or only counts them in a drill. Every token must be
+ * Revokes the service tokens that have one of these policies. With `--drill`, only counts them. Every token must be
  * looked up, because Vault cannot list tokens by role and all AppRole logins share one lease prefix.
  */
 export async function revokeTokensWithPolicies(

@@ -44,7 +44,10 @@ interface BlockResult {
   readonly batchTokensEndAt: number | undefined
   /** The credentials that this token was not allowed to revoke. The policy denial still applies. */
   readonly notEnded: readonly string[]
-  /** In a confined hub, the script that a Vault administrator must still run. No access is denied until then. */
+  /**
+   * The script that a Vault administrator must run if the operator cannot write policies (`confined: true`). No access
+   * is denied until then.
+   */
   readonly commands?: string
 }
 
@@ -58,19 +61,19 @@ export interface Revoked extends BlockResult, ReadsFound {
   /** The time taken to revoke the credentials and tokens. In a drill, this is an estimate. */
   readonly milliseconds: number
   readonly reach: readonly Replacement[]
-  /** The secret IDs that a revoked person may have copied, which remain valid. Empty unless the subject is a person. */
+  /** The secret IDs that a revoked person may have copied. They remain valid. Empty unless a person was revoked. */
   readonly issued: readonly SuspectSecretId[]
   readonly since: number
 }
 
 export const VALUES_NOT_RECORDED =
-  'this token is not allowed to record the revoked values, so only the version history prevents `plenum apply` from writing them again'
+  "this token is not allowed to record which values were revoked. `plenum apply` will refuse to write them again only while they remain in the entry's version history"
 const LEFT_TO_ADMINISTRATOR =
   'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
 const WEEK_MS = 7 * 86_400_000
 /**
- * Converts a drill's duration into an estimate for a real run. A real run adds about one write for each read, and a
- * write takes about twice as long as a read.
+ * Multiplies the duration of `--drill`, which only reads, to estimate a real run. A real run adds about one write for
+ * each read, and a write takes about twice as long as a read.
  */
 const DRILL_FACTOR = 3
 /** Extra time added to the batch token expiry, to allow for logins in progress and for clock skew between nodes. */
@@ -95,7 +98,9 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     const steps = [...(isLeft ? [LEFT_TO_ADMINISTRATOR] : []), ...changes]
     if (preview !== undefined) {
       if (isLeft)
-        preview("destroy secret IDs only, and print a script for Vault's administrator, which the other steps require")
+        preview(
+          'destroy the secret IDs, and print a script that your Vault administrator must run before the other steps take effect',
+        )
       for (const change of changes) preview(change)
     }
     for (const gap of scope.gaps) warn(observer, gap)
@@ -116,7 +121,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
   const { session, scope, result } = done
   const [, revokedProject] = /^project:(.+)/.exec(scope.of) ?? []
   const isPending = result.commands !== undefined
-  // Do not rotate while the denial is pending, because a stolen token could read the new values.
+  // Do not rotate until the policies deny access, because a stolen token could read the new values.
   const reach = await replaceValues(hub, scope.reach, { ...options, isDrill: isDrill || isPending, revokedProject })
   const isFinished =
     !isDrill && !isPending && result.notEnded.length === 0 && reach.every(({ state }) => state !== 'failed')
@@ -132,7 +137,7 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
   return others.length === 0
     ? []
-    : [`a revoked value is still in use as ${abridged(others, 8)}: revoke those entries too`]
+    : [`a revoked value is also stored in ${abridged(others, 8)}: revoke those entries too`]
 }
 
 /**
@@ -185,8 +190,8 @@ export async function blockAccess(
 }
 
 /**
- * Performs a revocation with a confined token. Destroys the secret IDs, and returns a script for the Vault
- * administrator if that script has not been run yet.
+ * Performs a revocation with a token that cannot write policies. Destroys the secret IDs, and returns a script for the
+ * Vault administrator unless the script has already been run.
  */
 async function blockAccessConfined(
   session: Session,
@@ -211,7 +216,7 @@ export function blockingStepsOf({ hub }: Session, { denials, logins, administrat
   const ending = ({ kind, name, mount }: Login): string | readonly string[] =>
     ({
       approle: `permanently revoke the role ID, secret IDs and service tokens of ${short(name)}`,
-      platform: `revoke the service tokens of ${short(name)}; its credential for auth/${mount} can only be revoked on its platform`,
+      platform: `revoke the service tokens of ${short(name)}; you must revoke its credential for auth/${mount} yourself, on the platform that issued it`,
       person: `permanently revoke the password and sessions of ${name}`,
       administrator: administrator?.says ?? [],
     })[kind]

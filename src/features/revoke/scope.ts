@@ -44,18 +44,18 @@ export interface Scope {
   readonly of: string
   /** The hub's policies at the time the scope was read. */
   readonly policies: Policies
-  /** Whether the token is confined, so that a Vault administrator must write the denials. */
+  /** Whether a Vault administrator must add the deny rules, because this token cannot write policies. */
   readonly needsAdministrator: boolean
   readonly denials: readonly PolicyDenial[]
   readonly logins: readonly Login[]
-  /** The step that revokes an administrator's access. Undefined unless the subject is an administrator. */
+  /** The step that revokes an administrator's access. Undefined unless an administrator is being revoked. */
   readonly administrator: AccessStep | undefined
   /**
-   * The step that invalidates the unused invite links that the subject created. Undefined if the subject could not
-   * create links.
+   * The step that invalidates the unused invite links created by the revoked person or role. Undefined if they could
+   * not create links.
    */
   readonly links: AccessStep | undefined
-  /** Whether the subject could issue secret IDs for other roles. */
+  /** Whether the revoked person or role could issue secret IDs for other roles. */
   readonly couldIssue: boolean
   readonly reach: readonly Entry[]
   /** The entries being revoked directly: the named entry, or the entries of the named project. */
@@ -96,7 +96,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   if (!logins.some(isUser))
     for (const other of issuable)
       gaps.push(
-        `the revoked login could issue credentials for another role: consider running \`plenum revoke ${labelOf(session, other)}\``,
+        `the revoked role was able to issue credentials for another role: consider running \`plenum revoke ${labelOf(session, other)}\``,
       )
 
   const [login] = logins
@@ -125,7 +125,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   )
   if (cut.length === 0)
     for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
-      gaps.push(`${titleOf(entry)} copies a value from the revoked entry: revoke it too`)
+      gaps.push(`${titleOf(entry)} copies a value from the revoked entry, and must be revoked too`)
   const denials = [
     ...[...permissions].map(
       ([policy, { patterns }]): PolicyDenial => ({
@@ -156,8 +156,8 @@ export async function readScope(session: Session, name: string, auditLogs?: read
 }
 
 /**
- * Returns the combined permissions of a policy and all other policies that its tokens have. The other policies matter
- * because their rules could be more specific than the denial.
+ * Returns the combined permissions of a policy and of every other policy attached to the same tokens. Vault applies the
+ * most specific rule, so a rule in another policy could override a deny rule in this one.
  */
 async function combinedRightsOf(
   { client, signal }: Session,
@@ -180,7 +180,7 @@ async function combinedRightsOf(
     const text = await unlessDenied(() => readPolicy(client, name, signal))
     if (text === 'hidden')
       gaps.push(
-        `policy ${name} cannot be read, so the access that it grants is not denied: ask an administrator to run this command`,
+        `could not block the access granted by policy ${name}, because this token cannot read the policy: ask an administrator to run this command`,
       )
     else if (text !== undefined) texts.push(text)
   }
@@ -262,8 +262,9 @@ async function refuseOwnPolicy(session: Session, denials: readonly PolicyDenial[
 }
 
 /**
- * Returns true if the hub is confined and this token cannot write the policies.
- * @throws {CommandError} if the token cannot write them and the hub is not confined
+ * Whether a Vault administrator must write the policies because this token cannot. That is expected only with
+ * `confined: true`.
+ * @throws {CommandError} if the token cannot write the policies and `confined` is not set
  */
 export async function needsAdministrator(session: Session, policies: readonly string[]): Promise<boolean> {
   const [closed] = await notWritable(

@@ -23,8 +23,8 @@ import { requireAdministrator } from '../../core/people/for-administrator.ts'
 import type { Policies } from './policies.ts'
 
 /**
- * A role or user that can log in, and the policy in which its revocation is stored. For every login other than an
- * administrator, all of the login's tokens have that policy.
+ * A role or user that can log in, and the policy in which its revocation is stored. All of its tokens have that policy,
+ * unless it is an administrator.
  */
 export interface Login extends RoleLocation {
   readonly kind: 'approle' | 'platform' | 'person' | 'administrator'
@@ -32,7 +32,7 @@ export interface Login extends RoleLocation {
 }
 
 export interface Subject {
-  /** The subject as `kind:name`, such as `project:trading`. */
+  /** What is being revoked, as `kind:name`, such as `project:trading`. */
   readonly of: string
   /** The policies for which all access is denied. */
   readonly cut: readonly string[]
@@ -65,8 +65,8 @@ export function loginsOf(session: Session, policies: Policies, administrators: A
 }
 
 /**
- * Returns a login's `kind:name` label. A person and an administrator with the same name are the same user, so they
- * share a label and are revoked together.
+ * Returns the `kind:name` label of a role or user. A person and an administrator with the same name are the same user,
+ * so they share a label and are revoked together.
  */
 export function labelOf({ hub }: Session, login: Login): string {
   return isUser(login) ? `person:${login.name}` : `role:${login.name.slice(namePrefix(hub).length)}`

@@ -36,8 +36,8 @@ export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
 
 /**
  * Lists the fields that still contain a revoked value, such as `password of connection broker`. Searches the entries
- * that this token can read. `except` lists revocations, such as `connection:broker` or `project:trading`. The search
- * skips the entries that those revocations cover.
+ * that this token can read. `except` names the entries and projects to skip, such as `connection:broker` or
+ * `project:trading`.
  * @throws {CommandError | VaultError}
  */
 export async function fieldsWithRevokedValues(session: Session, except: readonly string[] = []): Promise<string[]> {

@@ -1,6 +1,6 @@
 /**
- * Compares a CronJob's rotation rules with the catalogs that the last apply wrote. They can differ because the CronJob
- * has its own copy of plenum.yaml.
+ * Compares a CronJob's rotation rules with the rules that the last apply published to Vault. They can differ because
+ * the CronJob has its own copy of plenum.yaml.
  */
 import type { Problem } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -25,7 +25,7 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
     return {
       code: 'job-outdated',
       message:
-        "cannot check whether this job's rotation rules are up to date: its token is not allowed to read the hub's catalogs",
+        "cannot check whether this job's rotation rules are up to date: the job's token is not allowed to read the applied rules from Vault",
       hint: `run \`plenum revoke\` to see whether the job's role is revoked. If it is not, ${SCHEDULE}`,
     }
   const differing: string[] = []

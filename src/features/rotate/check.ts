@@ -1,5 +1,6 @@
 /**
- * Tests the current values in Vault against their providers and records the results. Changes nothing at any provider.
+ * Tests whether each database or service accepts the current value in Vault, and records the results. Changes nothing
+ * in the databases or services.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -31,7 +32,7 @@ export function checkRotations(hub: OpenHub, options: CheckOptions): Promise<Log
 }
 
 interface CheckRunOptions extends Pick<CheckOptions, 'names' | 'tested'> {
-  /** Set for the timer's hourly run, which avoids logins that are known to fail. */
+  /** Set for the hourly scheduled run, which avoids login attempts that are known to fail. */
   readonly isRoutine?: boolean
 }
 
@@ -53,7 +54,7 @@ export async function checkRotatedEntries(
     })
     checks.push({ kind, id, project, by: rule.by, ...result })
   }
-  // Skip publishing in a timer run, because the timer publishes all entries at the end of its run.
+  // Do not update the web UI's index during a scheduled run, which updates it for all entries at the end.
   if (how.isRoutine !== true)
     await publishRotations(
       session,
@@ -62,7 +63,10 @@ export async function checkRotatedEntries(
   return checks
 }
 
-/** Marks entries as untested without contacting a provider. The monitor reports them until a check passes. */
+/**
+ * Marks entries as untested without contacting their database or service. The monitor reports them until a check
+ * passes.
+ */
 export async function markUntested(session: Session, names?: readonly string[]): Promise<void> {
   const entries = (await selectRotatedEntries(session, names)).map(({ declared }) => declared)
   await mapBounded(entries, session.client.pace, async (declared) => {
@@ -88,7 +92,12 @@ async function checkOne(
   { tested = false, isRoutine = false }: CheckRunOptions,
 ): Promise<Result> {
   if (by === 'generate')
-    return { status: 'untested', cause: 'no-provider', reason: 'it has no provider to test against', fix: null }
+    return {
+      status: 'untested',
+      cause: 'no-provider',
+      reason: 'a `by: generate` rule has no database or service to test against',
+      fix: null,
+    }
   const subject = await readSubject(session, `${declared.kind}:${declared.id}`)
   const { entry } = subject
   const name = nameOf(session, entry)
@@ -100,7 +109,7 @@ async function checkOne(
     session.preview(
       by === 'hand'
         ? `record that ${titleOf(entry)} works`
-        : `test ${titleOf(entry)} at its provider and record the result`,
+        : `test ${titleOf(entry)} against its database or service and record the result`,
     )
     return { status: 'untested', cause: null, reason: null, fix: null }
   }
@@ -150,8 +159,8 @@ export function expiringFix(name: string): string {
 }
 
 /**
- * Returns instructions for fixing a stale login. A database user cannot change its password without knowing the current
- * password. After a restore from backup, the current password may be missing from every version in Vault.
+ * Returns instructions for an entry whose current value was rejected. Rotating is not always possible: a database user
+ * needs its current password to set a new one. After a restore from backup, Vault may not have that password.
  */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
   const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``
@@ -167,7 +176,7 @@ export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 
 
 export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): string {
   return by === 'hand'
-    ? `test the value at its provider, then run \`plenum rotate --check ${name} --tested\``
+    ? `check that the value works, then run \`plenum rotate --check ${name} --tested\``
     : `run \`plenum rotate --check ${name}\``
 }
 

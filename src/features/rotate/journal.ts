@@ -1,5 +1,6 @@
 /**
- * Stores a rotation's record and values in Plenum's own folder in Vault, which only the `operator` role can read.
+ * Stores a rotation's progress (the rotation record) and its old and new values in a Vault folder that only the
+ * `operator` role can read.
  *
  * Invariant: only one process works on a rotation at a time. At every stage, that process writes its identity into the
  * record with check-and-set. Another process can take over if the first one has exited, or has been silent for longer
@@ -21,7 +22,7 @@ import { type Holder, NEVER_ROTATED, type OpenRotation, parseRecord, type Rotati
 import type { Change } from './model/rotator.ts'
 
 const LEASE_MS = 600_000
-/** The ids of the runs in this process that currently hold a rotation record. */
+/** The ids of the runs in this process that currently hold a rotation's lock. */
 const running = new Set<string>()
 
 type Named = Pick<Entry, 'kind' | 'id'>
@@ -85,8 +86,8 @@ export class Journal {
   }
 
   /**
-   * Fails if the entry has an unfinished rotation, because the rotation's record is stored under the entry's current
-   * id. Does not fail if the token cannot read the record.
+   * Fails if the entry has an unfinished rotation. A rotation's progress is stored under the entry's id, so the id must
+   * not change until the rotation finishes. Does not fail if the token cannot read the progress.
    * @throws {CommandError | VaultError}
    */
   static async requireFinished(session: Session, entry: Named): Promise<void> {
@@ -187,7 +188,10 @@ export class Journal {
   }
 }
 
-/** Whether the holder is known to be running, which can only be confirmed for a process on this machine. */
+/**
+ * Whether the process that holds the lock is known to be running. This can be confirmed only for a process on this
+ * machine.
+ */
 export function isRunningHere(holder: Holder): boolean {
   return holder.host === hostname() && isHolderActive(holder)
 }

@@ -92,9 +92,9 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
 }
 
 /**
- * Whether the entry or its rule changed after the rotation wrote the new value. Any later version of the entry is
- * treated as a change, because the metadata does not show whether that version restored the old value. The rotation's
- * next run reads that version to see which value it contains.
+ * Whether the entry or its rule changed after the rotation wrote the new value. Any later version counts as a change,
+ * because metadata alone cannot rule out that the old value was restored. The next `plenum rotate` reads the value to
+ * find out.
  */
 function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): boolean {
   const [written] = open?.written ?? []
@@ -109,9 +109,8 @@ function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): 
 const MAX_WAIT_MS = 8 * 86_400_000
 
 /**
- * Whether an unfinished rotation has stalled. A rotation held by a process on another machine counts as stalled,
- * because that process may have crashed and tasks may be failing as a result. This rule does not apply in the `wait`
- * stage.
+ * Whether an unfinished rotation has stalled. Outside the `wait` stage, this includes a rotation locked by a process on
+ * another machine. That process may have crashed, leaving tasks unable to log in.
  */
 function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
   if (open === null) return false

@@ -1,4 +1,7 @@
-/** Reads and records whether an entry's value is known to work at its provider. Does not read the value. */
+/**
+ * Reads and records whether an entry's value is known to be accepted by its database or service. Does not read the
+ * value.
+ */
 import { type LoginState, loginMark, readLoginMark, type RotationRule } from '../../hub/index.ts'
 import { type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -6,8 +9,8 @@ import { withStore } from '../../core/entries/write.ts'
 import { requireUnchanged, writeMarks } from '../../core/store/index.ts'
 
 /**
- * Returns an entry's recorded login state. Returns null if the entry has no provider or no value. Also returns null if
- * the entry was never rotated or tested.
+ * Returns the recorded result of testing an entry's value. Returns null if there is no database or service to test
+ * against, if the entry has no value, or if it was never rotated or tested.
  */
 export function loginStateOf(entry: Entry, { by }: RotationRule, rotatedAt: number | null): LoginState | null {
   const { stored } = entry
@@ -15,7 +18,8 @@ export function loginStateOf(entry: Entry, { by }: RotationRule, rotatedAt: numb
   const mark = readLoginMark(stored.customMetadata)
   if (mark !== undefined) return mark.version === versionOf(entry) ? mark.state : 'untested'
   if (rotatedAt === null) return null
-  // Earlier releases wrote no login mark, so infer the state from whether the rotation wrote the latest version.
+  // Earlier releases did not store the test result in the entry's metadata. Infer it from whether the rotation wrote
+  // the latest version.
   return stored.versions.at(-1)?.createdAt === rotatedAt ? 'works' : 'untested'
 }
 
@@ -28,7 +32,7 @@ export function mayLockAccount({ by, login }: { by: RotationRule['by']; login: L
 }
 
 /**
- * Records the login state in the entry's metadata.
+ * Records the result of testing the entry's value in its metadata.
  * @throws {CommandError | VaultError} 'entry-race' if `version` is no longer the latest
  */
 export async function recordLogin(

@@ -24,8 +24,8 @@ export interface Rotation {
    */
   readonly isStopped: boolean
   /**
-   * Whether the provider accepted the current value in Vault. Null if there is no provider, or the entry was never
-   * rotated or tested.
+   * Whether the database or service accepted the current value in Vault. Null if there is nothing to test against, or
+   * if the entry was never rotated or tested.
    */
   readonly login: LoginState | null
   /** `value`: Vault has no value for the entry. `rule`: the rule was deleted during a rotation. */
@@ -34,7 +34,7 @@ export interface Rotation {
   readonly expiresAt?: string
 }
 
-/** The result of testing an entry at its provider. */
+/** The result of testing an entry against its database or service. */
 export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | 'by'> {
   readonly status: LoginState
   /** Why the entry was not tested. `unconfirmed` means that a manually rotated value changed after its rotation. */
@@ -51,13 +51,13 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
    */
   readonly afterMs?: number | undefined
   /**
-   * `due` starts a rotation only if it is due. `anew` finishes any open rotation and then starts another, because the
-   * open rotation's value may have leaked.
+   * `due` starts a rotation only if one is due. `anew` completes any unfinished rotation and then starts another,
+   * because the unfinished rotation's new value may have leaked too.
    */
   readonly begin?: 'due' | 'anew' | undefined
   /**
-   * With `teams: apart`, the project that was revoked. Another project's entry is still rotated even if the revoked
-   * project uses the same database user.
+   * With `teams: apart`, the project that was revoked. Sharing a database user normally blocks a rotation, but this
+   * project's entries cannot block the rotations of other projects.
    */
   readonly revokedProject?: string | undefined
   /** Waits until the old value can be retired. */
@@ -66,7 +66,7 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
   readonly auditLog?: readonly string[] | undefined
   /** For `by: hand`: prompts for the new value. */
   readonly value?: ((question: string) => Promise<Sensitive<string>>) | undefined
-  /** For `by: hand`: the user confirms that they revoked the old value at its provider. */
+  /** For `by: hand`: the user confirms that they revoked the old value in the service that issued it. */
   readonly retired?: boolean | undefined
 }
 

@@ -1,4 +1,7 @@
-/** Keeps rotation dates and states up to date in the index, so that the web UI reflects a rotation without an apply. */
+/**
+ * Keeps rotation dates and states up to date in the web UI's index of entries, so that the UI reflects a rotation
+ * without an apply.
+ */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { declaredEntry, type Entry } from '../../core/entries/entry.ts'

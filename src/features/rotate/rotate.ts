@@ -26,7 +26,7 @@ import { BlockedError, ProviderError, UnchangedError } from './model/rotator.ts'
 const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
 const ABANDONED: RotationHalt = {
   status: 'abandoned',
-  notes: ['nothing was retired, so the provider may still accept both values'],
+  notes: ['neither the old nor the new value was revoked, so both may still work'],
 }
 const DECLINED: RotationHalt = { status: 'declined', notes: [] }
 
@@ -79,8 +79,8 @@ export interface RotatedDue {
   readonly rotations: readonly Rotated[]
   readonly errors: readonly Problem[]
   /**
-   * The test results for entries that have a provider, and for manually rotated entries that were changed outside a
-   * rotation.
+   * The results of testing entries against their database or service. Also includes manually rotated entries that were
+   * changed outside a rotation.
    */
   readonly checks: readonly LoginCheck[]
   /**
@@ -91,7 +91,7 @@ export interface RotatedDue {
 }
 
 /**
- * Rotates all due entries. Uses the timer's own login if this machine has the credentials for that login. A failed
+ * Rotates all due entries. Logs in with the rotation timer's role if this machine has its credentials. A failed
  * rotation does not stop the others.
  */
 export function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
@@ -124,8 +124,8 @@ async function rotateDueIn(session: Session & PreviewOptions, options: RotateOpt
     } catch (error) {
       const { problems, status } = describeFailure(error)
       if (options.signal.aborted || status === 2) throw error
-      // Whatever made the provider refuse the rotation may also have broken the current login. Test that login, so that
-      // the monitor sees the result.
+      // Whatever made the database or service refuse the rotation may also have broken the current value. Test that
+      // value, so that the monitor sees the result.
       const isRefused = problems.some(({ code }) => code === 'rotation-provider')
       if (isRefused && (await Journal.peek(session, { kind, id }))?.open === null) toTest.push(`${kind}:${id}`)
       for (const one of problems)
@@ -143,7 +143,7 @@ async function rotateDueIn(session: Session & PreviewOptions, options: RotateOpt
 }
 
 /**
- * Abandons an unfinished rotation, provided that the provider accepts the entry's current value.
+ * Abandons an unfinished rotation, but only if the database or service accepts the entry's current value.
  * @throws {CommandError | VaultError}
  */
 export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
@@ -163,7 +163,7 @@ async function mayAbandon(
   journal.requireUnlocked()
   const isTested = rule !== undefined && rule.by !== 'hand' && rule.by !== 'generate'
   preview(
-    `abandon the rotation of ${titleOf(rotation)} at stage ${rotation.stage}${isTested ? ', if its provider accepts the current value' : ''}`,
+    `abandon the rotation of ${titleOf(rotation)} at stage ${rotation.stage}${isTested ? ', if the current value still works' : ''}`,
   )
   return false
 }
@@ -238,7 +238,7 @@ async function withRotation(
       hint:
         stage === undefined
           ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; ${error instanceof BlockedError ? error.fix : 'fix the error'}, and try again`
-          : `both values are stored in Vault: run \`plenum rotate ${nameOf(session, entry)}\` to resume at stage ${stage}, or add --abandon to cancel the rotation`,
+          : `both the old and the new value are saved in Vault: run \`plenum rotate ${nameOf(session, entry)}\` to resume at stage ${stage}, or add --abandon to cancel the rotation`,
     })
   }
 }

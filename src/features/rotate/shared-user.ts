@@ -23,9 +23,10 @@ interface Other {
 }
 
 /**
- * Fails if the database user is shared. Otherwise returns notes to display. When another team's entry is rotated, the
- * entries of `revokedProject` are ignored. Without this exception, a revoked team could copy a shared password into its
- * own entry and so block the rotation of that password.
+ * Fails if another entry or Airflow setting logs in as the same database user. Otherwise returns notes to display.
+ *
+ * The entries of `revokedProject` cannot block another team's rotation. If they could, a revoked team could keep a
+ * password valid by copying it into one of its entries.
  * @throws {ProviderError | CommandError | VaultError}
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {
@@ -50,16 +51,18 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
   return [
     ...(titles('maybe') === ''
       ? []
-      : [`the same user and old password are used for another host, which may be the same server: ${titles('maybe')}`]),
+      : [
+          `the same user and old password also appear in ${titles('maybe')}, with a different host name that may point to the same server`,
+        ]),
     ...(unread === 0
       ? []
       : [
-          `${plural(unread, 'other value')} could not be checked for the same database user, because this login does not have read access`,
+          `could not check ${plural(unread, 'other value')} for use of the same database user, because this token does not have read access`,
         ]),
   ]
 }
 
-/** Reads the hub's other entries. Fails if an entry cannot be read and probably contains a database login. */
+/** Reads the hub's other entries. Fails if an unreadable entry probably contains database credentials. */
 async function readOthers(
   session: Session,
   { entry: own }: Subject,

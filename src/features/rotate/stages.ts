@@ -1,8 +1,8 @@
 /**
  * Advances one rotation as far as currently possible through its stages: make > set > test > write > wait > retire.
  *
- * Invariant: the new value is stored in Vault before it is sent to the provider. The old value is retired only while
- * the entry contains the new value.
+ * Invariant: the new value is stored in Vault before it is sent to the database or service. The old value is retired
+ * only while the entry contains the new value.
  */
 import { randomBytes } from 'node:crypto'
 import { generateValue } from '../../core/apply/index.ts'
@@ -104,11 +104,12 @@ export class Stages {
   async begin(): Promise<RotationHalt> {
     const { old, login, notes, policy } = await this.#prepare()
     const value = await this.#newValue(policy)
-    if (value === undefined) return this.#needsManualStep('create a new value at the provider, then enter it with', '')
+    if (value === undefined)
+      return this.#needsManualStep('create a new value in the service that issues it, then enter it with', '')
     if (value.reveal() === '' || isSame(value, old.value))
       throw badValue(
         'the new value is empty or the same as the current value',
-        'create a different value at the provider',
+        'create a different value in the service that issues it',
       )
     const next = { login, value }
     await this.#journal.holding(async () => {
@@ -123,8 +124,9 @@ export class Stages {
   }
 
   /**
-   * Chooses the user that gets the new value. In an emergency, a leaked password is changed in place if the idle user
-   * cannot take over.
+   * Chooses the database user that gets the new password. If the rule lists two `users`, this is the one not currently
+   * in use. If that user cannot take over during an emergency rotation, the current user's leaked password is changed
+   * instead.
    */
   async #check(subject: Subject, rotator: Rotator): Promise<Partial<Preflight> & { login: string }> {
     const { current: old, rule } = subject
@@ -135,13 +137,13 @@ export class Stages {
     try {
       return await check(idle ?? old.login)
     } catch (error) {
-      // Mark the entry as stale only if the rule has no admin. With an admin, the provider rejected the admin's login
-      // and not the entry's login.
+      // Mark the entry's value as rejected only if the rule has no `admin`. With `admin`, it was the admin connection
+      // that failed to log in.
       if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
       const checked = await check(old.login)
-      const note = `the password of ${visible(old.login)} was changed in place, because ${visible(idle)} cannot take over: ${error.message}`
+      const note = `changed the password of the current user ${visible(old.login)}, because switching to user ${visible(idle)} is not possible: ${error.message}`
       return { ...checked, notes: [...(checked.notes ?? []), note] }
     }
   }
@@ -166,8 +168,8 @@ export class Stages {
   }
 
   /**
-   * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored during these stages. With a single
-   * database user, tasks fail from the password change until `write` completes.
+   * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored, because stopping midway could
+   * lock out tasks: with a single database user, they cannot log in between the password change and the end of `write`.
    */
   async #work(): Promise<void> {
     await withStep(this.#session.observer, 'rotate', async (onProgress) => {
@@ -186,8 +188,8 @@ export class Stages {
     const { subject, change } = await this.#readState(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
-      // Mark the entry as untested in its own metadata. If the entry is renamed before the rotation finishes, this mark
-      // moves with the entry, but the rotation record does not.
+      // Record "untested" in the entry's metadata. Unlike the rotation record, the metadata follows the entry if it is
+      // renamed before the rotation finishes.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
       return this.#advanceTo(open, 'test')
@@ -212,7 +214,7 @@ export class Stages {
   }
 
   /**
-   * Sets the new value at the provider. A rejected value is discarded, because the provider might reject it again on
+   * Sets the new value in the database or service. A rejected value is discarded, because it might be rejected again on
    * every retry.
    */
   async #set(session: Session, { entry }: Subject, rotator: Rotator, change: Change): Promise<void> {
@@ -228,8 +230,8 @@ export class Stages {
   }
 
   /**
-   * Rethrows an error from logging in with the entry's current value. If the provider rejected the value, first marks
-   * the entry as stale.
+   * Rethrows an error from logging in with the entry's current value. If the value was rejected, first marks the entry
+   * as `stale`.
    */
   async #failStale(session: Session, { entry }: Subject, error: unknown): Promise<never> {
     if (error instanceof RejectedError && this.#options.preview === undefined)
@@ -249,7 +251,7 @@ export class Stages {
     const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions }, this.#options)
     if (notes.length > 0) return { status: 'waiting', notes }
     return by === 'hand'
-      ? this.#needsManualStep('revoke the old value at the provider, then run', ' --retired')
+      ? this.#needsManualStep('revoke the old value in the service that issued it, then run', ' --retired')
       : undefined
   }
 

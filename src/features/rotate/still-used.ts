@@ -31,7 +31,7 @@ export async function reasonsToWait(
   if (waited < graceMs)
     return [`the grace period lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
   const count = await sessions()
-  if (count > 0) return [`the old user has ${plural(count, 'open session')}`]
+  if (count > 0) return [`the previous database user has ${plural(count, 'open session')}`]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
   const policies = accessOf(session.hub, session.target).roles.flatMap((role) =>
     ['airflow', 'shared', 'team', 'project'].includes(role.purpose.kind) ? role.policies : [],
@@ -53,4 +53,4 @@ export async function reasonsToWait(
 }
 
 const NO_LOG =
-  'cannot determine which clients still use the old value without the current audit log of every node (--audit-log)'
+  'cannot determine which clients still use the old value: pass the current audit log of every Vault node with --audit-log'

@@ -1,4 +1,4 @@
-/** Reads the entry being rotated from Vault, finds its credential and provider, and writes its new value. */
+/** Reads the entry being rotated from Vault, extracts its credential, picks its `Rotator`, and writes its new value. */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
@@ -133,8 +133,8 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
 }
 
 /**
- * Marks the version as written by Plenum, if an interrupted run wrote the version but not the mark. Without the mark,
- * the version would look like a change made outside Plenum.
+ * Records in the entry's metadata that Plenum wrote the latest version, in case an interrupted run wrote only the
+ * value. Otherwise the version would look like a change made outside Plenum.
  */
 async function finishMark(session: Session, { entry, content }: Subject, rotated: readonly string[]): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}

@@ -1,4 +1,4 @@
-/** Creates a dedicated login for the rotation timer and verifies that it works. */
+/** Creates a dedicated Vault role for scheduled rotations, and verifies that it can log in. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import {
@@ -78,7 +78,7 @@ export async function warnOfSharedUsers(session: Session): Promise<void> {
         warn(
           session.observer,
           `${titleOf(entry)} must not be rotated: ${error.message}`,
-          'fix this before the rotation is due: the timer cannot read variables, service secrets or undeclared entries, so it would rotate the password anyway',
+          'fix this before the rotation is due. The rotation timer may not notice the shared user and rotate the password anyway, because it cannot read variables, service secrets or undeclared entries',
         )
       else if (error instanceof CommandError || error instanceof VaultError)
         warn(

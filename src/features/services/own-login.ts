@@ -1,7 +1,7 @@
 /**
- * Reads a project's secrets with the user's own login, on a machine that has no credential folder for the project.
+ * Reads a project's secrets with the user's personal token, on a machine that has no credential folder for the project.
  *
- * Invariant: only a personal login may be used in place of the project's role. The embedded server's operator login and
+ * Invariant: only a personal token may stand in for the project's role. The embedded server's operator credentials and
  * an AppRole configured under `auth` are never used.
  */
 import { CommandError } from '../../base/findings/failure.ts'
@@ -17,17 +17,17 @@ import type { FoundService } from './service.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** @throws {CommandError} if the user has no personal login */
+/** @throws {CommandError} if the user has no personal token */
 export async function withOwnLogin(hub: OpenHub, project: string, observer: Observer): Promise<FoundService> {
   const endpoint = await endpointOf(hub)
   const source = loginSource(hub, endpoint)
   const missing = `project ${project} has no credentials on this machine`
   if (usesAppRole(hub, endpoint))
     throw new CommandError('credentials-missing', missing, {
-      hint: `run \`plenum login\` to use your own login, or ask the hub's operator to issue project credentials with \`plenum up\``,
+      hint: `run \`plenum login\` to read the secrets as yourself, or ask the hub's operator to issue project credentials with \`plenum up\``,
     })
   const client = connect(hub, { as: 'operator', endpoint })
-  warn(observer, `${missing}, so your own login is used (from ${SOURCES[source]})`, undefined, 'own-login')
+  warn(observer, `${missing}; using your personal token instead (from ${SOURCES[source]})`, undefined, 'own-login')
   const declared = declaredService(hub.hub, project)
   return {
     withheld: declared.withheld,

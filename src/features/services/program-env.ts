@@ -76,7 +76,7 @@ function selectVariables(
   if (taken.length > 0 && existing === undefined)
     throw new CommandError(
       'variable-collision',
-      `already set to a different value in the environment: ${names(taken)}`,
+      `environment variables already set to a different value: ${names(taken)}`,
       {
         hint: 'unset the variable, or pass --existing replace or --existing keep',
       },

@@ -1,4 +1,7 @@
-/** The source of a project's secrets for `exec` and `env`: either its credential folder or the user's own login. */
+/**
+ * How `exec` and `env` read a project's secrets: with the project's credential folder, or with the user's personal
+ * token.
+ */
 import { readServiceFile, type ServiceFile } from '../../vault/service-folder.ts'
 import { followFolder, type FollowOptions, type ServiceSecrets } from '../../vault/service.ts'
 
@@ -8,7 +11,10 @@ export interface FoundService {
   open(options: FollowOptions): Promise<ServiceSecrets>
 }
 
-/** If `declared` is set, it selects the secrets instead of the folder's `service.json`. */
+/**
+ * Returns a service that logs in with a credential folder. The secrets to read come from `declared` if it is set, and
+ * otherwise from the folder's `service.json`.
+ */
 export function inFolder(
   credentials: string,
   env: NodeJS.ProcessEnv,

@@ -1,10 +1,10 @@
-/** Parses an entry's address, such as `connection:warehouse`. Pure. */
+/** Parses a `kind:id` string, such as `connection:warehouse`. Pure. */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import type { ObjectKind } from '../../hub/index.ts'
 
 /**
- * Returns the kind and ID in an address, or undefined if the ID is not valid in a Vault path or in Airflow. Invalid IDs
- * are reported separately, when entries are selected.
+ * Splits a `kind:id` string. Returns undefined if the ID is not valid in a Vault path or in Airflow. Invalid IDs are
+ * reported separately, when entries are selected.
  */
 export function objectOfAddress(address: string): { readonly kind: ObjectKind; readonly id: string } | undefined {
   const at = address.indexOf(':')

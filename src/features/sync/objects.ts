@@ -31,11 +31,11 @@ type PlacedObject = Pick<DeclaredEntry, 'kind' | 'id' | 'path' | 'copies'>
 
 export class SyncedObjects {
   readonly #hub: Hub
-  /** All entries declared in plenum.yaml, by address. */
+  /** All entries declared in plenum.yaml, by `kind:id`. */
   readonly declared: ReadonlyMap<string, DeclaredEntry>
-  /** The project of each undeclared entry, by address. */
+  /** The project of each undeclared entry, by `kind:id`. */
   readonly #projects = new Map<string, string | undefined>()
-  /** For each address, the paths at which it exists in project folders. */
+  /** For each `kind:id`, the paths at which it exists in project folders. */
   readonly #stored = new Map<string, { readonly project: string; readonly path: string }[]>()
   readonly #assignments = new Map<string, Assignment>()
 
@@ -44,7 +44,10 @@ export class SyncedObjects {
     this.declared = new Map(hub.entries.map((entry) => [`${entry.kind}:${entry.id}`, entry]))
   }
 
-  /** Lists the addresses of all entries in the hub's connection and variable folders in Vault. @throws {VaultError} */
+  /**
+   * Lists every entry in the hub's connection and variable folders in Vault, as `kind:id`.
+   * @throws {VaultError}
+   */
   async list(client: VaultClient, signal: AbortSignal): Promise<string[]> {
     const { vault } = this.#hub
     const teams = new Set(teamFolders(this.#hub))
@@ -103,8 +106,8 @@ export class SyncedObjects {
     if (assignment === undefined || project === undefined) return 'silent'
     const isSame = projectNamed(this.#hub, assignment.project) === project
     if (!this.declared.has(address)) return isSame ? 'agree' : 'disagree'
-    // If the rules only guessed the row's project, the declared project wins. An explicit rule wins over a declaration
-    // in a team's own file. A declaration in plenum.yaml wins over an explicit rule.
+    // Precedence for choosing the row's project, highest first: a declaration in plenum.yaml, an explicit
+    // command-line rule, a declaration in a team's project file, and a guess.
     if (!isExplicitRule(assignment)) return 'silent'
     const isTeams = this.#hub.projects.some(({ name, file }) => name === project && file !== undefined)
     return isSame ? 'agree' : isTeams ? 'disagree' : 'silent'
@@ -123,8 +126,8 @@ export class SyncedObjects {
   }
 
   /**
-   * Returns the path of the original entry (not a copy) relative to the mount, or undefined if the address has no valid
-   * path.
+   * Returns the path of the entry itself (not of a shared copy) relative to the mount, or undefined if the ID is not
+   * valid in a path.
    */
   pathOf(address: string): string | undefined {
     return this.placeOf(address)?.path

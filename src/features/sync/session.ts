@@ -2,7 +2,7 @@
  * The resources of a `plenum sync` run: the connection to Airflow's database, the hub as currently described by
  * plenum.yaml, and the Vault client. Connections are opened on first use and then reused.
  *
- * If the database or Vault is unavailable, the pass fails and the next one retries, so sync can be started before
+ * If the database or Vault is unavailable, the sync cycle fails and the next one retries, so sync can be started before
  * either of them.
  */
 import { randomBytes } from 'node:crypto'
@@ -51,7 +51,7 @@ import { SyncedObjects } from './objects.ts'
 export interface SessionOptions {
   readonly options: SyncOptions
   readonly source: DatabaseSource
-  /** Reads plenum.yaml again. Called before every full pass, because declarations change while sync runs. */
+  /** Reads plenum.yaml again. Called before every full sync cycle, because declarations change while sync runs. */
   readonly reopenHub: () => OpenHub
   readonly hub: OpenHub
   readonly client: VaultClient
@@ -133,7 +133,7 @@ export class Session {
     const { mount } = this.#hub.vault
     const isDryRun = options.dryRun === true
     const path = `${ownFolder(this.#hub)}/sync`
-    // A dry run must not write a key to Vault. It runs only one pass, so a temporary key is enough.
+    // A dry run must not write a key to Vault. It runs only one sync cycle, so a temporary key is enough.
     const key = (await syncKey({ client, mount, path, randomBytes, signal }, isDryRun)) ?? fingerprintKey()
     return new Passes({
       following: {
@@ -248,8 +248,8 @@ export class Session {
       prefer: undefined,
       key,
       findDuplicates: false,
-      // Treat all declared entries as external. Otherwise sync would skip a row whose value plenum.yaml overrides,
-      // instead of reporting that row.
+      // Treat all declared entries as `external`, so that their rows are selected. Sync can then report a row whose
+      // value is defined in plenum.yaml, instead of silently skipping it.
       declared: new Map(
         [...this.#objects.declared].map(([address, { project }]) => [address, { external: true, project }]),
       ),

@@ -1,6 +1,6 @@
 /**
- * Keeps Vault up to date with Airflow's database, either in a single pass (`syncOnce`) or continuously until stopped
- * (`followDatabase`).
+ * Keeps Vault up to date with Airflow's database, either in a single sync cycle (`syncOnce`) or continuously until
+ * stopped (`followDatabase`).
  */
 import {
   Alarm,
@@ -24,7 +24,7 @@ import { checkNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 export interface SyncCall extends OperationOptions {
   readonly options: SyncOptions & HubOptions
-  /** Called with the outcome of each entry in each pass. */
+  /** Called with the outcome of each entry in each sync cycle. */
   readonly onOutcome: (address: string, outcome: Outcome) => void
   readonly onEvent: (event: SyncEvent) => void
 }
@@ -34,7 +34,7 @@ export interface OnePass {
   readonly outcomes: readonly (readonly [address: string, Outcome])[]
 }
 
-/** Runs a single full pass. Writes nothing if `options.dryRun` is set. */
+/** Runs a single full sync cycle. Writes nothing if `options.dryRun` is set. */
 export async function syncOnce(
   hub: OpenHub,
   call: SyncCall & { readonly port?: number | undefined },
@@ -52,8 +52,8 @@ export async function syncOnce(
       const session = openSession(hub, call, { source, client, onNotify: () => undefined })
       try {
         const started = Date.now()
-        // If a response from Vault is lost, retrying is safe: the new pass compares again and continues where the first
-        // one stopped.
+        // If a response from Vault is lost, retrying is safe: the new sync cycle compares again and continues where the
+        // first one stopped.
         const result = await againAfterLostAnswer(() => session.full())
         onEvent({ kind: 'pass', result, durationMs: Date.now() - started })
         return { result, outcomes: [...session.outcomes()] }
@@ -64,7 +64,7 @@ export async function syncOnce(
   })
 }
 
-/** Returns whether the pass left nothing that needs the user's attention or another pass. */
+/** Returns whether the sync cycle left nothing that needs the user's attention or another cycle. */
 export function isInStep({ result: { findings = [] }, outcomes }: OnePass): boolean {
   const isWaiting = outcomes.some(([, outcome]) => outcomeNeedsAttention(outcome) || outcome.kind === 'raced')
   return !isWaiting && findings.every(({ severity }) => severity !== 'error')
@@ -79,9 +79,9 @@ export interface Following {
 }
 
 export interface FollowCall extends SyncCall {
-  /** The interval between passes, in ms. */
+  /** The interval between sync cycles, in ms. */
   readonly intervalMs: number
-  /** The interval between full passes, in ms. Default: ten minutes, or one minute with `bothWays`. */
+  /** The interval between full sync cycles, in ms. Default: ten minutes, or one minute with `bothWays`. */
   readonly fullEveryMs?: number | undefined
   /**
    * Called after the first attempt to connect to the database and Vault. Returns a cleanup function that is called when
@@ -149,8 +149,8 @@ function openSession(hub: OpenHub, { options, onOutcome, observer, signal }: Syn
 }
 
 /**
- * Tries to connect to the database and Vault before the first pass, so that permanent errors such as a wrong key fail
- * early. Temporary errors are ignored.
+ * Tries to connect to the database and Vault before the first sync cycle, so that permanent errors such as a wrong key
+ * fail early. Temporary errors are ignored.
  */
 async function failOnPermanentError(signal: AbortSignal, open: () => Promise<void>): Promise<void> {
   try {

@@ -1,7 +1,7 @@
 /**
- * Restores entries that sync deleted from Vault. It can undo the last bulk deletion, the deletions of one pass, or all
- * deletions since a given time. Does not connect to Airflow's database. Sync leaves restored entries alone until their
- * rows reappear.
+ * Restores entries that sync deleted from Vault. It can undo the last bulk deletion, the deletions of one sync cycle,
+ * or all deletions since a given time. Does not connect to Airflow's database. Sync leaves restored entries alone until
+ * their rows reappear.
  */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
@@ -25,9 +25,9 @@ import { SyncedObjects } from './objects.ts'
 import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
 
 export interface UndeleteOptions extends OperationOptions {
-  /** The pass to undo, identified by the time of its first deletion, or `last` for the last bulk deletion. */
+  /** The sync cycle to undo, identified by the time of its first deletion, or `last` for the last bulk deletion. */
   readonly pass: string
-  /** If set, restores everything deleted since this time (Unix ms) instead of a single pass. */
+  /** If set, restores everything deleted since this time (Unix ms) instead of a single sync cycle. */
   readonly since?: number | undefined
   readonly port?: number | undefined
   readonly isDryRun: boolean
@@ -36,7 +36,7 @@ export interface UndeleteOptions extends OperationOptions {
 }
 
 export interface FoundDeleted {
-  /** Everything that sync deleted, grouped by pass. */
+  /** Everything that sync deleted, grouped by sync cycle. */
   readonly passes: readonly DeletedTogether[]
   readonly chosen: readonly DeletedTogether[]
 }
@@ -74,21 +74,21 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
   })
 }
 
-/** Selects the passes to restore. @throws {CommandError} if the specified pass does not exist. */
+/** Selects the sync cycles to restore. @throws {CommandError} if the specified cycle does not exist. */
 function choose(passes: readonly DeletedTogether[], { pass, since }: UndeleteOptions): readonly DeletedTogether[] {
   if (since !== undefined) return passes.filter((one) => (one.at(-1) ?? one[0]).at >= since)
   const found = pass === 'last' ? lastBulkDeletion(passes) : passes.find((one) => passName(one) === pass)
   if (found !== undefined) return [found]
   if (pass === 'last') return []
-  throw new CommandError('sync-pass-unknown', `no restorable deletions by sync found at ${pass}`, {
+  throw new CommandError('sync-pass-unknown', `sync deleted nothing at ${pass} that can be restored`, {
     hint:
       passes.length === 0
         ? 'sync has not deleted anything that can be restored'
-        : `available passes: ${passes.map(passName).join(', ')}`,
+        : `choose one of these deletion times: ${passes.map(passName).join(', ')}`,
   })
 }
 
-/** Returns a pass's name, which is the time of its first deletion, such as `2026-01-31T12:00:00Z`. */
+/** Returns a sync cycle's name, which is the time of its first deletion, such as `2026-01-31T12:00:00Z`. */
 export function passName([first]: DeletedTogether): string {
   return new Date(first.at).toISOString().replace(/\.\d+Z$/, 'Z')
 }
@@ -101,13 +101,12 @@ async function undeleteAll(
   signal: AbortSignal,
 ): Promise<void> {
   const { mount } = hub.hub.vault
-  // Restoring an entry involves updating its metadata. The `operator` role may lack permission to update the metadata,
-  // but sync's role has that permission.
+  // Use the `sync` role to update a restored entry's metadata, because the `operator` role may not be allowed to.
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
-    // A pass is named after the time of its first deletion. Undo the first deletion after all the others, so that the
-    // pass keeps its name until all of its entries are restored.
+    // Restore in reverse order. A group of deletions is identified by the time of its earliest one, so the same command
+    // can then resume an interrupted restore.
     await mapBounded(passes.flat().reverse(), client.pace, (one) =>
       restoreDeletedEntry(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
     )

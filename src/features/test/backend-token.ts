@@ -14,8 +14,8 @@ import {
 } from '../../vault/index.ts'
 
 /**
- * Calls `work` with a restricted token, or with undefined if the user's own login can be used. The restricted token
- * expires when the root token does, or after one hour at the latest.
+ * Calls `work` with a restricted token, or with undefined if the user's credentials can be used directly. The
+ * restricted token expires when the root token does, or after one hour at the latest.
  */
 export async function withBackendToken<T>(
   { hub, endpoint, client, mount, signal }: Session,

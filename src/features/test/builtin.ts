@@ -44,5 +44,5 @@ export async function testReachability(subject: Subject, limits: Limits, note: s
   if (address === 'no-port')
     return outcomeOf('none', untested('the connection has no valid port, and its type has no default port'), note)
   const failure = await probe(address, limits)
-  return outcomeOf('reachability', failure ?? unverified('the port is open; the login was not tested'), note)
+  return outcomeOf('reachability', failure ?? unverified('the port is open; the credentials were not tested'), note)
 }

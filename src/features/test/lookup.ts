@@ -137,8 +137,8 @@ function differingFields(session: Session, { declared }: Entry, stored: Values):
     const wanted = resolved.get(name)
     if (wanted !== undefined)
       return wanted.kind === 'value' ? !isSame(wanted.value, stored.get(name)) : !stored.has(name)
-    // A single reference can supply a whole mapping. In that case, plenum.yaml does not declare the mapping's keys
-    // individually.
+    // A single reference, such as a file, can supply a whole mapping like `extra`. In that case, plenum.yaml does not
+    // declare the mapping's keys individually.
     return stored.has(name) && ![...declared.fields.keys()].some((outer) => name.startsWith(`${outer}.`))
   })
 }

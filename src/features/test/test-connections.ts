@@ -45,7 +45,7 @@ export interface TestedConnections {
 
 const CONCURRENCY = 8
 const NO_CONSENT =
-  "the connection's extra could run a program or use this machine's credentials; pass --trust to allow that"
+  "settings in the connection's `extra` could make the test run a program or use this machine's credentials; pass --trust to allow that"
 
 /**
  * Tests the selected connections. A failed connection is returned as a result and does not throw.
@@ -122,7 +122,11 @@ async function usableAirflow(
   if (!isNamed && isInRepository(hub.folder, python)) {
     const request = { folder: hub.folder, kind: 'command', target: `the Python at ${python}`, sends: [] } as const
     if ((await consent?.obtain(request)) === false) {
-      warn(observer, `using the built-in tests: ${shown(python)} is inside the repository`, TRUST_HINT)
+      warn(
+        observer,
+        `using the built-in tests: the Python interpreter ${shown(python)} is inside the repository and is not trusted`,
+        TRUST_HINT,
+      )
       return null
     }
   }

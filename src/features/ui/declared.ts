@@ -1,6 +1,6 @@
 /**
- * Reads the entries that plenum.yaml currently declares. An environment's catalogs cannot provide this list, because
- * they contain the declarations as of that environment's last apply.
+ * Reads the entries that plenum.yaml currently declares. The declarations published to Vault (the catalogs) may be
+ * outdated, because they date from the environment's last apply.
  */
 import { capabilitiesOn } from '../../core/apply/index.ts'
 import { inSession } from '../../core/entries/find.ts'
@@ -9,7 +9,10 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { catalogOf, catalogPath, projectsLeftOut, vaultNameOf } from '../../hub/index.ts'
 import type { DeclaredProject } from '../../hub/ui-format.ts'
 
-/** Returns the declared entries of each project whose catalog the token may read. */
+/**
+ * Returns the declared entries of each project, limited to the projects whose published declarations the token may read
+ * in Vault.
+ */
 export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<DeclaredProject[]> {
   return inSession(open, { observer: silent, signal }, 'look', async ({ hub, client, mount }) => {
     const leftOut = projectsLeftOut(hub)

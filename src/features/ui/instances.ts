@@ -1,10 +1,10 @@
 /**
- * Lets a second `plenum ui` find the instance that already serves the hub.
+ * Lets a second `plenum ui` find the instance that already serves the hub. Each instance writes a state file with its
+ * port and a key.
  *
  * Invariant: before a sign-in link is created for a running instance, the instance must sign a random challenge with
- * the key from its record file. This is necessary because the record file of a killed process stays on disk, and any
- * program may then take that process's port. The running instance never issues tokens: the second `plenum ui` logs in
- * to Vault itself.
+ * that key. A killed process leaves its state file behind, and any program may then take its port. The running instance
+ * never issues tokens: the second `plenum ui` logs in to Vault itself.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'

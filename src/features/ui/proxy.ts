@@ -18,8 +18,8 @@ import { mayBeCertificateLogin, type ToVault } from './route.ts'
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 
 /**
- * Maps error codes to HTTP statuses. An oversized response from Vault is not reported as an outage. A single team can
- * cause an oversized response, and the web UI keeps working without that response.
+ * Maps error codes to HTTP statuses. An oversized response from Vault must not look like an outage: one team's data can
+ * cause it, and the rest of the web UI still works.
  */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 
@@ -45,7 +45,7 @@ export async function forwardToVault(
       if (hasCertificate && mayBeCertificateLogin(path, kvMount))
         return refusal(
           403,
-          'this login is blocked because it could use the client certificate that plenum ui connects with',
+          "this login request is blocked, because Vault could authenticate it with the web UI server's client certificate",
         )
       const body = bytes.length === 0 ? undefined : bytes.toString()
       const request = { method, path, query, headers, body, signal: ending.signal }

@@ -25,7 +25,7 @@ export function writeRecord(hub: OpenHub, name: string, text: string): string {
   return file
 }
 
-/** Returns the contents of a record file, or an empty string if the file does not exist. */
+/** Returns the contents of one of the hub's `plenum ui` state files, or an empty string if the file does not exist. */
 export function readRecord(hub: OpenHub, name: string): string {
   const file = join(recordsOf(hub), name)
   return existsSync(file) ? readStoredFile(file, MAX_RECORD_SIZE).toString() : ''

@@ -1,6 +1,6 @@
 /**
- * Republishes the indexes of the embedded environments, so that the web UI shows DAG usage for the current files. The
- * work runs in a worker thread because parsing DAG code would block the server's requests.
+ * Rebuilds the web UI's index of entries in each environment that uses the embedded server, so that DAG usage reflects
+ * the current files. The work runs in a worker thread because parsing DAG code would block the server's requests.
  */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'

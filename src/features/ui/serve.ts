@@ -58,7 +58,10 @@ interface Site {
   readonly vaults: Vaults
   readonly handOvers: PendingSignIn[]
   readonly timeoutMs: number
-  /** The handler for local actions. Undefined if the web UI is served to other users. */
+  /**
+   * Handles the actions that run on this machine, such as connection tests. Undefined if the web UI is served to other
+   * users.
+   */
   readonly local: LocalRoutes | undefined
   announcement?: Announcement
   isPublishing?: boolean
@@ -68,7 +71,10 @@ interface Site {
 export interface UiServer extends ServedUi {
   /** Lets a later `plenum ui` find this instance. Browser tabs opened after this call wait for `refreshIndexes`. */
   announce(): void
-  /** Republishes the indexes of the embedded environments. Aborted by the `signal` option. */
+  /**
+   * Rebuilds the web UI's index of entries in each environment that uses the embedded server. Aborted by the `signal`
+   * option.
+   */
   refreshIndexes(): Promise<void>
 }
 

@@ -4,7 +4,7 @@
  *
  *   /ui/sign-in[?env=<selected>]#wrap=<for the selected environment>[&wrap.<other>=…]
  *
- * The browser is opened on a private file that redirects to the link, because every user of the machine can read
+ * The browser gets a private redirect file instead of the link itself, because every user of the machine can read
  * command lines.
  *
  * Invariant: Plenum never logs in to a remote environment that was not selected with `-e`.
@@ -45,7 +45,8 @@ export interface SignInTarget {
 }
 
 /**
- * Returns the Vaults to sign in to: the selected environment first, then the embedded environments that have a store.
+ * Returns the Vaults to sign in to: the selected environment first, then each environment whose embedded server has
+ * data on this machine.
  */
 export function vaultsToSignIn(vaults: Vaults, chosen: string): EnvironmentVault[] {
   const all = [...vaults.values()]

@@ -73,7 +73,8 @@ export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[]
 }
 
 /**
- * Checks whether an id built at run time (`pattern`) could be `id`. A pattern without any literal word never matches.
+ * Checks whether an id built at run time (`pattern`) could be `id`. A pattern with no fixed word in it says nothing
+ * about the id, so it never matches.
  */
 export function mayMatchId(pattern: string, id: string): boolean {
   return pattern.includes('*') && !isWhollyComputed(pattern) && matchesText(pattern, id)

@@ -1,4 +1,7 @@
-/** Filters out sample definitions that Airflow never loads. Pure. */
+/**
+ * Filters out connections and variables defined in sample files, such as `.env.example`, that Airflow never loads.
+ * Pure.
+ */
 import { resolve } from 'node:path'
 import { isSampleFile } from '../../hub/index.ts'
 import { type Definition, type Facts, isSample } from '../doctor/index.ts'

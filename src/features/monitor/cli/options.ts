@@ -21,7 +21,7 @@ export const MONITOR_OPTIONS = {
     parse: parseDuration,
   },
   '--full-every <duration>': {
-    help: 'how often to run the other checks',
+    help: 'how often to run the checks not covered by --interval',
     default: '5m',
     parse: parseDuration,
   },
@@ -43,7 +43,7 @@ export const CONFIG_OPTIONS = {
     default: 'docs/reference/alerts.md',
   },
   '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',
-  '--overwrite': { help: 'overwrite files that differ, saving the previous versions as .old', formerly: '--force' },
+  '--overwrite': { help: 'overwrite existing files that differ, saving each as FILE.old first', formerly: '--force' },
   ...DRY_RUN,
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>

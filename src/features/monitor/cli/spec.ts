@@ -25,7 +25,7 @@ export const MONITOR_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'setup',
-      summary: 'Create a login for the monitor',
+      summary: 'Create a Vault role and credentials for the monitor',
       description:
         "Creates the `monitor` role, which cannot read secrets and does not expire, and saves its credentials on this machine. Requires an operator's token. Run it again after adding a project.",
       options: DRY_RUN,

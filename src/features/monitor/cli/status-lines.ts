@@ -5,7 +5,10 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { type SectionName, SECTIONS, type StatusFinding, type StatusSection } from '../model/status.ts'
 
 const WIDTH = 80
-/** The line limit for all sections. Leaves room for the heading, the overall result and the next prompt. */
+/**
+ * The maximum number of lines for all sections combined. Leaves room on screen for the heading, the overall result and
+ * the shell prompt.
+ */
 const MAX_LINES = 19
 const MAX_FINDINGS = 3
 const INDENT = ' '.repeat('ok  Credentials  '.length)

@@ -49,7 +49,12 @@ export const ALERTS: readonly Alert[] = [
     6,
     'a rotation stopped halfway, and tasks may be locked out',
   ),
-  critical('PlenumLoginStale', ['plenum_login_stale', '>', 0], 0, 'the provider rejects the value in Vault'),
+  critical(
+    'PlenumLoginStale',
+    ['plenum_login_stale', '>', 0],
+    0,
+    "a database or service rejects a rotated entry's current value",
+  ),
   critical(
     'PlenumRestoreUnfinished',
     ['plenum_restore_unfinished', '>', 0],
@@ -94,7 +99,7 @@ export const ALERTS: readonly Alert[] = [
     'PlenumRotationUnfinished',
     ['plenum_rotation_stopped', '>', 0, { phase: 'retire' }],
     6,
-    'a rotation has not retired the old value',
+    'a rotation is unfinished, so the old value may still work',
   ),
   warning('PlenumLoginExpiring', ['plenum_login_expiring', '>', 0], 0, 'a password expires before its next rotation'),
   warning(
@@ -111,7 +116,7 @@ export const ALERTS: readonly Alert[] = [
     'no backup from the last 8 days has passed a restore test',
   ),
   warning('PlenumAccessReviewDue', ['plenum_access_review_left_seconds', '<', 0], 0, 'an access review is due'),
-  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'sync is lagging or needs manual action'),
+  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'plenum sync is lagging or needs manual action'),
 ]
 
 export interface Firing extends Pick<Alert, 'name' | 'severity' | 'summary'>, Pick<Sample, 'labels' | 'notes'> {}

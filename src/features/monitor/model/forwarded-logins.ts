@@ -13,14 +13,14 @@ const GRACE_MS = 120_000
 export class ForwardedLogins {
   readonly #successes = new Map<string, number>()
   /**
-   * The failed logins for which it is not yet known whether they were rejected or forwarded. They are keyed by request,
-   * so that a retried pass adds no duplicates.
+   * Logins that were logged as failed, but may only have been forwarded to the active node. They are keyed by request,
+   * so that reading the same log lines again adds no duplicates.
    */
   readonly #held = new Map<string, AuditRecord>()
 
   /**
-   * Tracks an audit record. Returns true if the record is a failed login that may have been forwarded. `refused` later
-   * returns the record if the login was in fact rejected.
+   * Tracks an audit record. Returns true for a failed login that may only have been forwarded to the active node. If
+   * the login turns out to have been rejected, a later call to `refused()` returns the record.
    */
   holds(record: AuditRecord): boolean {
     if (record.isLogin) this.#successes.set(keyOf(record, 0), record.time)

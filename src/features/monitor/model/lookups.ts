@@ -2,8 +2,8 @@
  * Counts Airflow's lookups in audit records. Pure.
  *
  * Airflow ignores any Vault failure and falls back to its environment variables and database. Every lookup that gets no
- * value from Vault is therefore counted as a possible fallback. Such a lookup is also counted as a failure, unless it
- * simply found nothing for an undeclared name.
+ * value from Vault therefore counts as a possible fallback. It also counts as a failure, with one exception: "not
+ * found" for a name that plenum.yaml does not declare.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import {
@@ -75,12 +75,12 @@ const ZEROS = [
 const SLICES = 60
 
 /**
- * Accumulates counters indefinitely, and gauges over a sliding window. The window is stored as a fixed number of
- * slices, regardless of traffic.
+ * Totals the metric samples. Counters grow forever, while gauges cover only a sliding time window. The window is
+ * divided into a fixed number of time slices, so memory use does not grow with traffic.
  */
 export class Tally {
   readonly #windowMs: number
-  /** The slices, keyed by the time at which they leave the window. */
+  /** The samples of each time slice, keyed by the time at which the slice leaves the sliding window. */
   readonly #slices = new Map<number, Map<string, Sample>>()
 
   constructor(windowMs: number) {

@@ -21,13 +21,13 @@ export const METRICS = {
   plenum_certificate_left_seconds: 'Time until a certificate expires',
   plenum_rotation_left_seconds: 'Time until a rotation is due',
   plenum_rotation_stopped: 'Whether a rotation stopped halfway',
-  plenum_login_stale: 'Whether the provider rejected a rotated entry',
+  plenum_login_stale: "Whether a database or service rejected a rotated entry's current value",
   plenum_login_expiring: 'Whether the password of a rotated entry expires before its next rotation',
   plenum_login_untested: 'Whether a rotated entry changed after its last test',
   plenum_backup_age_seconds: 'Age of the last backup',
   plenum_proven_backup_age_seconds: 'Age of the last backup that passed a restore test',
   plenum_backup_proof_failed: 'Whether the last restore test failed',
-  plenum_restore_unfinished: 'Whether a restore has yet to reapply the revocations made after its backup',
+  plenum_restore_unfinished: 'Whether revocations made after the restored backup still need to be reapplied',
   plenum_access_review_age_seconds: 'Age of the last access review',
   plenum_access_review_left_seconds: 'Time until an access review is due',
   plenum_sync_age_seconds: 'Sync lag',
@@ -51,7 +51,10 @@ export interface Checked {
    * retained.
    */
   readonly samples?: readonly Sample[]
-  /** Describes what the check could not observe. Any gap marks the check as failed, but its samples are still used. */
+  /**
+   * Describes what the check could not observe. If this list is not empty, the check counts as failed, but `samples` is
+   * still used.
+   */
   readonly gaps?: readonly string[]
 }
 

@@ -47,9 +47,9 @@ const RENEW = 'run `plenum credentials renew`'
 export const BACK_UP = '`plenum backup --to DIR --recipient KEY --prove`'
 
 const WORDING: Readonly<Record<string, Wording>> = {
-  PlenumCredentialEnded: (role) => [`the secret ID of ${role} no longer works`, RENEW],
+  PlenumCredentialEnded: (role) => [`the secret ID of role ${role} no longer works`, RENEW],
   PlenumCredentialEnding: (role, left) => [
-    `the secret ID of ${role} expires soon (${left})`,
+    `the secret ID of role ${role} expires soon (${left})`,
     `${RENEW}; once all clients have the new ID, run \`plenum credentials retire ${role}\``,
   ],
   PlenumCertificateEnding: (name, left) => [
@@ -59,7 +59,7 @@ const WORDING: Readonly<Record<string, Wording>> = {
   PlenumRotationOverdue: (entry, over) => [`${entry} is due for rotation (${over})`, `run \`plenum rotate ${entry}\``],
   PlenumRotationStopped: (entry, fix) => [`the rotation of ${entry} stopped halfway`, fix],
   PlenumRotationUnfinished: (entry, fix) => [`the old value of ${entry} may still work`, fix],
-  PlenumLoginStale: (entry, fix) => [`the provider rejects the value of ${entry}`, fix],
+  PlenumLoginStale: (entry, fix) => [`the database or service rejects the current value of ${entry}`, fix],
   PlenumLoginExpiring: (entry, fix) => [`the password of ${entry} expires before its next rotation`, fix],
   PlenumLoginUntested: (entry, fix) => [`${entry} has not been tested since it was changed`, fix],
   PlenumBackupOld: (_, detail) => [`no recent backup: ${detail}`, BACK_UP],

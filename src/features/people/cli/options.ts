@@ -6,7 +6,7 @@ import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 const ROLES = ['review', 'read', 'replace', 'edit'] as const
 const ROLE = {
   '--role <role>': {
-    help: 'review: no values; read: read values; replace: write without reading; edit: read and write (required)',
+    help: 'review (cannot see values), read (read-only), replace (write-only) or edit (read and write); required',
     choices: ROLES,
   },
   '--right <role>': { help: 'former name of --role', choices: ROLES, conflicts: ['role'], hidden: true },

@@ -47,7 +47,7 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
     )
   const held = plan.steps.filter(({ action }) => action === 'conflict' || action === 'blocked').length
   if (held > 0)
-    screen.fail(`skipped ${entries(held)} in conflict or blocked`, 'see the plan for the reasons', 'promotion-held')
+    screen.fail(`skipped ${entries(held)} (in conflict or blocked)`, 'see the plan for the reasons', 'promotion-held')
   if (held > 0 || status === 'unfinished') return 1
   return status === 'planned' ? 3 : 0
 }
@@ -68,7 +68,7 @@ export async function compareCommand(names: readonly string[], options: CompareF
     )
   if (isShared)
     screen.say(
-      'to give an environment its own secret, run `plenum set ID FIELD -e ENV`; if the field is an env reference, first give the environment its own env_files',
+      'to give an environment a different secret, run `plenum set ID FIELD -e ENV`. If the field comes from an environment variable, first set separate env_files for that environment',
     )
   return isMissing || isShared ? 1 : 0
 }

@@ -39,7 +39,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
   if (reason !== null) {
     const hint =
       action === 'conflict'
-        ? 'pass --overwrite to write a new version, or declare an override to keep a separate value'
+        ? "pass --overwrite to replace the target's value, or declare an override in plenum.yaml to keep it"
         : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }
@@ -48,7 +48,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     fields.length > 0 && `changes ${fields.join(', ')}`,
     versions.length > 0 && own.length > 0 && `${own.join(', ')} as declared for ${to}`,
     gone.length > 0 && `skips ${gone.length === 1 ? 'version' : 'versions'} ${gone.join(', ')} (deleted in ${from})`,
-    leavesHistory && `${to} keeps its own history`,
+    leavesHistory && `older versions are not copied to ${to}`,
   ]
   const note = follows === 0 ? '' : `(version ${follows} -> ${follows + Math.max(1, versions.length)})`
   return { text: visible(parts.filter(Boolean).join('; ')), note, hint: visible(revertsText(returns)) }

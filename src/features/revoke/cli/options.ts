@@ -10,7 +10,7 @@ export const REVOKE_OPTIONS = {
     parse: parseMoment,
   },
   ...AUDIT_LOG,
-  '--lift': { help: 'lift the revocation', conflicts: ['drill', 'since'] },
+  '--lift': { help: 'end the revocation and allow access again', conflicts: ['drill', 'since'] },
   '--at-once': 'with --lift: lift now, even if stolen tokens would WORK AGAIN',
   ...DRY_RUN,
   ...YES,

@@ -66,7 +66,7 @@ function printRevocations(revocations: readonly Revocation[], screen: Screen): n
   if (revocations.length === 0) screen.say('no active revocations; see `plenum revoke --help` for usage')
   for (const { of, at, safeAt, isPending } of revocations)
     screen.print(
-      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined || isPending ? 'not finished: revoke it again' : `can be lifted after ${isoSecond(safeAt)}`}`,
+      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined || isPending ? 'not finished: run `plenum revoke` on it again' : `can be lifted after ${isoSecond(safeAt)}`}`,
     )
   return 0
 }
@@ -77,7 +77,7 @@ function printLifted(lifted: Lifted, screen: Screen): number {
     const then = lifted.next.map((call) => `; then run \`${call}\` to issue new credentials`).join('')
     return printPendingScript(
       lifted.commands,
-      'the revocation is NOT lifted yet: a confined token cannot write policies',
+      'the revocation is NOT lifted yet: your token is not allowed to write policies',
       then,
       screen,
     )
@@ -153,9 +153,9 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
   if (issued.length > 0) {
     section('secret IDs that STILL WORK and that the revoked user may have:', table(issued.map(secretIdRow)))
     section('to replace them without an outage:', [
-      '1. Issue new secret IDs: `plenum up` issues them on this machine, `plenum cluster harden` also covers the timers, and `plenum credentials renew ROLE` replaces an ID that this machine already has',
+      '1. Issue new secret IDs on this machine with `plenum up`, or with `plenum cluster harden` to include the systemd timers. To replace an ID that this machine already has, run `plenum credentials renew ROLE`',
       '2. Copy the new IDs to where they are used, and restart those processes',
-      '3. Revoke the old IDs with `plenum credentials retire` and --accessor, --machine or --issuer. It warns if using an old ID could lock the role in this Vault',
+      '3. Revoke the old IDs with `plenum credentials retire` and --accessor, --machine or --issuer. That command warns you if failed logins with an old ID could make Vault lock out the role',
     ])
   }
   for (const what of notEnded)

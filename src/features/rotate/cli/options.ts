@@ -14,13 +14,13 @@ function parseAfter(text: string): number {
 export const ROTATE_OPTIONS = {
   '--due': { help: 'rotate all entries that are due or unfinished', conflicts: ['wait', 'retired', 'abandon'] },
   '--check': {
-    help: 'test the stored values at their providers without rotating',
+    help: 'test that the stored values still work, without rotating',
     conflicts: ['due', 'wait', 'after', 'retired', 'abandon'],
   },
   '--tested': 'with --check and `by: hand`: confirm that you tested the value and it works',
   '--wait': 'wait until the old value is retired',
   '--after <time>': { help: 'retire the old value after this time, EVEN IF it is in use', parse: parseAfter },
-  '--retired': 'with `by: hand`: confirm that you revoked the old value at its provider',
+  '--retired': 'with `by: hand`: confirm that you revoked the old value',
   '--abandon': {
     help: "abandon an unfinished rotation and keep the entry's current value",
     conflicts: ['wait', 'after', 'retired'],

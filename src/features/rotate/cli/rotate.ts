@@ -77,8 +77,9 @@ function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<n
 }
 
 function needOfFolder({ hub }: OpenHub, { auditLog = [] }: RotateFlags): string | undefined {
-  if (hub.entries.some((one) => one.rotate?.by === 'command')) return 'a rotation rule runs a command in that folder'
-  return auditLog.length > 0 ? 'the job reads audit logs from that folder' : undefined
+  if (hub.entries.some((one) => one.rotate?.by === 'command'))
+    return "a rotation rule runs a command in the hub's folder"
+  return auditLog.length > 0 ? "the job reads audit logs from the hub's folder" : undefined
 }
 
 function requireCompatibleFlags(
@@ -93,10 +94,7 @@ function requireCompatibleFlags(
   if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('missing entry id')
 }
 
-/**
- * Finishes a preview. Prints the reason for each rotation that would not continue and each entry that would not be
- * tested, and then prints the changes.
- */
+/** Prints the result of a dry run: why any rotation or test would be skipped, followed by the planned changes. */
 function concludePreview(
   rotations: readonly Rotated[],
   checks: readonly LoginCheck[],

@@ -4,9 +4,9 @@ import { ROTATE_OPTIONS } from './options.ts'
 
 export const ROTATE_COMMAND = defineCommand({
   name: 'rotate',
-  summary: 'Rotate a password or key at its provider and in Vault',
+  summary: 'Rotate a password or key and store the new value in Vault',
   description:
-    "Follows the entry's `rotate` rule in plenum.yaml: generates a new value, sets and tests it at the provider, writes it to Vault, and retires the old value once all clients have the new one. If interrupted, run it again to resume. Without an id, lists the rotation rules and their due dates.",
+    "Follows the entry's `rotate` rule in plenum.yaml: generates a new value, sets and tests it in the database or service, and writes it to Vault. Retires the old value once all clients have the new one. If interrupted, run it again to resume. Without an id, lists the rotation rules and their due dates.",
   arguments: { '[id]': 'conn_id, variable key or PROJECT/SECRET' },
   options: ROTATE_OPTIONS,
   examples: [

@@ -18,8 +18,8 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
   const user = admin && next.login
   const replacing = ({ value }: Credential) => (admin === undefined ? value.reveal() : undefined)
   const salt = await attempt(server.logIn(old))
-  // Track whether the old password worked. With an admin connection, a rotation can also replace a stale password, and
-  // a stale password must not be restored.
+  // Track whether the old password worked. With an admin connection, a rotation can replace a password that was already
+  // invalid. Undoing the change must not make that password valid.
   const oldWorked = !(salt instanceof ProviderError)
   // If an earlier change succeeded but its response was lost, only the new password works. The old password is tried
   // first, because a failed login can lock the account.
@@ -65,7 +65,7 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
 }
 
 const POOLER =
-  'A connection pooler must look up passwords in the database, as PgBouncer does with auth_query for users that are not in its auth_file'
+  'If you use a connection pooler, it must look up passwords in the database. For PgBouncer, set auth_query and remove the user from auth_file'
 
 function refusalIn(error: unknown): string | undefined {
   // Ignore MySQL's password history error, which means that an interrupted run has already set this password.

@@ -14,8 +14,8 @@ import type { Dialect } from './dialect.ts'
 import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
 /**
- * The maximum number of retries to get a newly opened server connection from a pooler. The limit is higher than the
- * number of idle server connections in a typical pool.
+ * How many times to retry until a pooler such as PgBouncer opens a new server connection instead of reusing one. The
+ * limit is higher than the number of idle connections in a typical pool.
  */
 const MAX_POOLED = 200
 
@@ -105,7 +105,7 @@ export async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise
       throw new BlockedError(cause.message, 'set a new password in the database, store it with `plenum set`', { cause })
     const isDenied = cause.failure === 'permission'
     throw new ProviderError(
-      isDenied ? 'the database user or its admin is missing a required privilege' : cause.message,
+      isDenied ? 'the database user or the admin user is missing a required privilege' : cause.message,
       {
         cause,
       },

@@ -66,7 +66,7 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
     const missing = await server.inOwnDatabase(old, (session) => dialect.missingPrivileges(session, users))
     if (missing.length > 0)
       throw new ProviderError(
-        `the idle user is missing privileges or settings that the current user has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
+        `the database user that would take over lacks privileges or settings that the current user has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
       )
   }
   const notes = [...(found.notes ?? [])]
@@ -83,7 +83,9 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
 
 async function requirePasswordsChecked(server: DatabaseServer, old: Credential): Promise<void> {
   if ((await server.lockout(old.login, old)) === undefined && (await server.accepts(scrambled(old))))
-    throw new ProviderError('the database accepts logins from this machine with any password')
+    throw new ProviderError(
+      'cannot test passwords, because the database accepts logins from this machine with any password',
+    )
 }
 
 async function confirmRetired(server: DatabaseServer, { old, next }: Change): Promise<string[]> {
@@ -99,8 +101,8 @@ async function confirmRetired(server: DatabaseServer, { old, next }: Change): Pr
 }
 
 /**
- * Returns the login with a random password that is never stored. The fixed suffix satisfies policies that require
- * several characters of each class.
+ * Returns a credential with the same user name and a random password that is never stored. The fixed suffix satisfies
+ * policies that require several characters of each class.
  */
 function scrambled({ login }: Credential): Credential {
   return { login, value: sensitive(`${randomBytes(24).toString('base64url')}${'aZ9-'.repeat(12)}`) }
@@ -112,7 +114,7 @@ function requireValidAdmin(admin: ServerDsn, own: ServerDsn, users: readonly str
   if (!users.includes(own.user ?? ''))
     throw new ProviderError("the connection's login is not listed in `users` in the rotation rule")
   if (users.includes(admin.user ?? ''))
-    throw new ProviderError('the admin must not be listed in `users` in the rotation rule')
+    throw new ProviderError("the admin connection's user must not be listed in `users` in the rotation rule")
 }
 
 function dsnOf(kind: ServerDsn['kind'], connection: Connection): ServerDsn {

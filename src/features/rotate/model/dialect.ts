@@ -59,8 +59,9 @@ export interface Dialect {
    */
   change(session: Session, user: string | undefined, change: PasswordChange): Promise<Statements>
   /**
-   * Returns alternative ways to restore a password. The caller tries them in order. The ways that are most likely to
-   * work are placed first and last in the list. `salt` comes from a login made before the password was changed.
+   * Returns alternative statements that restore a password, for the caller to try in order. The one most likely to work
+   * comes first, and is repeated last so that it stays in effect if none works. `salt` comes from a login made before
+   * the password was changed.
    */
   undo(
     session: Session,

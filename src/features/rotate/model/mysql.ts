@@ -18,8 +18,8 @@ export const MYSQL: Dialect = {
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
   async sessions(session, user) {
-    // Query this table first, because the query fails without the PROCESS privilege. Without that privilege, the
-    // process list would just appear empty.
+    // This query only checks for the PROCESS privilege, and fails without it. Querying the process list would not fail:
+    // the list would just appear empty.
     await session.query('SELECT COUNT(*) FROM information_schema.innodb_trx')
     return (await session.query('SELECT 1 FROM information_schema.processlist WHERE user = ?', [user])).length
   },
@@ -189,7 +189,7 @@ async function inspect(session: Session, { next, isAdmin }: Users): Promise<Insp
           'any secondary password (RETAIN CURRENT PASSWORD) remains valid: discarding it requires `admin` in the rotation rule or the APPLICATION_PASSWORD_ADMIN privilege',
         ]
       : []),
-    "only the user's account for any host ('%', CURRENT_USER()) was changed; to change host-specific accounts too, add `admin` to the rotation rule",
+    "only the user's wildcard account (host '%', CURRENT_USER()) was changed; to change host-specific accounts too, add `admin` to the rotation rule",
   ]
   return { policy, notes, expiry }
 }

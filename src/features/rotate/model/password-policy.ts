@@ -11,7 +11,7 @@ interface Recipe {
 const SPECIAL = '-_.'
 const MAX_TRIES = 10_000
 
-/** Extends the default recipe to the length and characters that the policy requires. */
+/** Extends the default length and alphabet of generated passwords to meet the database's password policy. */
 export function widened({ length, alphabet }: Recipe, policy: PasswordPolicy): Recipe {
   // Choose a length at which a random value is likely to have enough characters of each class.
   const likely = Math.max(policy.eachCase * 3, policy.digits * 6, policy.special * 16)

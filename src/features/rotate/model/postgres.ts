@@ -9,7 +9,7 @@ export const POSTGRES: Dialect = {
   inspect,
   expiry: async (session) => expiryOf(await roleOf(session, undefined)),
   advice:
-    'Give both users the same privileges and settings, or make both act as one role that has the objects, policies and mappings: ALTER ROLE … SET role = …',
+    'Give both users the same privileges and settings. Alternatively, assign the objects, row policies and user mappings to one role that both users assume: ALTER ROLE … SET role = …',
   missingPrivileges,
   change: async (_, user, { password }) => ({ sql: [alterRole(user, scramVerifier(password))] }),
   async undo(session, user, { login, password, salt }) {

@@ -14,8 +14,8 @@ export class Readers {
   #sawWrite = false
 
   /**
-   * Tracks only the callers that have one of `policies`. Other callers are ignored, because a person who viewed the
-   * value once will not read it again.
+   * Tracks only the callers that have one of `policies`. This excludes people: someone who viewed the old value may
+   * never read the new one, and the rotation would wait forever.
    */
   constructor(mount: string, written: readonly Written[], policies: readonly string[]) {
     this.#written = new Map(written.map((one) => [`${mount}/data/${one.path}`, one]))

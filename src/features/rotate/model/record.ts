@@ -23,7 +23,7 @@ export interface OpenRotation {
   readonly since: number
   /** The rotation rule at the time the rotation started, as returned by `ruleText`. */
   readonly rule: string
-  /** The version of the journal's `values` secret that contains the old and new values. */
+  /** The KV version of the separate `values` secret in which this rotation's old and new values are stored. */
   readonly values: number
   /**
    * The versions that the rotation wrote to the entry and its shared copies. Empty until the new value has been written
@@ -84,7 +84,7 @@ export function ruleText(
 const PROVIDERS = ['postgres', 'mysql', 'generate', 'command', 'hand'] as const
 const RULE = z.tuple([z.string(), z.enum(PROVIDERS)], z.string())
 
-/** Extracts the project and provider from a `ruleText` string. */
+/** Extracts the project and the rotation method (`by`) from a `ruleText` string. */
 export function parseRuleText(text: string): { project: string; by: (typeof PROVIDERS)[number] } {
   const [project, by] = RULE.parse(JSON.parse(text))
   return { project, by }

@@ -1,11 +1,11 @@
 /**
- * The interface between a rotation and the provider that validates the value. Every method may be called again after an
- * interruption.
+ * The interface between a rotation and its provider: the database or service that accepts the value (not an Airflow
+ * provider). Every method may be called again after an interruption.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
 export interface Credential {
-  /** The database user name. Empty for other providers. */
+  /** The database user name. Empty if the value is not a database password. */
   readonly login: string
   readonly value: Sensitive<string>
 }
@@ -47,13 +47,15 @@ export interface Verification {
   /** When the value was written to Vault, in Unix ms. */
   readonly storedAt: number
   /**
-   * If true, the test also checks that the provider rejects a wrong value. That check is skipped if it could lock the
-   * account.
+   * If true, the test also checks that a wrong value is rejected. That check is skipped if it could lock the account.
    */
   readonly isThorough: boolean
 }
 
-/** A rotator has only the methods that its provider needs. They throw `ProviderError`. */
+/**
+ * Changes and tests a value in one kind of database or service. A rotator implements only the methods that it needs.
+ * They throw `ProviderError`.
+ */
 export interface Rotator {
   /** Rejects a rotation that could not succeed, without changing anything. */
   readonly check?: (intent: Intent) => Promise<Preflight>
@@ -67,12 +69,15 @@ export interface Rotator {
   readonly confirmRetired?: (change: Change) => Promise<readonly string[]>
 }
 
-/** A failure at the provider. The message never includes the provider's response, which could contain a value. */
+/**
+ * A failure in the database or service whose credential is being rotated. The message never includes its response,
+ * which could contain a secret.
+ */
 export class ProviderError extends Error {
   override readonly name = 'ProviderError'
 }
 
-/** The provider responded and rejected the credential. */
+/** The database or service responded and rejected the credential. */
 export class RejectedError extends ProviderError {}
 
 /** The account is locked or its password has expired, so storing a different value in Vault would not help. */
@@ -85,5 +90,5 @@ export class BlockedError extends RejectedError {
   }
 }
 
-/** The provider did not accept the new value, and a test confirmed that the old value still works. */
+/** The database or service did not accept the new value, and a test confirmed that the old value still works. */
 export class UnchangedError extends ProviderError {}

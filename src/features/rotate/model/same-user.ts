@@ -1,4 +1,4 @@
-/** Finds the database logins in an entry's fields and compares them with the login being rotated. Pure. */
+/** Finds the database credentials in an entry's fields and compares them with the credentials being rotated. Pure. */
 import type { Connection } from './database.ts'
 
 export interface Login {
@@ -16,7 +16,7 @@ const SETTINGS = /\b(host|server|port|user|uid|password|pwd)=([^\s;&"]+)/gi
 const USER = /^(?:login|user|username|uid)$/
 const HOST = /^(?:host|hostname|server)$/
 
-/** Finds the logins in an entry's fields, including those in URLs and `key=value` connection strings. */
+/** Finds the database credentials in an entry's fields, including those in URLs and `key=value` connection strings. */
 export function loginsIn(fields: Connection): Login[] {
   const texts = [...fields].map(([name, value]) => [name, value.reveal()] as const)
   // Group fields by prefix, so that `db_user` is paired with `db_host`, and `extra.user` with `extra.host`.

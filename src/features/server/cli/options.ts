@@ -11,7 +11,7 @@ export const SERVER_OPTIONS = {
   '--config <file>': { help: 'Vault configuration file or folder', repeat: true },
   '--data <folder>': 'folder for the encrypted store',
   '--audit-folder <folder>': 'folder that audit devices may write to',
-  '--audit-prefix': 'allow audit devices with a prefix',
+  '--audit-prefix': 'allow the `prefix` option on audit devices',
   '--audit-reserve <MiB>': {
     help: 'disk space reserved for audit logs; warn if less is free (default: 64)',
     parse: parseMebibytes,

@@ -1,8 +1,8 @@
 /**
  * `plenum server generate-root`: creates a new root token for an operator who has lost the last one. The operator needs
  * the unseal shares or the key file from `plenum up`. Generating a root token through the API requires a token with
- * sudo (S16). This command needs no token, because it opens the store directly with the key while the server is
- * stopped.
+ * sudo (S16 in docs/contributing/security-statements.md). This command needs no token, because it opens the store
+ * directly with the key while the server is stopped.
  *
  * Invariant: the store's audit devices record the token before it is output. The token is written either to stdout or
  * to a new file with mode 0600, never both. The key is zeroed in memory afterwards.
@@ -179,8 +179,8 @@ function noStore(message: string): CommandError {
 }
 
 /**
- * A new file with mode 0600. The file is created before the token, so that no token is generated if the file is not
- * writable.
+ * The output file for the root token, with mode 0600. The file is created first, so that a token is generated only if
+ * it can be saved.
  */
 class PrivateFile {
   readonly path: string

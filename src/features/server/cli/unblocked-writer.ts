@@ -39,7 +39,7 @@ export function createNonBlockingWriter(
 
   function send(text: string): void {
     busy = true
-    // An error is ignored here: if the reader has gone, there is no place left to report it.
+    // Ignore write errors: once the other end of the log stream is closed, there is nowhere to report them.
     stream.write(text, () => {
       busy = false
       const next = waiting + (dropped === 0 ? '' : lost(dropped))

@@ -46,14 +46,15 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
 async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
   const { format, out } = options
   const startup = options.credentials ? [] : await previewServerOnDemand(options, screen)
-  // The variables cannot be read before an on-demand server has applied plenum.yaml and issued credentials.
+  // Skip reading the variables if the embedded server would first have to apply plenum.yaml or issue credentials. A dry
+  // run does neither.
   const names = startup.length > 0 ? undefined : (await readVariables(options, screen)).map(({ name }) => name)
   const what =
     names === undefined ? `the variables of project ${await projectOf(options)}` : names.join(', ') || 'no variables'
   if (out === undefined) return concludeDryRun(screen, startup)
   checkEnvFile(out)
-  // Skip the advance check of the path if starting the server would make changes, because the startup may create the
-  // file's folder, for example `.plenum`.
+  // Check the output path only if starting the server would change nothing. Otherwise the startup might be what creates
+  // the file's folder, such as `.plenum`.
   if (startup.length === 0) requireWritable(out)
   return concludeDryRun(screen, [...startup, `write ${what} to ${out} in ${format} format`], { file: out })
 }

@@ -16,7 +16,7 @@ const CHOICE = {
 
 export const EXEC_OPTIONS = {
   ...CHOICE,
-  '--file <variable>': { help: 'pass this variable to the program as a file', repeat: true },
+  '--file <variable>': { help: "write this variable's value to a file and pass the path instead", repeat: true },
   '--files-in <folder>': 'folder for secret files (default: XDG_RUNTIME_DIR or /dev/shm)',
   '--existing <what>': {
     help: 'what to do if a variable is already set (default: fail)',

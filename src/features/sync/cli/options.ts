@@ -11,7 +11,7 @@ export const STATUS_OPTIONS = { '--listen <place>': { ...LISTEN, help: 'HOST:POR
 export type StatusFlags = Flags<typeof STATUS_OPTIONS>
 
 export const UNDELETE_OPTIONS = {
-  '--since <time>': { help: 'restore deletions since this time (2h, 3d, 2026-01-31T12:00Z)', parse: parseMoment },
+  '--since <time>': { help: 'restore entries deleted since this time (2h, 3d, 2026-01-31T12:00Z)', parse: parseMoment },
   '--dry-run': 'show what would be restored without changing anything',
   ...YES,
   '--port <port>': { help: 'port of the embedded server, if it must be started', parse: parsePort },
@@ -32,8 +32,8 @@ const SUBCOMMAND_FLAGS = withAll(
 
 export const SYNC_OPTIONS = {
   ...DATABASE,
-  '--once': 'run one pass; exit 0 if in sync, 1 if anything needs attention',
-  '--dry-run': 'show what one pass or --schedule would do without writing anything',
+  '--once': 'sync once; exit 0 if in sync, 1 if anything needs attention',
+  '--dry-run': 'show what --once or --schedule would do without writing anything',
   '--interval <duration>': { help: "how often to poll Airflow's tables", default: '2s', parse: parseDuration },
   '--full-every <duration>': {
     help: 'how often to run a full comparison with Vault (default: 10m; 1m with --both-ways)',
@@ -49,10 +49,10 @@ export const SYNC_OPTIONS = {
   },
   '--both-ways': "also copy non-secret changes from Vault to Airflow's database",
   '--delete-gone <set>': {
-    help: 'confirm a bulk deletion that paused sync: delete this set from Vault too',
+    help: 'confirm the bulk deletion with this ID: delete its entries from Vault too',
     conflicts: ['keepGone'],
   },
-  '--keep-gone <set>': 'reject a bulk deletion that paused sync: keep this set in Vault',
+  '--keep-gone <set>': 'reject the bulk deletion with this ID: keep its entries in Vault',
   '--only <pattern>': {
     help: 'sync only matching IDs: a pattern with * and ?, or kind:pattern (variable:report_*)',
     repeat: true,
@@ -60,7 +60,7 @@ export const SYNC_OPTIONS = {
   '--except <pattern>': { help: 'do not sync matching IDs', repeat: true },
   ...PROJECT_RULES,
   '--with-defaults': "also sync Airflow's unmodified default connections",
-  '--open-teams': "do not warn that every team's tasks can read one Airflow team's entries",
+  '--open-teams': "do not warn when an Airflow team's entries become readable by all teams",
   '--port <port>': { help: 'port of the embedded server, if --once has to start it', parse: parsePort },
   ...SUBCOMMAND_FLAGS,
   '--schedule <by>': {

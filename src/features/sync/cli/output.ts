@@ -14,10 +14,11 @@ const CONFLICTS: Readonly<Record<SyncConflictKind, string>> = {
 }
 
 const LEFT: Readonly<Record<SkipReason | 'secret-in-vault', string>> = {
-  'vault-ahead': 'changed only in Vault, or kept in Vault after its row was deleted: Airflow uses the value from Vault',
+  'vault-ahead':
+    'changed only in Vault, or kept in Vault after being deleted in Airflow: Airflow uses the value from Vault',
   'deleted-in-vault': 'deleted only in Vault: delete it in Airflow too, or save it again in Airflow',
   kept: 'deleted in Airflow, but kept in Vault because sync did not create it',
-  declared: 'its source is declared in plenum.yaml, so the row in Airflow is ignored',
+  declared: "plenum.yaml defines this entry's value, so the row in Airflow's database is ignored",
   'other-hub': 'an entry with this name in Vault belongs to another hub',
   'secret-in-vault': 'changed only in Vault; not copied to Airflow because the change contains a secret',
 }
@@ -37,7 +38,7 @@ const OUTCOME_TEXTS: OutcomeTexts = {
   left: ({ why }) => LEFT[why],
   conflict: ({ what }) => `conflict: ${CONFLICTS[what]}`,
   held: () => 'part of a bulk deletion in Airflow: kept in Vault until you pass --delete-gone or --keep-gone',
-  raced: () => 'changed concurrently by another client; will retry in the next pass',
+  raced: () => 'changed concurrently by another client; will retry in the next sync cycle',
   failed: ({ text }) => text,
 }
 
@@ -50,7 +51,7 @@ type Sign = Pick<Row, 'sign' | 'tone'>
 /** How each kind of outcome is displayed. `counted` is the label after the count in the summary line. */
 const OUTCOME_STYLES: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> = {
   'in-step': { sign: '=', tone: 'dim', counted: 'in sync' },
-  nothing: { sign: '=', tone: 'dim', counted: 'without a row' },
+  nothing: { sign: '=', tone: 'dim', counted: 'not in Airflow' },
   created: { sign: '+', tone: 'good', counted: 'created' },
   updated: { sign: '~', tone: 'warn', counted: 'updated' },
   deleted: { sign: '-', tone: 'bad', counted: 'deleted' },
@@ -97,10 +98,12 @@ export function countText(outcomes: Iterable<readonly [string, Outcome]>): strin
   return `${plural(all, 'entry', 'entries')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
 }
 
-/** Returns a status line such as `ok: the last pass began 1.2 s ago`, followed by the current error, if any. */
+/** Returns a status line such as `ok: the last sync cycle began 1.2 s ago`, followed by the current error, if any. */
 export function healthText({ status, lagSeconds, conflicts, problems, trouble }: Health): string {
   const last =
-    lagSeconds === null ? 'no pass has completed yet' : `the last pass began ${seconds(lagSeconds * 1000)} ago`
+    lagSeconds === null
+      ? 'no sync cycle has completed yet'
+      : `the last sync cycle began ${seconds(lagSeconds * 1000)} ago`
   const waiting = problems === 0 ? '' : `; ${problems} needing attention (${conflicts} in conflict)`
   const why = trouble === null ? [] : [trouble.text, ...(trouble.hint ?? '').split('\n')]
   return [`${status}: ${last}${waiting}`, ...why.filter((line) => line !== '').map((line) => `  ${line}`)].join('\n')

@@ -16,8 +16,8 @@ const UNDELETE = defineCommand({
   name: 'undelete',
   summary: 'Restore entries that sync deleted from Vault',
   description:
-    "Restores entries that sync deleted from Vault because their rows were deleted from Airflow's database. Use --dry-run to list the sync passes that deleted entries.",
-  arguments: { '[pass]': 'the sync pass whose deletions to restore (default: the last bulk deletion)' },
+    "Restores entries that sync deleted from Vault because their rows were deleted from Airflow's database. Use --dry-run to list the times at which sync deleted entries.",
+  arguments: { '[pass]': 'time of the deletion to undo, as listed by --dry-run (default: the last bulk deletion)' },
   options: UNDELETE_OPTIONS,
   examples: ['plenum sync undelete --dry-run', 'plenum sync undelete --since 2h'],
   run: async (options, screen, { pass = 'last' }) =>

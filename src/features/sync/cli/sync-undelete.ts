@@ -25,7 +25,9 @@ export async function undelete(pass: string, options: UndeleteFlags, screen: Scr
   )
   const objects = chosen.flat()
   if (isDone)
-    screen.say(`restored ${plural(objects.length, 'entry', 'entries')} (kept in Vault even without a row in Airflow)`)
+    screen.say(
+      `restored ${plural(objects.length, 'entry', 'entries')} (sync keeps restored entries in Vault even if Airflow's database does not have them)`,
+    )
   const document = {
     isDone,
     objects: objects.map(({ address, version, at }) => ({ address, version, deletedAt: new Date(at).toISOString() })),

@@ -1,6 +1,7 @@
 /**
- * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` runs a single pass, and
- * `--dry-run` only shows what a pass would do. `sync status` and `sync undelete` are implemented in separate files.
+ * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` runs a single sync cycle,
+ * and `--dry-run` only shows what that cycle would do. `sync status` and `sync undelete` are implemented in separate
+ * files.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
 import { describeFailure, usageError } from '../../../base/findings/failure.ts'
@@ -128,7 +129,7 @@ class SyncReporter {
     if (event.kind === 'pass') {
       for (const finding of this.#filter.newFindings(event.result.findings ?? []))
         this.tell({ kind: 'finding', finding })
-      // Passes that found no changes are not reported, because there are thousands of them a day.
+      // Do not report sync cycles that found no changes, because there are thousands of them a day.
       if (event.result.kind === 'changes' && event.result.looked === 0) return
     }
     if (this.#screen.json) this.#screen.io.stdout.write(`${printableJson(eventJson(event, Date.now()))}\n`)
@@ -140,7 +141,7 @@ class SyncReporter {
     switch (event.kind) {
       case 'object': {
         const { outcome, address } = event
-        // An update to sync's own record is not worth showing, unless it resolved a conflict.
+        // Do not show an update that changed only sync's bookkeeping metadata, unless it resolved a conflict.
         if (outcome.kind === 'recorded' && outcome.conflict === undefined) return
         screen.print(objectLine(address, outcome, screen.paint))
         if (outcome.kind === 'conflict') screen.say(`      ${CONFLICT_HINT}`)

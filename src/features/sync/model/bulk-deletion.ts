@@ -5,8 +5,8 @@
  * were deleted. Sync distinguishes these cases from manual deletion by how many rows disappear at once and how few
  * remain unchanged.
  *
- * Invariant: a pass applies a bulk deletion only after the user has confirmed that exact set of deletions. Until then
- * the pass writes nothing at all, because the database's other rows may be wrong too.
+ * Invariant: a sync cycle applies a bulk deletion only after the user has confirmed that exact set of deletions. Until
+ * then the cycle syncs nothing at all, because the database's other rows may be wrong too.
  */
 import { createHash } from 'node:crypto'
 import type { Step } from './follow.ts'
@@ -35,13 +35,14 @@ export interface BulkDeletionChoice {
 export type BulkDeletionCheck =
   | { readonly kind: 'go'; readonly steps: readonly Step[] }
   /**
-   * The pass must stop. `gone` lists the blocked deletions, and `followed` is the number of synced entries, including
-   * the deleted ones.
+   * The sync cycle must stop. `gone` lists the blocked deletions, and `followed` is the number of synced entries,
+   * including the deleted ones.
    */
   | { readonly kind: 'stop'; readonly gone: readonly Step[]; readonly followed: number; readonly set: string }
 
 /**
- * Decides whether a pass may execute its steps. `untouched` is the number of in-sync rows that the pass did not check.
+ * Decides whether a sync cycle may execute its steps. `untouched` is the number of in-sync rows that the cycle did not
+ * check.
  */
 export function checkBulkDeletion(
   steps: readonly Step[],
@@ -63,8 +64,8 @@ function isInSync({ subject, decision: { kind } }: Step): boolean {
 }
 
 /**
- * Returns whether an earlier pass already blocked this entry's deletion. The deletion stays blocked even if other rows
- * reappear, because only the user can confirm a blocked deletion.
+ * Returns whether an earlier sync cycle already blocked this entry's deletion. The deletion stays blocked even if other
+ * rows reappear, because only the user can confirm a blocked deletion.
  */
 export function isHeld({ subject: { object } }: Step): boolean {
   return object.kind === 'present' && object.record.held === object.version
@@ -99,13 +100,13 @@ export class RowsGoneError extends Error {
     answer: BulkDeletionChoice | undefined,
   ) {
     super(
-      `${database}: the rows of ${gone.length} of ${followed} synced entries are missing; nothing was written to Vault`,
+      `${database}: ${gone.length} of ${followed} synced entries have disappeared from the database; nothing was written to Vault`,
     )
     this.set = set
     this.hint = [
-      ...(answer === undefined ? [] : [`${answer.set} does not match the current set of missing rows`]),
+      ...(answer === undefined ? [] : [`bulk deletion ID ${answer.set} does not match the rows that are missing now`]),
       'check whether the database was reset, restored or replaced; sync resumes automatically once the rows are back',
-      `otherwise, rerun with \`--once --keep-gone ${set}\` to keep these ${gone.length} in Vault and sync the rest,`,
+      `otherwise, rerun with \`--once --keep-gone ${set}\` to keep the missing entries in Vault and sync the rest,`,
       `or with \`--once --delete-gone ${set}\` to delete them from Vault too`,
     ].join('\n')
   }

@@ -74,8 +74,8 @@ export type Decision =
   | { readonly kind: 'write'; readonly over: number; readonly conflict: SyncConflictKind | undefined }
   | { readonly kind: 'delete'; readonly version: number; readonly conflict: SyncConflictKind | undefined }
   /**
-   * Sync updates its own record and nothing else. Either Airflow and Vault already match, or `vault-wins` leaves both
-   * unchanged.
+   * Sync updates only its bookkeeping in the entry's metadata. Either Airflow and Vault already match, or `vault-wins`
+   * leaves both unchanged.
    */
   | {
       readonly kind: 'record'
@@ -185,8 +185,8 @@ function baseOf(object: Present, situation: Situation): Base {
   const { record, version, isDeleted, custom } = object
   const { synced, claims } = record
   const mine = claims.filter((claim) => claim.version === version)
-  // If sync claimed the deletion of this version and the version is now deleted, treat sync as having deleted it. This
-  // applies even if sync did not finish recording the deletion.
+  // Before deleting a version, sync notes its intent in the metadata (a claim). A deleted version with such a claim
+  // counts as deleted by sync, even if sync was interrupted before recording the result.
   if (isDeleted && mine.some(({ digest }) => digest === GONE)) {
     return { kind: 'known', digest: GONE, version, isSettled: false }
   }
@@ -222,8 +222,8 @@ function digestOfVersion(version: number, { looked }: Situation): VersionDigest 
 }
 
 /**
- * Returns whether the description and team in Vault match the row. Always returns true for an entry without Plenum's
- * marks, because sync does not write a description or team to such an entry.
+ * Returns whether the description and team in Vault match the row. Always true for an entry that Plenum does not
+ * manage, because sync does not write a description or team to such an entry.
  */
 function isRowMetadataInSync({ metadata }: PresentRow, { custom }: Present): boolean {
   if (!isMarked(custom)) return true

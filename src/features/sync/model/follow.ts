@@ -4,7 +4,7 @@
  *
  * Invariant: every operation that could be interrupted halfway is recorded before it starts. Sync first writes a claim
  * (which row is about to become which version), then the data, and then the record that Airflow and Vault are in sync.
- * If the process is killed in between, the next pass uses the claim to recover.
+ * If the process is killed in between, the next sync cycle uses the claim to recover.
  */
 import { recordsPatch } from '../../../core/store/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
@@ -17,7 +17,7 @@ import type { SyncVault, VaultObject } from './vault-object.ts'
 
 /** One entry, with its state in Airflow, Vault and plenum.yaml. */
 export interface Subject {
-  /** The entry's address, such as `connection:warehouse`. */
+  /** The entry as `kind:id`, such as `connection:warehouse`. */
   readonly address: string
   /** The entry's Vault path, relative to the mount. */
   readonly path: string
@@ -49,8 +49,8 @@ export interface EntrySyncContext {
   readonly rule: ConflictRule
   readonly key: FingerprintKey
   /**
-   * Checks whether writing the row to Vault would reinstate an earlier secret. Returns the reasons for that conclusion,
-   * if any. If this function is omitted, the check is skipped.
+   * Checks whether writing the row to Vault would bring back an earlier secret. Returns a reason for each such secret,
+   * or an empty list. If this function is omitted, the check is skipped.
    */
   readonly readReturns?: (write: RowWrite) => Promise<readonly ('replaced' | 'revoked' | 'set')[]>
 }
@@ -79,10 +79,11 @@ export async function decideAbout(subject: Subject, following: EntrySyncContext)
 }
 
 /**
- * Returns whether writing the row would unintentionally reinstate an earlier secret. A user who enters an earlier
- * password in Airflow normally does so on purpose. After a conflict is resolved with `vault-wins`, however, the row
- * still contains the password that was replaced in Vault. Saving any other field of the row would then reinstate that
- * password by accident. Reinstating a revoked value always counts as unintentional.
+ * Returns whether writing the row would bring back an earlier secret by accident.
+ *
+ * A user who enters an earlier password in Airflow normally means to, so only two cases count. In the first, the value
+ * was revoked. In the second, `vault-wins` resolved a conflict and left the old password in Airflow's row, so saving
+ * any other field would copy that password back to Vault.
  */
 async function reinstatesOldSecret(
   { address, path, object }: Subject,

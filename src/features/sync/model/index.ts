@@ -4,11 +4,11 @@
  *
  * - `tables` reads Airflow's tables, usually only to check whether they changed.
  * - `decide` compares one entry's row, its state in Vault and the record of the last sync. Pure.
- * - `follow` executes the decision by writing the claim, the data and the record.
+ * - `follow` executes the decision by recording its intent, writing the data and recording the result.
  * - `ownership` prevents a row from being written to another team's folder.
  * - `bulk-deletion` detects bulk deletions that need confirmation. Pure.
- * - `pass` runs one pass over the changed entries or over all entries.
- * - `run` repeats passes, and waits while the database or Vault is unreachable.
+ * - `pass` runs one sync cycle over the changed entries or over all entries.
+ * - `run` repeats cycles, and waits while the database or Vault is unreachable.
  * - `undelete` finds and restores entries that sync deleted.
  *
  * Invariants: all state is stored in Vault with the entry (`record.ts`), so a crash, a second instance or a new machine

@@ -1,4 +1,4 @@
-/** The result of one pass for one entry, as plain data that contains no secret values. */
+/** The result of one sync cycle for one entry, as plain data that contains no secret values. */
 import type { SyncConflictKind, SkipReason } from './decide.ts'
 
 export type Outcome =
@@ -8,7 +8,7 @@ export type Outcome =
   | { readonly kind: 'created'; readonly version: number; readonly project: string }
   | { readonly kind: 'updated'; readonly version: number; readonly conflict: SyncConflictKind | undefined }
   | { readonly kind: 'deleted'; readonly version: number; readonly conflict: SyncConflictKind | undefined }
-  /** Only sync's own record was written. */
+  /** Only sync's bookkeeping in the entry's metadata was updated. */
   | { readonly kind: 'recorded'; readonly conflict: SyncConflictKind | undefined }
   | { readonly kind: 'described' }
   /** With `--both-ways`, the value in Vault was copied to Airflow's row. */
@@ -20,7 +20,7 @@ export type Outcome =
    * (`bulk-deletion.ts`).
    */
   | { readonly kind: 'held' }
-  /** Another client wrote the entry first. The next pass retries it. */
+  /** Another client wrote the entry first. The next sync cycle retries it. */
   | { readonly kind: 'raced' }
   | { readonly kind: 'failed'; readonly code: string; readonly text: string }
 

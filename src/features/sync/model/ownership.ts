@@ -10,14 +10,14 @@ import type { EntrySyncContext, Subject } from './follow.ts'
 import { type Digest, digestOf, GONE } from './record.ts'
 
 /**
- * Evidence about which team owns a row. None of this evidence comes from the Vault entry that the row would be written
- * to.
+ * Evidence about which team owns a row in Airflow's database. It excludes the contents of the destination entry in
+ * Vault, which a team could forge.
  */
 export interface Ownership {
   readonly isDeclared: boolean
   /**
-   * How the command's project rules relate to the entry's project. `agree` means that they assign the row to that
-   * project. `disagree` means that they assign it to another project. `silent` means that no rule applies.
+   * Whether the command-line rules, such as `--project ID=PROJECT`, assign the row to the Vault entry's project
+   * (`agree`) or to another project (`disagree`). `silent` means that no rule applies.
    */
   readonly rules: 'agree' | 'disagree' | 'silent'
   /** The paths that the same ID would have in other teams' folders. */
@@ -59,10 +59,10 @@ export async function findOwnershipProblem(
     const other = await reading.vault.look(rival)
     if (other.kind === 'absent' || other.version === 0 || other.isDeleted || isCopy(other.custom)) continue
     if ((!isKnown && rules !== 'agree') || (await wasSynced({ address, path: rival, object: other }, reading)))
-      return `not written to ${path} because another team has the same ID at ${rival}: declare the entry only in the project that owns it, and delete the wrong one`
+      return `not written to ${path} because another team has the same ID at ${rival}: declare the entry only in the project that owns it, and delete the duplicate from Vault`
   }
   return rules === 'disagree' && !isKnown
-    ? `not written to ${path} because the project rules do not assign the row to that team: if the team owns it, pass --project ID=PROJECT`
+    ? `not written to ${path} because no command-line rule assigns the entry to the team with that folder: if the team does own the entry, pass --project ID=PROJECT`
     : undefined
 }
 

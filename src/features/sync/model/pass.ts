@@ -1,7 +1,7 @@
 /**
- * Runs one pass of sync. There are two kinds:
+ * Runs one sync cycle, which the code calls a pass. There are two kinds:
  *
- * - `changes` compares the digest of the tables with that of the last pass and syncs only what changed, which is
+ * - `changes` compares the digest of the tables with that of the last cycle and syncs only what changed, which is
  *   usually nothing.
  * - `full` compares every entry in Airflow and Vault. It runs at startup, and periodically to find changes made in
  *   Vault.
@@ -12,7 +12,7 @@
  * Invariant: sync reads an entry from Vault before it reads the corresponding row, and every write uses check-and-set.
  * A stale row therefore cannot overwrite a newer version, no matter how many instances are running.
  *
- * State kept in memory between passes is only a cache. A new process reaches the same results.
+ * State kept in memory between cycles is only a cache. A new process reaches the same results.
  */
 import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import type { Finding } from '../../../sources/read/found.ts'
@@ -35,9 +35,12 @@ export interface SyncSides {
   readRowDigests(signal: AbortSignal): Promise<RowDigests>
   /** @throws {ImportError} */
   readContent(signal: AbortSignal): Promise<AirflowContent>
-  /** Lists the addresses of all entries in the hub's connection and variable folders in Vault. @throws {VaultError} */
+  /**
+   * Lists every entry in the hub's connection and variable folders in Vault, as `kind:id`.
+   * @throws {VaultError}
+   */
   listVault(signal: AbortSignal): Promise<readonly string[]>
-  /** Returns an entry's path relative to the mount, or undefined if the address has no valid path. */
+  /** Returns the path of the entry `kind:id` relative to the mount, or undefined if the ID is not valid in a path. */
   pathOf(address: string): string | undefined
   /**
    * Updates the teams' copies of an entry, and returns the paths of any copies that were changed outside Plenum. This
@@ -69,7 +72,7 @@ export interface PassResult {
   readonly kind: 'changes' | 'full'
   /** The number of entries that were checked. */
   readonly looked: number
-  /** Problems with rows that cannot be read or synced. Undefined if the pass did not check for them. */
+  /** Problems with rows that cannot be read or synced. Undefined if the sync cycle did not check for them. */
   readonly findings: readonly Finding[] | undefined
 }
 
@@ -78,8 +81,8 @@ export class Passes {
   /** The last outcome of each entry, with its row's digest at that time ('' if there was no row). */
   readonly #seen = new Map<string, { readonly row: string; readonly outcome: Outcome }>()
   /**
-   * The digest of the tables at the end of the most recent pass that left no work to do. As long as the tables still
-   * have this digest, a pass can stop early.
+   * The digest of Airflow's tables when sync last had nothing left to do. While the digest stays the same, a sync cycle
+   * can stop early.
    */
   #idleDigest: string | undefined
 
@@ -96,11 +99,11 @@ export class Passes {
    * Compares every entry in Airflow and Vault, and syncs the differences.
    * @throws {VaultError} for an outage, or {ImportError} if the database cannot be read. Earlier writes are not rolled
    * back.
-   * @throws {RowsGoneError} if the pass would delete too many entries, in which case nothing is synced.
+   * @throws {RowsGoneError} if the sync cycle would delete too many entries, in which case nothing is synced.
    */
   async full(): Promise<PassResult> {
     const { sides, signal } = this.#options
-    // Clear the cached digest so that the next pass picks up any unfinished work, even if no row changes.
+    // Clear the cached digest so that the next sync cycle picks up any unfinished work, even if no row changes.
     this.#idleDigest = undefined
     const listed = await sides.listVault(signal)
     const looked = await this.#look(listed)
@@ -111,8 +114,8 @@ export class Passes {
   }
 
   /**
-   * Syncs what changed since the last pass. If `withTroubles` is true, also rechecks conflicting and failed entries
-   * whose rows have not changed.
+   * Syncs what changed since the last sync cycle. If `withTroubles` is true, also rechecks conflicting and failed
+   * entries whose rows have not changed.
    * @throws the same errors as `full`
    */
   async changes(withTroubles: boolean): Promise<PassResult> {
@@ -134,9 +137,8 @@ export class Passes {
   }
 
   /**
-   * Drops the cached outcome of each row that has become usable although the row itself has not changed. This happens
-   * when two rows had colliding IDs and the other row was deleted. The next check treats such a row as new. Returns
-   * whether any outcome was dropped.
+   * Forgets the cached outcome of rows that were ignored but can now be synced, so that the next check treats them as
+   * new. For example, two rows had colliding IDs and one has been deleted. Returns whether anything was forgotten.
    */
   #release(candidates: readonly string[], { rows }: AirflowContent): boolean {
     const followed = new Set(candidates)
@@ -233,7 +235,8 @@ export class Passes {
     const ownership = sides.ownershipOf?.(subject.address)
     if (ownership === undefined || decision.kind === 'nothing' || subject.isDeclaredElsewhere)
       return { subject, decision }
-    // Without this check, one team could forge sync records to fake a bulk deletion, which stops sync for every team.
+    // Delete only entries that sync provably synced. Otherwise one team could forge sync's metadata to fake a bulk
+    // deletion, which stops sync for every team.
     if (decision.kind === 'delete' && !(await wasSynced(subject, following)))
       return { subject, decision: { kind: 'leave', why: 'kept' } }
     return (await findOwnershipProblem(subject, ownership, following)) ?? { subject, decision }
@@ -249,7 +252,8 @@ export class Passes {
   }
 
   /**
-   * Counts the rows that this pass skips. A row is skipped if an earlier pass synced it and it has not changed since.
+   * Counts the rows that this sync cycle skips. A row is skipped if an earlier cycle synced it and it has not changed
+   * since.
    */
   #countUntouched(steps: readonly Step[], { digests }: AirflowContent): number {
     const touched = new Set(steps.map(({ subject }) => subject.address))
@@ -259,8 +263,8 @@ export class Passes {
   }
 
   /**
-   * Marks the blocked deletions as held. The mark is also stored in Vault, so that other sync instances block the same
-   * deletions.
+   * Puts the deletions on hold until the user confirms them. The hold is stored in each entry's metadata, so that other
+   * sync instances respect it too.
    */
   async #hold(gone: readonly Step[]): Promise<void> {
     const { following, concurrency, isDryRun, onOutcome } = this.#options
@@ -288,8 +292,8 @@ export class Passes {
       }
       if (isDryRun) return dryRunOutcome(step)
       const outcome = await executeDecision(decision, subject, following)
-      // Refresh the entry's copies whatever the outcome. An earlier sync process may have been killed after updating
-      // the original but before updating the copies.
+      // Refresh the copies shared with other teams, whatever the outcome. An earlier sync process may have been killed
+      // after updating the entry but before updating its copies.
       const left = subject.isDeclaredElsewhere ? [] : ((await sides.refreshCopies?.(subject.address)) ?? [])
       if (left.length === 0) return outcome
       return {
@@ -304,7 +308,7 @@ export class Passes {
 
   /**
    * Converts a Vault error that affects a single entry into a `failed` outcome. Rethrows any other error, which aborts
-   * the pass.
+   * the sync cycle.
    */
   #failed(address: string, digest: string, error: unknown): Outcome {
     if (!(error instanceof VaultError) || isOutage(error)) throw error
@@ -323,10 +327,11 @@ const NOTHING_NEW: PassResult = { kind: 'changes', looked: 0, findings: undefine
 
 interface VaultEntryStates {
   /**
-   * The entries in Vault, by address. An entry is absent from this map if it did not exist when its folder was listed.
+   * The entries in Vault, by `kind:id`. An entry is absent from this map if it did not exist when its folder was
+   * listed.
    */
   readonly objects: ReadonlyMap<string, VaultObject>
-  /** The addresses of entries whose metadata Vault refused to return. */
+  /** The entries whose metadata Vault refused to return, as `kind:id`. */
   readonly refused: ReadonlySet<string>
 }
 

@@ -41,12 +41,15 @@ export interface Claim {
 export type MetadataChanges = Readonly<Record<string, string | null>>
 
 const DIGEST = 'sync-digest'
-/** The number of digest characters in a claim's key, which is enough to distinguish claims for the same version. */
+/**
+ * The number of digest characters in a `sync-claim-<version>-<digest>` metadata key. It is enough to keep the keys for
+ * one version distinct.
+ */
 const CLAIM_DIGITS = 16
-/** The maximum number of claims to keep for versions that were never written. */
+/** The maximum number of `sync-claim-*` metadata keys to keep for writes that were announced but never happened. */
 const MAX_PENDING = 16
 
-/** Returns the keyed digest of an entry's data, bound to its address (such as `connection:warehouse`). */
+/** Returns the keyed digest of an entry's data and its `kind:id` (such as `connection:warehouse`). */
 export function digestOf(address: string, data: Sensitive<Json>, key: FingerprintKey): Fingerprint {
   return fingerprint(
     data.map((clear) => [address, clear]),
@@ -75,12 +78,12 @@ function parseDigest(text: string | undefined): Digest | undefined {
 }
 
 /**
- * Returns the metadata changes that claim `version` before it is written or deleted. The changes also remove the claims
- * for superseded versions.
+ * Returns the metadata changes that add a claim: a note that sync is about to write or delete `version`. The changes
+ * also remove the claims for superseded versions.
  *
- * Failed writes leave claims for versions that were never written. Vault allows at most 64 metadata keys, so these
- * claims are removed once there are too many. A write that seemed to fail may still succeed after its claim was
- * removed. Sync then reports the new version as a change made outside sync.
+ * Failed writes leave claims behind. Vault allows at most 64 metadata keys, so these claims are removed once there are
+ * too many. A write that seemed to fail may still succeed after its claim was removed. Sync then reports the new
+ * version as a change made outside sync.
  */
 export function claimChanges(present: CustomMetadata, current: number, { version, digest }: Claim): MetadataChanges {
   const claims = Object.keys(present).flatMap((name) => {

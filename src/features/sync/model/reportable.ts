@@ -1,6 +1,6 @@
 /**
- * Decides which results of `plenum sync` are reported, so that the same problem is not repeated in every pass. Every
- * change is reported, but a problem is reported only when it first appears or changes.
+ * Decides which results of `plenum sync` are reported, so that the same problem is not repeated in every sync cycle.
+ * Every change is reported, but a problem is reported only when it first appears or changes.
  */
 import type { Finding } from '../../../sources/read/found.ts'
 import { isChange, type Outcome } from './outcome.ts'

@@ -1,6 +1,6 @@
 /**
- * The main loop of `plenum sync`: runs passes until it is stopped. While the database or Vault is unreachable, it
- * retries with exponential backoff. After recovery, a full pass picks up any missed changes.
+ * The main loop of `plenum sync`: runs sync cycles until it is stopped. While the database or Vault is unreachable, it
+ * retries with exponential backoff. After recovery, a full cycle picks up any missed changes.
  *
  * Invariant: the loop retries only failures that may be temporary. A usage error or a bug stops it.
  */
@@ -25,11 +25,11 @@ export interface RunnablePasses {
 
 export interface RunOptions {
   readonly passes: RunnablePasses
-  /** Time between two passes, in ms. */
+  /** Time between two sync cycles, in ms. */
   readonly intervalMs: number
   /**
-   * Time between full passes, in ms. Only a full pass detects an entry that changed in Vault while its row stayed the
-   * same.
+   * Time between full sync cycles, in ms. Only a full cycle detects an entry that changed in Vault while its row stayed
+   * the same.
    */
   readonly fullEveryMs: number
   /** Waits for `ms`, or until the database reports a change. Never rejects. */
@@ -45,7 +45,7 @@ export interface RunOptions {
 /** How often to recheck conflicting and failed entries, in ms, in case a user has fixed them. */
 const RECHECK_PROBLEMS_EVERY_MS = 15_000
 
-/** Runs passes until `signal` aborts. @throws any error that retrying cannot fix. */
+/** Runs sync cycles until `signal` aborts. @throws any error that retrying cannot fix. */
 export async function runSync(options: RunOptions): Promise<void> {
   const { passes, intervalMs, fullEveryMs, wait, now, random, onEvent, signal } = options
   let fullAt: number | undefined
@@ -71,7 +71,7 @@ export async function runSync(options: RunOptions): Promise<void> {
       if (failures === 0) failedAt = began
       const retryInMs = backoff(failures, intervalMs, random())
       failures += 1
-      // Vault may have changed during the outage, so the next pass must be a full one.
+      // Vault may have changed during the outage, so the next sync cycle must be a full one.
       fullAt = undefined
       onEvent({ kind: 'trouble', trouble, retryInMs })
       await wait(retryInMs)

@@ -8,9 +8,9 @@ import type { SyncEvent } from './run.ts'
 import type { Outage } from './outage.ts'
 
 export interface Health {
-  /** `starting` until the first pass succeeds. `failing` during an outage, or if the last success is too old. */
+  /** `starting` until the first sync cycle succeeds. `failing` during an outage, or if the last success is too old. */
   readonly status: 'starting' | 'ok' | 'failing'
-  /** Seconds since the last completed pass started. Null until a pass has completed. */
+  /** Seconds since the last completed sync cycle started. Null until a cycle has completed. */
   readonly lagSeconds: number | null
   readonly lastSuccess: string | null
   readonly conflicts: number
@@ -87,13 +87,15 @@ export class SyncStatus {
       metric('plenum_sync_up', 'gauge', "1 if both Airflow's database and Vault are reachable", [
         [{}, status === 'failing' ? 0 : 1],
       ]),
-      metric('plenum_sync_last_success_timestamp_seconds', 'gauge', 'start time of the last completed pass', [
+      metric('plenum_sync_last_success_timestamp_seconds', 'gauge', 'start time of the last completed sync cycle', [
         [{}, success === undefined ? 0 : success / 1000],
       ]),
-      metric('plenum_sync_lag_seconds', 'gauge', 'seconds since the last completed pass started', [
+      metric('plenum_sync_lag_seconds', 'gauge', 'seconds since the start of the last completed sync cycle', [
         [{}, lagSeconds ?? Number.NaN],
       ]),
-      metric('plenum_sync_last_pass_seconds', 'gauge', 'duration of the last pass', [[{}, this.#lastPassMs / 1000]]),
+      metric('plenum_sync_last_pass_seconds', 'gauge', 'duration of the last sync cycle', [
+        [{}, this.#lastPassMs / 1000],
+      ]),
       metric(
         'plenum_sync_objects',
         'gauge',
@@ -107,7 +109,7 @@ export class SyncStatus {
         [[{}, counts.conflict]],
       ),
       metric('plenum_sync_findings', 'gauge', 'rows that cannot be read or synced', [[{}, this.#findings]]),
-      metric('plenum_sync_passes_total', 'counter', 'number of completed passes', [
+      metric('plenum_sync_passes_total', 'counter', 'number of completed sync cycles', [
         [{ kind: 'changes' }, this.#passes.changes],
         [{ kind: 'full' }, this.#passes.full],
       ]),

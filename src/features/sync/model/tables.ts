@@ -18,7 +18,7 @@ import { digestOf } from './record.ts'
 export interface RowDigests {
   /** The digest of both tables, equal to the result of `readTablesDigest`. */
   readonly whole: string
-  /** The digest of each row, by address. */
+  /** The digest of each row, by `kind:id`. */
   readonly rows: ReadonlyMap<string, string>
 }
 
@@ -116,8 +116,8 @@ function textOf({ table, key, columns, team, unreadable }: RawRow): string {
 
 function addDigest(digests: Map<string, string>, address: string, text: string, key: FingerprintKey): void {
   const hmac = createHmac('sha256', key.reveal())
-  // Include the previous digest for this address. If two rows have the same ID, a change to either row is then
-  // detected.
+  // Include any digest already computed for this `kind:id`. If two rows have the same ID, a change to either row is
+  // then detected.
   hmac.update(digests.get(address) ?? '').update(text)
   digests.set(address, hmac.digest('base64'))
 }

@@ -1,10 +1,10 @@
 /**
- * Finds and restores entries that sync deleted from Vault. Sync claims each version before deleting it (`record.ts`),
- * and Vault retains the deleted version and its deletion time. No extra state is needed, so deletions by earlier
- * releases are found too.
+ * Finds and restores entries that sync deleted from Vault. Sync notes each deletion in the entry's metadata beforehand
+ * (`record.ts`), and Vault retains the deleted version and its deletion time. No extra state is needed, so deletions by
+ * earlier releases are found too.
  *
- * Invariant: the row's deletion is recorded before the version is restored, so a later pass does not mistake the
- * missing row for a new deletion.
+ * Invariant: before a version is restored, its metadata records that Airflow's row is gone. Otherwise sync would take
+ * the missing row for a new deletion and delete the entry again.
  */
 import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import { MAX_UNCONFIRMED_DELETIONS } from './bulk-deletion.ts'
@@ -21,10 +21,10 @@ export interface DeletedObject {
   readonly isSettled: boolean
 }
 
-/** The entries deleted by one pass, in order of deletion. */
+/** The entries deleted by one sync cycle, in order of deletion. */
 export type DeletedTogether = readonly [DeletedObject, ...DeletedObject[]]
 
-/** Deletions less than this many ms apart are treated as part of the same pass. */
+/** Deletions less than this many ms apart are treated as part of the same sync cycle. */
 const BETWEEN_PASSES_MS = 10_000
 
 export interface FindDeletedOptions {
@@ -53,7 +53,7 @@ function deletedBySync(address: string, path: string, object: VaultObject): Dele
   return { address, path, version, at, isSettled }
 }
 
-/** Groups deletions by the pass that made them, oldest first. `deleted` must be sorted by deletion time. */
+/** Groups deletions by the sync cycle that made them, oldest first. `deleted` must be sorted by deletion time. */
 export function groupByPass(deleted: readonly DeletedObject[]): readonly DeletedTogether[] {
   const passes: [DeletedObject, ...DeletedObject[]][] = []
   for (const one of deleted) {
@@ -65,8 +65,8 @@ export function groupByPass(deleted: readonly DeletedObject[]): readonly Deleted
 }
 
 /**
- * Returns the most recent pass that deleted more than `MAX_UNCONFIRMED_DELETIONS` entries. Falls back to the most
- * recent pass that deleted several entries, and finally to the most recent pass.
+ * Returns the most recent sync cycle that deleted more than `MAX_UNCONFIRMED_DELETIONS` entries. Falls back to the most
+ * recent cycle that deleted several entries, and finally to the most recent cycle.
  */
 export function lastBulkDeletion(passes: readonly DeletedTogether[]): DeletedTogether | undefined {
   return (

@@ -45,12 +45,12 @@ export interface SyncVault {
   /** Updates the entry's custom metadata. Returns false if the entry no longer exists. */
   patchMetadata(path: string, changes: MetadataChanges): Promise<boolean>
   /**
-   * Writes a new version and returns the change record to store. Returns false if `over` is no longer the latest
-   * version.
+   * Writes a new version. Returns metadata that describes the change, which the caller must store. Returns false if
+   * `over` is no longer the latest version.
    * @throws {VaultError}
    */
   write(path: string, data: SecretData, over: number): Promise<CustomMetadata | false>
-  /** Deletes a version and returns the change record to store. */
+  /** Deletes a version. Returns metadata that describes the deletion, which the caller must store. */
   deleteVersion(path: string, version: number): Promise<CustomMetadata>
 }
 

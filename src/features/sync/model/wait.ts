@@ -1,9 +1,9 @@
 /**
- * An interruptible wait between two passes of sync. It ends early when the database reports a change or sync is
+ * An interruptible wait between two sync cycles. It ends early when the database reports a change or sync is
  * stopped.
  *
  * Invariant: calling `ring` while no wait is in progress makes the next wait return immediately, because the current
- * pass may have missed the change.
+ * cycle may have missed the change.
  */
 export class Alarm {
   #rung = false
@@ -15,8 +15,8 @@ export class Alarm {
   }
 
   /**
-   * Discards earlier `ring` calls. Use this when the next pass should not start early, because that pass will check
-   * everything anyway.
+   * Discards earlier `ring` calls, so that they do not cut the next wait short. Use this when the next sync cycle will
+   * check everything anyway.
    */
   reset(): void {
     this.#rung = false
@@ -24,7 +24,7 @@ export class Alarm {
 
   /**
    * Resolves after `ms`, when `ring` is called, or when `signal` aborts. Any pending `ring` call is then discarded,
-   * because the next pass is about to start. Never rejects.
+   * because the next sync cycle is about to start. Never rejects.
    */
   wait(ms: number, signal: AbortSignal): Promise<void> {
     if (this.#rung || signal.aborted) {

@@ -2,8 +2,8 @@
  * Implements `--both-ways`: copies a change made only in Vault to Airflow's row. A change that contains a secret is
  * never copied, because secrets should be stored only in Vault.
  *
- * Invariant: a row is updated in one transaction, and only if it has not changed since it was read. Sync's record is
- * written afterwards. If sync is killed in between, the next pass finds that Airflow and Vault match.
+ * Invariant: a row is updated in one transaction, and only if it has not changed since it was read. Sync's metadata in
+ * Vault is updated afterwards. If sync is killed in between, the next sync cycle finds that Airflow and Vault match.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { flattenData } from '../../../hub/index.ts'

@@ -9,6 +9,6 @@ export const TEST_OPTIONS = {
   '--no-airflow': 'use only the built-in tests',
   '--timeout <duration>': { help: 'timeout for each connection attempt', parse: parseDuration, default: '10s' },
   '--http-path <path>': 'path to request for HTTP connections (default: the base URL)',
-  '--allow-unverified': 'exit with status 0 if nothing failed, even if a login could not be tested',
+  '--allow-unverified': 'exit with status 0 if nothing failed, even if some credentials could not be tested',
 } as const
 export type TestFlags = Flags<typeof TEST_OPTIONS>

@@ -59,8 +59,8 @@ export function addressOf(subject: Subject): Address | 'no-host' | 'no-port' {
 }
 
 /**
- * Returns whether an HTTP connection has both a port and a path in its host. HttpHook appends the port to the whole
- * host string, so the port would become part of the path.
+ * Returns whether an HTTP connection sets `port` although its `host` contains a path. HttpHook appends the port to the
+ * whole host string, which gives a URL like `example.com/api:8080`.
  */
 export function hasPortAfterPath(subject: Subject): boolean {
   const host = fieldOf(subject, 'host').replace(/^\w+:\/\//, '')

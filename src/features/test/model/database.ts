@@ -8,8 +8,8 @@ import { fieldOf, type Subject } from './subject.ts'
 
 export type DatabasePlan =
   /**
-   * If `caveat` is set, a successful login is reported with that verdict instead. A caveat means that Airflow's driver
-   * would connect differently than the built-in test does.
+   * `caveat` is the result to report instead of `ok` if the login succeeds. It is set when Airflow's driver would
+   * connect differently than the built-in test does.
    */
   | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly caveat: Verdict | undefined }
   | { readonly kind: 'invalid'; readonly verdict: Verdict }
@@ -21,8 +21,8 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
 /**
- * Lists the accepted values for each key of `extra`. A value is accepted if the built-in test applies the value, or if
- * the value is known to work. Any other value prevents an `ok` result.
+ * For each key of `extra`, a pattern of the values that the built-in test either uses or knows to work. With any other
+ * value, the test cannot report `ok`.
  */
 type Checked = Readonly<Record<string, RegExp>>
 
@@ -81,7 +81,8 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
   if (fault !== undefined) return { kind: 'invalid', verdict: fault }
   if (!/^[\w.:-]+$/.test(fieldOf(subject, 'host')) || !isFalsy(extra['unix_socket']))
     return { kind: 'unsupported', reason: 'the built-in login test requires a single host name or IP address' }
-  if (fieldOf(subject, 'login') === '') return { kind: 'unsupported', reason: 'the connection has no login' }
+  if (fieldOf(subject, 'login') === '')
+    return { kind: 'unsupported', reason: "the connection's `login` field is empty" }
   const port = fieldOf(subject, 'port')
   if (!/^\d*$/.test(port) || Number(port) >= 2 ** 16) return invalid('the port is not a number from 1 to 65535')
   try {
@@ -114,13 +115,11 @@ function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
     .filter(
       ([key, value]) => typeof value === 'object' || !Object.hasOwn(checked, key) || !checked[key]?.test(`${value}`),
     )
-    // The hook drops null values from `extra`. Before it does so, a null value has already overridden the corresponding
-    // field of the connection.
+    // Ignore null values in `extra`, as the hook does. The exception is a key such as `host`, where even null overrides
+    // the connection's field.
     .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
-  return keys.length === 0
-    ? undefined
-    : unverified(`logged in, but the test did not apply ${namesOf(keys)}`, USE_AIRFLOW)
+  return keys.length === 0 ? undefined : unverified(`logged in, but the test ignored ${namesOf(keys)}`, USE_AIRFLOW)
 }
 
 function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
@@ -137,7 +136,7 @@ function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
     uncheckedOf(extra, POSTGRES_CHECKED) ??
     (lacksCa
       ? unverified(
-          "logged in, but verified the server against public CAs, which Airflow's driver does not use",
+          "logged in, but the test trusted the server's certificate through public CAs, which Airflow's driver does not use",
           'set extra.sslrootcert',
         )
       : undefined)

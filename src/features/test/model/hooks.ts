@@ -31,9 +31,12 @@ export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   PydanticAIHook: 'passes without connecting',
 }
 
-/** Hooks whose test does not check the login, because most servers answer the test's request without authentication. */
+/**
+ * Hooks whose test does not check the credentials, because most servers answer the test's request without
+ * authentication.
+ */
 const HOOKS_NOT_CHECKING_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHook', 'VespaHook'])
-/** Hooks that ignore the password if the connection has no login. */
+/** Hooks that ignore the password if the connection's `login` field is empty. */
 const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 
 /**
@@ -67,8 +70,8 @@ const LOCAL_KEY =
 
 /**
  * Returns the keys of `extra` that could make a test run a program, or authenticate with this machine's files or
- * identity. When a hook runs the test, every unknown key is returned too, because hooks pass `extra` to their
- * libraries. This rule does not apply to HttpHook, which merely sends unknown keys as headers.
+ * identity. Hooks pass `extra` to their libraries, so for a hook's test every unknown key is returned too. HttpHook is
+ * the exception, because it merely sends unknown keys as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
   const known = new Set(formOf(type).extra.map(({ name }) => name))
@@ -91,9 +94,10 @@ export function verdictOfPassedHook(
 ): Verdict {
   const hasPassword = fieldOf(subject, 'password') !== ''
   if (usedPassword === false && hasPassword) return PASSWORD_NOT_USED
-  if (HOOKS_NOT_CHECKING_LOGIN.has(tester)) return unverified("the hook's test passed, but it does not check the login")
+  if (HOOKS_NOT_CHECKING_LOGIN.has(tester))
+    return unverified("the hook's test passed, but it does not check the credentials")
   if (NEEDING_LOGIN.has(tester) && hasPassword && fieldOf(subject, 'login') === '')
-    return unverified('connected, but the hook ignores the password because the connection has no login')
+    return unverified("connected, but the hook ignores the password because the connection's `login` field is empty")
   if (tester === 'GoogleBaseHook' && subject.extra.reveal()['is_anonymous'])
     return unverified('the hook reports success for an anonymous connection without actually connecting')
   return passed("the hook's test passed")
@@ -118,7 +122,10 @@ export function checkHookUsable(
 ): TestOutcome {
   if (outcome.status !== 'ok') return outcome
   const answer = asked === 'no-consent' ? undefined : asked
-  const unusable = (why: string, hint: string) => ({ ...outcome, ...unverified(`the login works, but ${why}`, hint) })
+  const unusable = (why: string, hint: string) => ({
+    ...outcome,
+    ...unverified(`the credentials work, but ${why}`, hint),
+  })
   if (answer?.kind === 'no-provider')
     return unusable(
       'get_hook() fails in this Python environment',

@@ -123,7 +123,7 @@ function urlFault(subject: Subject): HttpPlan | undefined {
   if (!fieldOf(subject, 'host').includes('://') && !/^(?:https?)?$/i.test(fieldOf(subject, 'schema')))
     return invalid(
       'the `schema` field must be http or https, because HttpHook uses it as the URL scheme',
-      'Airflow reads the path of a connection URI as schema: put the whole base URL in host, and remove schema and port',
+      'Airflow reads the path of a connection URI into `schema`: put the whole base URL in `host`, and remove `schema` and `port`',
     )
   return undefined
 }
@@ -164,8 +164,8 @@ export function verdictOfHttpStatus(request: HttpRequest, status: number, anonym
   if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)
   if (request.hasUnsentPassword && (isDenied(status) || !hasCredentials(request)))
     return unverified(
-      `HTTP ${status}; the password was not sent, because the connection has no login`,
-      'HttpHook sends a token only as a header: put it in extra.Authorization',
+      `HTTP ${status}; the password was not sent, because the connection's \`login\` field is empty`,
+      'if the password is a token, put it in extra.Authorization so that HttpHook sends it as a header',
     )
   if (isDenied(status))
     return failed(
@@ -177,7 +177,8 @@ export function verdictOfHttpStatus(request: HttpRequest, status: number, anonym
       `HTTP ${status}; the redirect was not followed because it goes to another server, loops, or is disabled in extra`,
       OTHER_PATH,
     )
-  if (!isSuccess(status)) return unverified(`HTTP ${status}, which does not show whether the login works`, OTHER_PATH)
+  if (!isSuccess(status))
+    return unverified(`HTTP ${status}, which does not show whether the credentials work`, OTHER_PATH)
   if (!hasCredentials(request)) return passed(`HTTP ${status}; the connection has no credentials to test`)
   return anonymous !== undefined && (isDenied(anonymous) || isRedirect(anonymous))
     ? passed(`logged in (HTTP ${status} with credentials, ${anonymous} without)`)

@@ -118,8 +118,8 @@ export const PASSWORD_NOT_USED: Verdict = unverified(
 )
 
 /**
- * Returns the exit status. The status is 1 if a test failed. Unless `allowUnverified` is set, it is also 1 if a login
- * was not verified. Otherwise, the status is 3 if plenum.yaml has unapplied changes, and 0 if it has none.
+ * Returns the exit status: 1 if a test failed, otherwise 3 if plenum.yaml has unapplied changes, otherwise 0. An
+ * unverified connection counts as failed unless `allowUnverified` is set.
  */
 export function exitStatusOf(results: readonly ConnectionTest[], allowUnverified: boolean): 0 | 1 | 3 {
   const isAccepted = ({ status }: Verdict): boolean => status === 'ok' || (allowUnverified && status !== 'failed')

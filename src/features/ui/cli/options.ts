@@ -23,6 +23,6 @@ export const UI_OPTIONS = {
   '--listen <place>': { help: 'HOST:PORT to listen on; non-loopback hosts need TLS', parse: parseListen },
   '--tls-cert <file>': 'PEM certificate, with its chain',
   '--tls-key <file>': 'PEM private key for the certificate',
-  '--url <address>': 'public HTTPS address, to serve other users',
+  '--url <address>': 'public HTTPS URL at which other users reach the web UI',
 } as const
 export type UiFlags = Flags<typeof UI_OPTIONS>

@@ -24,7 +24,7 @@ export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
     const running = await openRunning(hub, options)
     if (running === undefined) return await serve(hub, options, screen, interruption.arrived)
     const { address, pid, signIn, handOver } = running
-    screen.say(`plenum ui: ${titleOf(hub)}, is already running at ${address}/ui/ (process ${pid})`)
+    screen.say(`plenum ui is already running at ${address}/ui/ for ${titleOf(hub)} (process ${pid})`)
     await open({ address, fallback: signIn, handOver, alreadyRunning: true }, flags, screen)
     return 0
   } finally {
