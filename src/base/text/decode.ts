@@ -17,7 +17,10 @@ interface Encoded {
   readonly bytes: Uint8Array
 }
 
-/** Decodes a file. A byte order mark takes precedence over `encoding`, because it never occurs by accident. */
+/**
+ * Decodes a file. If the file starts with a byte order mark, the mark overrides `encoding`, because those bytes never
+ * occur by accident.
+ */
 export function decodeText(file: Encoded, encoding?: Encoding): DecodedText {
   const { bytes } = file
   if (isUtf16(file)) return blankInvalidLines(decodeLossy(file))
@@ -44,8 +47,8 @@ export function isUtf16({ bytes }: Encoded): boolean {
 }
 
 /**
- * Encodes `text` in the same encoding as `before`. When Plenum appends the result to another program's file, that
- * program can still read the file.
+ * Encodes `text` in the encoding of the existing file `before`. Plenum can then append the result to another program's
+ * file without mixing encodings.
  */
 export function encodeLike(before: Encoded, text: string): Buffer {
   const [utf16] = UTF16.find(([, mark]) => hasBom(before.bytes, mark)) ?? []

@@ -8,8 +8,8 @@ const CHUNK = 64 * 1024
 export class FileLimitError extends CodedError<'file-too-large' | 'file-not-regular'> {}
 
 /**
- * Reads a whole file. If the file is larger than `maxBytes`, returns `maxBytes + 1` bytes so that the caller can detect
- * it. Bytes are counted during the read, because a pipe has no size.
+ * Reads a whole file. If the file is larger than `maxBytes`, returns `maxBytes + 1` bytes, so the caller can tell that
+ * the limit was exceeded. Bytes are counted during the read, because a pipe has no size.
  * @throws a system error, such as ENOENT
  */
 export function readBytes(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {

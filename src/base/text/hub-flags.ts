@@ -19,7 +19,8 @@ export function createHubFlagInserter({ hub, environment }: HubSelection): (text
   return (text) =>
     text.replaceAll(COMMAND_PATTERN, (whole: string, call: string) => {
       if (call.includes('--help')) return whole
-      // Keep an existing `-e`. Insert the flags before `--`, because later arguments belong to another program.
+      // Do not replace an `-e` that the command already has. Insert the flags before `--`, because the arguments after
+      // `--` belong to another program.
       const [, own = '', program = ''] = /^(.*?)( --(?: .*)?)?$/s.exec(call) ?? []
       return `\`${own}${own.includes(' -e ') ? '' : ofEnvironment}${ofHub}${program}\``
     })

@@ -1,5 +1,5 @@
 /**
- * Makes output safe for terminals and CI logs, whatever names and keys the output quotes. Pure.
+ * Makes output safe for terminals and CI logs, even if the output quotes untrusted names and keys. Pure.
  *
  * GitHub's runner executes `::name` as a command at the start of a line, even after indentation. It executes `##[name]`
  * anywhere in a line. GitLab's section markers need a carriage return and an escape character, so escaping these two

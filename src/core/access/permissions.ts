@@ -21,7 +21,10 @@ export function grantedBy(acl: Acl, operation: AccessOperation, path: string): r
 export const ENTRY_PERMISSIONS = ['change', 'read', 'replace', 'names'] as const
 export type EntryPermission = (typeof ENTRY_PERMISSIONS)[number]
 
-/** Maps each permission level to the equivalent user role. The keys are still used in `--json` output. */
+/**
+ * Maps each permission level to the equivalent user role. `--json` output still uses the names of the permission
+ * levels.
+ */
 export const ROLE_OF: Readonly<Record<EntryPermission, PersonRole>> = {
   change: 'edit',
   read: 'read',
@@ -41,7 +44,8 @@ export function permissionOn(
 }
 
 /**
- * Returns the API folders that list the users, groups and roles that can hold policies, for the specified auth methods.
+ * Returns the API paths for listing everything that can have policies attached: users, groups and roles. Covers the
+ * specified auth methods.
  */
 export function holderFolders(
   methods: Iterable<readonly [string, { readonly type: string }]>,

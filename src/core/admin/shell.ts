@@ -62,9 +62,11 @@ export function writeJson(path: string, settings: Json): string {
 }
 
 /**
- * Returns shell code that checks that the stored policies are unchanged. The code stops the script if a policy's first
- * line or its revocations differ from the expected text. The script may run days after it was generated, and policies
- * have no check-and-set. Without this check, the script could undo a revocation or replace someone else's policy.
+ * Returns shell code that stops the script if a policy has changed since the script was generated. The code compares
+ * each policy's first line, which names its owner, and the lines that record revocations.
+ *
+ * The script may run days after it was generated, and policies have no check-and-set. Without this check, the script
+ * could undo a revocation or replace someone else's policy.
  */
 export function requireUnchanged(policies: readonly (readonly [name: string, text: string])[]): string {
   const stamp = (text: string): string =>
@@ -85,8 +87,8 @@ export function requireUnchanged(policies: readonly (readonly [name: string, tex
 }
 
 /**
- * Returns shell code that revokes matching tokens. A token matches if its `field` contains every word of at least one
- * list in `all`.
+ * Returns shell code that revokes matching tokens. For example, if `all` is `[['a', 'b'], ['c']]`, a token matches if
+ * its `field` contains both `a` and `b`, or contains `c`.
  */
 export function revokeTokens(field: 'policies' | 'meta', all: readonly (readonly string[])[]): string {
   const has = (words: readonly string[]): string => words.map((word) => `has ${shellQuote(word)}`).join(' && ')

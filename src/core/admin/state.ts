@@ -1,5 +1,6 @@
 /**
- * Defines the optional policies and roles of a confined hub, and compares its mounts, policies and roles with Vault.
+ * Supports `confined: true`, where only Vault's administrator may change a hub's mounts, policies and roles. Compares
+ * those objects with Vault, and defines the hub's optional policies and roles.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -40,8 +41,8 @@ import { type OperationOptions, silent, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
- * A set of policies and roles that a hub gets only on request. Once a part exists in Vault, every plan of the whole hub
- * includes it.
+ * A set of policies and roles that a hub gets only on request. Once the set exists in Vault, every plan of the whole
+ * hub includes it.
  */
 export type OptionalPart = 'people' | typeof TIMER.rotate | typeof TIMER.monitor | typeof TIMER.backup
 const OPTIONAL_PARTS: readonly OptionalPart[] = ['people', TIMER.rotate, TIMER.monitor, TIMER.backup]
@@ -50,7 +51,10 @@ export const ASK_ADMINISTRATOR = "run `plenum admin` to print the commands for V
 
 type Declaring = Pick<OpenHub, 'hub' | 'target'>
 
-/** Returns the desired policies and roles of an optional part. `occupied` comes from `Plan.occupied`. Pure. */
+/**
+ * Returns the desired policies and roles of an optional feature: user access or a scheduled job. `occupied` comes from
+ * `Plan.occupied`. Pure.
+ */
 export function settingsOfPart(
   open: Declaring,
   part: OptionalPart,
@@ -88,9 +92,9 @@ export interface ConfinedOptions extends OperationOptions {
 }
 
 /**
- * Treats a declared policy or role as missing if the token may not read it, so that the plan creates it. This case
- * occurs when a project is added to a confined hub. The token may read the new project's policies and roles only after
- * Vault's administrator has created them. Pure.
+ * Treats a declared policy or role as missing if the token may not read it, so that the plan creates it. This happens
+ * when a project is added to a hub with `confined: true`. The token may read the new project's policies and roles only
+ * after Vault's administrator has created them. Pure.
  */
 export function hiddenAsMissing(actual: readonly Actual[], declared: ReadonlySet<string>): Actual[] {
   return actual.filter(({ kind, address }) => kind !== 'hidden' || !declared.has(address) || !isPolicyOrRole(address))
@@ -101,9 +105,11 @@ function isPolicyOrRole(address: string): address is Address {
 }
 
 /**
- * Marks every change to a mount, auth method, policy or role as blocked, regardless of the token's permissions. Objects
- * that the token cannot read are blocked too. A change is not blocked if only the `read` role or the index needs it.
- * Such a change produces a warning, so that upgrading Plenum does not break pipelines.
+ * Blocks every change to a mount, auth method, policy or role, so that Vault's administrator has to make the change.
+ * This applies regardless of the token's permissions, and includes objects that the token cannot read.
+ *
+ * A change that is needed only for the `read` role or the web UI's index produces a warning instead, so that upgrading
+ * Plenum does not break pipelines.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -121,8 +127,9 @@ export async function leaveToAdministrator(
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
   /**
-   * Checks whether the stored policy equals the desired policy. Before the comparison, leftover rules are removed from
-   * the stored policy. `edit` is applied only to the desired policy, and `both` is applied to both policies.
+   * Checks whether the stored policy equals the desired policy. The stored policy's read rules for policies and roles
+   * that await deletion are ignored. Before the comparison, `edit` transforms the desired policy, and `both` transforms
+   * both policies.
    */
   const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
     const [one, there] = [wanted, stored].map(
@@ -146,7 +153,7 @@ export async function leaveToAdministrator(
   if (upgrades.length > 0 && needed.length === 0)
     warn(
       options.observer,
-      "Vault's policies are missing rules that this release adds for the `read` role, user access to shared entries, or the web UI's index",
+      "Vault's policies are missing rules that this version of Plenum adds. The rules are for the `read` role, users' access to shared entries, or the web UI's index",
       ASK_ADMINISTRATOR,
       'apply-left-to-operator',
     )
@@ -154,7 +161,8 @@ export async function leaveToAdministrator(
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
     return { kind, address, text, hint: ASK_ADMINISTRATOR }
   })
-  // A token with less access than the operator cannot tell whether the hidden policies and roles have been deleted.
+  // A token with fewer permissions than the `operator` role cannot read these policies and roles, so it is unknown
+  // whether they have been deleted.
   const unknown = plan.hidden.filter(isPolicyOrRole).map((address): Blocked => {
     const kind = address.startsWith('role:') ? 'role' : 'policy'
     return { kind, address, text: 'is no longer declared, and this token may not read it', hint: ASK_ADMINISTRATOR }
@@ -215,7 +223,8 @@ async function readPart(
     }
     const rules = await unlessDenied(() => readPolicy(client, idOf(address), signal))
     if (rules === undefined || rules === 'hidden') return []
-    // A timer's policy has no ownership mark, but its first line identifies the hub.
+    // The policy of a scheduled job does not have the hub's usual ownership comment, but its first line still names the
+    // hub.
     const wanted = desired[0]?.settings['rules']
     const managed = typeof wanted === 'string' && wanted.startsWith(`${rules.split('\n', 1)[0]}\n`)
     return [{ kind: 'policy', address, settings: { rules }, managed }]
@@ -236,7 +245,7 @@ export function requireRoles({ hub }: Declaring, { administrator }: Plan): void 
     'administrator-needed',
     `not found in Vault, or not readable with this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
     {
-      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}, and try again once they have been run`,
+      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}. Try again after the administrator has run them`,
     },
   )
 }

@@ -1,5 +1,5 @@
 /**
- * Reads what a project declared at an earlier apply.
+ * Reads catalogs. A catalog is a list, stored in Vault, of the entries that a project declared at an earlier apply.
  *
  * A team's pipeline writes that team's catalog, so the catalog cannot be trusted for decisions that affect other teams.
  * If teams have their own folders, an apply of the whole hub therefore stores a second copy of each catalog at a path
@@ -71,8 +71,9 @@ export interface DeclaredPaths {
 }
 
 /**
- * Returns every path at which a project has declared an entry. Paths from older catalog versions are included, because
- * an entry may still be at its old path. An apply publishes the entry's new path even if it fails to move the entry.
+ * Returns every path at which a project has declared an entry, including the paths in older versions of its catalog. An
+ * entry may still be at an old path, because an apply writes the new path to the catalog even if moving the entry
+ * fails.
  * @throws {VaultError}
  */
 export async function readDeclaredPaths(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<DeclaredPaths> {

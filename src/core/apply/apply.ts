@@ -71,8 +71,8 @@ const LAST_STAGES: readonly (readonly ResourceKind[])[] = [ENTRIES, ['role'], ['
 
 function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Change[][] {
   const writes = changes.filter(({ action }) => action !== 'delete')
-  // Delete a removed pipeline's roles first. Once the operator's policy has been updated, it no longer allows deleting
-  // these roles.
+  // When a pipeline is removed, delete its roles before updating the `operator` policy. The updated policy no longer
+  // allows deleting those roles.
   const isEarly = ({ action, kind, address }: Change): boolean =>
     action === 'delete' && kind === 'role' && isPipelineRole(hub, parseRoleLocation(idOf(address)).name)
   const deletions = changes.filter((change) => change.action === 'delete' && !isEarly(change))

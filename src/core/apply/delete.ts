@@ -1,7 +1,11 @@
 /**
- * Deletes what the hub no longer declares. If an entry is an original rather than a copy, the version that the plan saw
- * is soft-deleted. The metadata and older versions remain, and `undelete` restores the entry. Policies and roles have
- * no versions, so before deleting one, Plenum checks again that it still owns it.
+ * Deletes what the hub no longer declares.
+ *
+ * For an entry, the version that the plan saw is soft-deleted. The metadata and older versions remain, and `undelete`
+ * restores the entry. A team's copy of a shared entry is the exception: all of its versions are removed.
+ *
+ * Policies and roles have no versions. Before deleting a policy or role, Plenum checks again that it manages that
+ * object.
  */
 import { hasDenial, type Hub, namePrefix, parseRoleLocation } from '../../hub/index.ts'
 import { type Change, idOf, type ResourceKind } from '../plan/index.ts'

@@ -1,13 +1,16 @@
 /**
  * Decides who owns an entry when one team declares its ID, but the entry is stored in another team's folder.
  *
- * An entry leaves a team when the team removes its declaration, or when the operator orders the move. A team can write
- * both its own catalog and the marks in its folder. By forging them, it could pass an entry to another team that is
- * about to declare the same ID, and would then know that team's secret. The marks and the team's catalog are therefore
- * trusted in only two cases: the operator runs and confirms the plan, or the hub has no applied catalog yet.
+ * A team gives up an entry by removing its declaration. The operator can also order the move.
  *
- * On a shared Vault, the common folder also contains entries of users outside the hub. If the hub has neither marked
- * such an entry nor declared it at that path, the entry moves only when the operator orders it.
+ * A team can write its own catalog (its published list of entries) and the custom metadata in its folder. By forging
+ * these, team A could plant an entry on team B just as B declares the same ID. Team A would then know B's secret. The
+ * metadata and the team's catalog are therefore trusted in only two cases: the operator runs and confirms the plan, or
+ * the hub has no applied catalog yet (see applied-catalog.ts).
+ *
+ * On a shared Vault, the common folder also contains entries of users outside the hub. An entry is assumed to be theirs
+ * if it lacks this hub's metadata and the hub never declared it at that path. Such an entry moves only when the
+ * operator orders it.
  */
 import {
   type CatalogEntry,
@@ -54,7 +57,8 @@ export class EntryOwners {
   }
 
   /**
-   * Checks whether a single-project run must skip this path, because the last apply of the whole hub found it occupied.
+   * Checks whether the last apply of the whole hub found another team's entry at this path. If so, a single-project run
+   * must not write a copy there.
    */
   isClosed({ team }: DesiredEntry, path: string): boolean {
     if (team === undefined || typeof this.#options.undeclared !== 'object') return false
@@ -80,8 +84,8 @@ export class EntryOwners {
       return folder === undefined && !managed ? this.#outsider(found) : undefined
     const isForCopy = entry.copies?.includes(found.path) === true
     const isOpen = isForCopy && this.#mayWrite(owner, found.path)
-    // The marks of a copy stay on the path after the entry is no longer shared. The team may since have written its own
-    // entry at that path. The marks alone therefore do not prove that the stored entry is a copy.
+    // Metadata that says "copy" does not prove that the stored entry is a copy. The metadata stays on the path after
+    // sharing ends, and the team may since have written its own entry there.
     if (isCopy(metadata) && (!isForCopy || isOpen || isUnchangedCopy(metadata, version))) return undefined
     const kept = { team, mayBeCopy: isOpen && !isMarked(metadata), mayBeGivenUp: false }
     if (typeof this.#options.undeclared === 'object') return kept
@@ -93,7 +97,7 @@ export class EntryOwners {
     return applied === undefined || (await this.#runsAsOperator()) ? undefined : { ...kept, mayBeGivenUp: true }
   }
 
-  /** Decides who owns an entry that is in the common folder and has none of this hub's marks. */
+  /** Decides who owns an entry that is stored outside the team folders and has none of this hub's custom metadata. */
   async #outsider({ path }: ActualEntry): Promise<ActualEntry['keptBy']> {
     const { hub, signal } = this.#options
     const hasCommon = this.#policies.has(layoutPolicies(hub)[0])
@@ -106,9 +110,9 @@ export class EntryOwners {
   }
 
   /**
-   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, an entry in the common
-   * folder normally belongs to no team. It does belong to a team if it is marked for a project, or if it is in the
-   * subfolder of a removed team. A removed team's variables appear to have keys of the form `team/key`.
+   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, such an entry belongs to a
+   * team in only two cases: its custom metadata names a project, or it is in the subfolder of a removed team. The
+   * variables in such a subfolder appear to have keys of the form `team/key`.
    */
   #teamInCommonFolder({ address, metadata }: ActualEntry): string | undefined {
     const { hub } = this.#options
@@ -156,8 +160,8 @@ function addressesOf(entries: readonly CatalogEntry[] | undefined): Declared {
 }
 
 /**
- * Checks whether the token is the operator's. The operator can write the CI policy or, in a confined hub, issue CI's
- * secret IDs. CI itself can do neither.
+ * Checks whether the token belongs to the `operator` role rather than to CI. Only the operator can write the CI policy
+ * or, with `confined: true`, issue CI's secret IDs.
  */
 async function isOperator(client: VaultClient, hub: Hub, signal: AbortSignal | undefined): Promise<boolean> {
   const paths = [`sys/policies/acl/${namePrefix(hub)}ci`, `auth/approle/role/${namePrefix(hub)}ci/secret-id`]

@@ -172,7 +172,8 @@ function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined
 
 /**
  * Checks whether an entry belongs to the project. If the entry is in one of the project's own folders, its path
- * determines the owner. Otherwise its marks determine the owner. A copy belongs to the owner of the original.
+ * determines the owner. Otherwise its custom metadata does. A copy of a shared entry belongs to the project that shared
+ * it.
  */
 function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
   const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]
@@ -185,8 +186,8 @@ function belongingOf(hub: Hub, { kind, id, team }: Located, metadata: ActualEntr
   if (kind === 'secret') return undefined
   const isKept = isMarkedFor(metadata, hub.name) && isImportedOrSynced(metadata)
   if (isKept && hub.teams === undefined) return { path: objectPath(hub.vault, kind, id) }
-  // The entry's folder takes precedence over its project mark, because a team could forge the mark to plant an entry in
-  // another team's folder.
+  // Trust the entry's folder over the project name in its metadata. A team could forge the metadata to get an entry
+  // moved into another team's folder.
   const project = isKept ? projectNamed(hub, team ?? metadata[PROJECT]) : undefined
   if (project !== undefined) return pathsOfObject(hub, kind, { id, project })
   return hub.teams === 'moving' && (isKept || !isMarked(metadata)) ? 'nowhere' : undefined

@@ -13,7 +13,7 @@ export type ApplyErrorCode =
   | 'apply-no-source'
   /** The target of a `vault` reference is not a valid value for this field. */
   | 'apply-source-type'
-  /** The plan was passed together with a hub that does not declare one of the plan's objects. */
+  /** The plan contains an object that the given hub does not declare. */
   | 'apply-other-hub'
   /** The alphabet of a `generate` value is invalid. */
   | 'apply-alphabet'

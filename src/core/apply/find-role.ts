@@ -1,4 +1,4 @@
-/** Finds the declared role that a plan address refers to. */
+/** Finds the declared role for an identifier in a plan, such as `role:NAME`. */
 import { type HubAccess, locationOfRole, roleIdOf, type VaultRole, vaultRoles } from '../../hub/index.ts'
 import { type Address, idOf } from '../plan/index.ts'
 

@@ -33,7 +33,7 @@ interface GateOptions {
 
 export class Gate {
   readonly #options: GateOptions
-  /** The addresses of objects whose state in Vault does not match their declaration. */
+  /** The objects whose state in Vault does not match their declaration. */
   readonly #undone: Set<Address>
   /**
    * The first policy, role or auth method that does not match its declaration. While this is set, no entry is moved or
@@ -49,8 +49,9 @@ export class Gate {
 
   constructor(options: GateOptions) {
     this.#options = options
-    // A drifted policy blocks changes to the roles that use it, so that those roles do not grant unexpected
-    // permissions. A drifted entry blocks nothing, because entries that refer to it use its current value in Vault.
+    // If a policy was changed outside Plenum, block changes to the roles that use it, because those roles could grant
+    // unexpected permissions. An entry that was changed outside Plenum blocks nothing: references to the entry use its
+    // current value in Vault.
     const { drifted, blocked, administrator } = options.plan
     this.#undone = new Set(drifted.flatMap(({ kind, address }) => (kind === 'policy' ? address : [])))
     // Pending deletions must not block moves. The administrator deletes a client's role only after the client's entries

@@ -1,7 +1,9 @@
 /**
- * Finds occupied paths. A path is occupied if a declared copy should be stored there, but another team has its own
- * entry at that path. A plan of the whole hub excludes these paths from the policies. Code that writes a team's
- * policies without comparing every entry must exclude them too.
+ * Finds occupied paths. Sharing an entry with a team copies the entry into that team's folder. The copy's path is
+ * occupied if the team already stores an unrelated entry there.
+ *
+ * A plan of the whole hub excludes occupied paths from the policies. Code that writes a team's policies without making
+ * such a plan must exclude them too.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -18,8 +20,8 @@ import { stateOf } from '../../vault/kv2-history.ts'
 import { unlessDenied } from './unreadable.ts'
 
 /**
- * Returns the occupied paths. A copy's path is skipped if the pipeline of the team that owns the original can already
- * access that path. Unreadable paths count as occupied.
+ * Returns the paths where a shared entry should be copied, but where another team already stores its own entry.
+ * Unreadable paths are included. A path is not checked if the sharing team's pipeline already has access to it.
  * @throws {VaultError}
  */
 export async function readOccupied(

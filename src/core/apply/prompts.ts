@@ -17,8 +17,8 @@ export interface PromptOptions {
    */
   readonly prompt?: ((question: string) => Promise<Sensitive<string>>) | undefined
   /**
-   * Called for an answer that looks malformed but may still work. It is not called for an answer that is certainly
-   * invalid. Such an answer makes the change to that entry fail.
+   * Called for an answer that looks malformed but may still work. An answer that is certainly invalid fails the entry's
+   * change instead.
    */
   readonly onSuspectValue?: ((entry: DeclaredEntry, problem: ValueProblem) => void) | undefined
 }

@@ -1,7 +1,7 @@
 /**
- * Publishes each project's catalog and the policies for users. A user who has no plenum.yaml needs both the catalog and
- * the policies. Neither is part of a plan, because both are derived from plenum.yaml alone and grant no access by
- * themselves.
+ * Writes each project's catalog (its list of declared entries) and the user policies to Vault. A user who has no
+ * plenum.yaml needs both. They are not part of a plan, because they are derived from plenum.yaml alone and grant no
+ * access by themselves.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -39,13 +39,13 @@ interface CatalogOptions {
   /** If set, only this project's catalog is written. */
   readonly project?: string | undefined
   /**
-   * True if the entries were just applied. A run for the whole hub then also stores the applied catalogs, which no team
-   * may write.
+   * True if the entries were just applied. A run for the whole hub then also stores a trusted copy of each catalog, at
+   * a path that no team may write.
    */
   readonly isApplied?: boolean | undefined
   /**
-   * The teams whose applied catalog is left unchanged. Each of them has stopped declaring an entry, and that entry has
-   * not been moved yet.
+   * The teams that have stopped declaring an entry that has not been moved yet. The trusted copies of their catalogs
+   * (see applied-catalog.ts) are left unchanged.
    */
   readonly handingOver?: readonly string[] | undefined
   readonly signal: AbortSignal

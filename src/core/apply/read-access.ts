@@ -1,6 +1,7 @@
 /**
  * Reads the policies and roles whose names have this hub's prefix. Plenum manages a policy if its first line is the
- * hub's mark. A role cannot carry a mark, so Plenum manages a role if it manages all of the role's policies.
+ * hub's ownership comment. A role has no field for such a comment, so a role counts as managed if all of its policies
+ * are managed.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -33,8 +34,8 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
 }
 
 /**
- * Checks whether a policy or role belongs in the hub's plan. The policies and roles of users and timers are not
- * planned, because `publish.ts`, `plenum people` and `cluster harden` write them.
+ * Checks whether a policy or role belongs in the hub's plan. The policies and roles of users and scheduled jobs do not,
+ * because `publish.ts`, `plenum people` and `cluster harden` write them.
  */
 function isOfHub(hub: Hub, name: string): boolean {
   if (isTimerRole(hub, name)) return false
@@ -42,8 +43,8 @@ function isOfHub(hub: Hub, name: string): boolean {
 }
 
 /**
- * Returns the policy or role names to read. In a confined hub, the listed names come from the operator's policy and may
- * be out of date, so the declared names are always included.
+ * Returns the policy or role names to read. With `confined: true`, the listed names are inferred from the `operator`
+ * policy and may be out of date, so the declared names are always included.
  */
 function namesToRead(
   hub: Hub,
@@ -58,8 +59,8 @@ function namesToRead(
 }
 
 /**
- * Lists policy or role names. If a confined token may not list them, the names are taken from the operator's policy
- * instead.
+ * Lists policy or role names. With `confined: true`, the token may lack permission to list them. The names are then
+ * inferred from the `operator` policy.
  */
 async function listOrInferNames(
   client: VaultClient,

@@ -1,12 +1,13 @@
 /**
- * Reads the entries under the hub's three folders, and the targets of `vault` references anywhere in the mount.
+ * Reads the entries in the hub's folders for connections, variables and service secrets. Also reads the targets of
+ * `vault` references anywhere in the mount.
  *
  * The folders are listed first, so an entry that does not exist needs no request. A first apply of 10,000 entries
  * therefore reads almost nothing.
  *
- * A single-project run reads that project's entries, plus the metadata of undeclared entries to find their owners. It
- * never reads other projects' entries. It sees their names in the listing of the common folder, but with `teams: apart`
- * it does not see them at all.
+ * A single-project run reads that project's entries, plus the metadata of undeclared entries to find their owners. The
+ * run never reads other projects' entries. Their names appear in the listing of the common folder, unless the hub uses
+ * `teams: apart`.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject } from '../../hub/index.ts'

@@ -26,8 +26,8 @@ export async function readLayout(client: VaultClient, hub: Hub, signal?: AbortSi
 }
 
 /**
- * Reads the layout from a team's catalog. The team's pipeline can write the catalog, so use the result only for that
- * team's own users.
+ * Reads the applied value of `teams` from a team's catalog. The team's pipeline could forge the catalog, so use the
+ * result only for that team's own users.
  */
 export async function readPublishedLayout(
   client: VaultClient,

@@ -25,8 +25,8 @@ export interface ReadActualOptions {
    */
   readonly exactNumbers?: boolean | undefined
   /**
-   * The declared entries that the operator has ordered to be handed over. Each is taken from the team that currently
-   * stores an entry with the same ID. Default: none.
+   * The declared entries that the operator has chosen to transfer between teams. Each entry moves from the team that
+   * stores it now to the team that declares it. Default: none.
    */
   readonly handOver?: ReadonlySet<Address> | undefined
   /** Called with the number of entries read so far. */

@@ -4,7 +4,7 @@ import { VaultError } from '../../vault/index.ts'
 
 /**
  * The outcome of one change.
- * - `applied`: the change is in Vault and marked as Plenum's. `loss` describes any history that a moved entry lost.
+ * - `applied`: the change is in Vault, with Plenum's metadata. `loss` describes any history that a moved entry lost.
  * - `drifted`: Vault changed after the plan was made. Nothing was overwritten, and a new plan is needed.
  * - `failed`: `error` is the cause. If `version` and `reason` are set, the change was partly applied.
  * - `skipped`: the change was not started. `reason` explains why.

@@ -6,7 +6,7 @@ export type Action = ChangeResult['action']
 /** A change that was applied. */
 export interface Done {
   readonly action: Action
-  /** The object's address, such as `connection:project_trading_ibkr`. */
+  /** The object's kind and ID, such as `connection:project_trading_ibkr`. */
   readonly address: string
   /** Describes the older versions and settings that a moved entry lost. */
   readonly loss?: string

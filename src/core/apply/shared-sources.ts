@@ -1,12 +1,17 @@
 /**
- * Lets a team's own token follow a `vault` reference to a shared entry. The token may read the team's copy of the
- * entry. It may not read the original, because the original includes versions from before the entry was shared.
+ * Lets a team's token follow a `vault` reference to an entry that another team shares. The token may read the copy in
+ * its own team's folder. It may not read the owner's entry, whose history includes versions from before the entry was
+ * shared.
  */
 import { type Hub, type ResolvedEntry, type ResolvedField, sharedSources } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn } from './unreadable.ts'
 
-/** Redirects each reference to the team's copy, unless the token may read the original. @throws {VaultError} */
+/**
+ * Redirects each reference to a shared entry to the team's copy of that entry. A reference is left unchanged if the
+ * token may read its target directly.
+ * @throws {VaultError}
+ */
 export async function withReadableSources(
   client: VaultClient,
   hub: Hub,

@@ -2,9 +2,9 @@
  * Resolves `vault` references: finds the value in the source entry, and computes the form that the value will have in
  * the target field.
  *
- * A value copied into a connection's `extra` may be a mapping. The mapping is declared as one field, but would be read
- * back from Vault as one field per leaf. Before the desired and actual values are compared, the leaves of each are
- * therefore folded into the one declared field.
+ * A value copied into a connection's `extra` may be a mapping. It is declared as one field, such as `extra.tls`, but is
+ * read back from Vault as `extra.tls.cert` and `extra.tls.key`. Before the desired and actual values are compared, such
+ * nested fields are therefore merged into the declared field.
  */
 import { assembleData, flattenData } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'

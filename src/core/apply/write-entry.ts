@@ -1,6 +1,6 @@
 /**
- * Writes one entry of a plan: first its data, then its marks. After a crash in between, the next plan recognises the
- * entry by its value and marks it.
+ * Writes one entry of a plan: first its data, then Plenum's custom metadata. After a crash between the two writes, the
+ * next plan recognises the entry by its value and adds the metadata.
  *
  * Invariant: a version that the plan did not see is never overwritten.
  */
@@ -59,14 +59,17 @@ export async function writeEntry(
   }
 }
 
-/** Writes only the marks, for an entry whose value already matches its declaration. Never rejects. */
+/** Writes only Plenum's custom metadata, for an entry whose value already matches its declaration. Never rejects. */
 export function markEntry({ cas }: Change, resolved: ResolvedEntry, writer: EntryWriter): Promise<Outcome> {
   return requireUnchanged(writer.kv, { path: resolved.entry.path, version: cas })
     .then((seen) => mark(seen, resolved, writer))
     .catch(failed)
 }
 
-/** Writes the entry's marks. If `seen` was just written, `changed` lists the fields that changed. */
+/**
+ * Writes Plenum's custom metadata for the entry. If the version in `seen` was just written, `changed` lists the fields
+ * that changed.
+ */
 async function mark(
   seen: KvVersion,
   resolved: ResolvedEntry,
@@ -104,8 +107,8 @@ async function readBefore(
   if (cas === 0) return { present: new Map(), metadata: {} }
   const read = await readSecret(client, mount, entry.path)
   if (read.kind === 'absent' || read.version !== cas) return 'drifted'
-  // A copy whose original no longer exists becomes the original. The entry keeps its generated values, but loses the
-  // marks that it had as a copy.
+  // The stored entry may be a copy of a shared entry that no longer exists. The copy then becomes a regular entry: it
+  // keeps its generated values, but loses the metadata that identified it as a copy.
   const wasCopy = isCopy(read.customMetadata)
   if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
   const data = read.kind === 'found' ? read.data : undefined

@@ -1,7 +1,7 @@
 /**
- * Writes the mount, the auth method, policies and roles. These objects have no version for check-and-set, but writing
- * them is idempotent. Each object is therefore read before it is created. It is read again if the response to the write
- * was lost, or if another hub created the object first.
+ * Writes the mount, the auth method, policies and roles. These objects do not support check-and-set, so Plenum checks
+ * that an object is still missing just before creating it. The writes are idempotent. An object is read again if the
+ * response to the write was lost, or if another hub created the object first.
  */
 import { hasDenial, type Hub, type HubAccess, locationOfRole } from '../../hub/index.ts'
 import { type Change, idOf, type Settings, type SettingsKind, sameSettings } from '../plan/index.ts'
@@ -59,7 +59,7 @@ export async function writeSettings(kind: SettingsKind, change: Change, writer: 
       const there = await target.read()
       if (there !== undefined) return sameSettings(target.declared, there) ? { status: 'applied' } : DRIFTED_MEANWHILE
     } else if (kind === 'policy' && hasDenial(await readPolicy(writer.client, idOf(change.address)))) {
-      // The policy was revoked after the plan was made.
+      // A revocation added deny rules to this policy after the plan was made. Do not overwrite them.
       return DRIFTED_MEANWHILE
     }
     const outcome = await write(target)
@@ -145,7 +145,8 @@ function authTarget({ client, access }: SettingsWriter): Target {
  */
 async function turnLockoutOff({ client, access }: SettingsWriter): Promise<Outcome> {
   try {
-    // Check the description, because another user may have enabled the method a moment earlier.
+    // Use the description to confirm that Plenum enabled this auth method. Someone else may have enabled it a moment
+    // earlier.
     const isOurs = (await readAuthMounts(client)).get(`${access.authMount}/`)?.description === AUTH_DESCRIPTION
     if (isOurs && !(await isPlenumServer(client))) await disableLockout(client, access.authMount)
     return { status: 'applied' }

@@ -92,10 +92,11 @@ interface LogsRead {
 }
 
 /**
- * Reads the hub's audit logs for commands that also have other results to report. An unreadable file is therefore
- * reported as a gap instead of causing an error. The cluster may have failed over to a node that has no log. If
- * `options.since` is set, such a possible failover is reported as a gap too. Otherwise the covered period starts after
- * the possible failover.
+ * Reads the hub's audit logs. An unreadable file is reported as a gap instead of an error, so that the calling command
+ * can still show its other results.
+ *
+ * The cluster may have failed over to a node whose log is missing. If `options.since` is set, that period is reported
+ * as a gap too. Otherwise the result covers only the time after that period.
  * @throws {CommandError} in the same cases as `findAuditLogs`
  */
 export async function readHubLogs(

@@ -1,6 +1,6 @@
 /**
- * Reads audit logs in one pass, line by line. A file is identified by its first line, which does not change when log
- * rotation renames or compresses the file. A later pass can therefore resume where this one ended, and a duplicate file
+ * Reads audit logs line by line. A file is identified by its first line, which does not change when log rotation
+ * renames or compresses the file. A later read can therefore resume where the previous read ended, and a duplicate file
  * is counted only once.
  */
 import { createHash } from 'node:crypto'
@@ -15,7 +15,7 @@ export type AuditPosition = Readonly<Record<string, { readonly offset: number; r
 interface ReadOptions {
   /** Records before this time (Unix milliseconds) are skipped. */
   readonly since?: number | undefined
-  /** The position at which an earlier pass ended. Reading resumes there. */
+  /** The position at which an earlier read ended. Reading resumes there. */
   readonly from?: AuditPosition | undefined
   /** Called with the number of bytes just read from disk. */
   readonly progress?: (bytes: number) => void
@@ -25,7 +25,7 @@ interface ReadOptions {
 export interface AuditReading {
   /** The number of records passed to `visit`. */
   readonly records: number
-  /** The times of the oldest and newest records in this pass, including records before `since`. */
+  /** The times of the oldest and newest records that were read, including records before `since`. */
   readonly first: number | undefined
   readonly last: number | undefined
   /**
@@ -90,7 +90,7 @@ export async function readAuditLogs(
   }
 
   for (const log of logs) {
-    // Open all files first, so that a rotation during a long pass cannot cause a file to be missed.
+    // Open all files first, so that no file is missed if the log is rotated while it is being read.
     const handles = new Map<string, FileHandle>()
     try {
       for (const file of log.files) handles.set(file, await open(file))

@@ -36,13 +36,13 @@ export interface AuditRecord {
   /** The client's port. Together with the caller's address, it identifies the network connection. */
   readonly clientPort?: number
   /**
-   * Set for a failed login that may really have been forwarded to the active node. An OpenBao standby logs the same
-   * error when it forwards a login.
+   * Set if a login is logged as failed, but may only have been forwarded to the active node. An OpenBao standby logs
+   * the same error in both cases.
    */
   readonly mayBeForwarded?: true
   /**
-   * Set if the request claims to come from the monitor. Any client can claim this, so never use it to hide who read a
-   * secret.
+   * Set if the request claims to come from `plenum monitor`. Any client can make that claim, so never use this flag to
+   * hide who read a secret.
    */
   readonly isProbe?: true
   /** Set if the request writes the password of a user in an auth method. */

@@ -3,9 +3,9 @@
  * together, but no single log has to cover all of it. Pure.
  *
  * A failover leaves no record, so a missing or stale log looks like a period without requests. The server reports when
- * the current active node took over, but nothing about earlier failovers. To cover the time before that, every node
- * needs a log, even an empty one. A period without records is then trusted only if it is short, or if every log has
- * later records.
+ * the current active node took over, but nothing about earlier failovers. The time before the last failover therefore
+ * counts as covered only if every node has a log, even an empty one. A period without records must also be short, or be
+ * followed by records in every log.
  */
 import { isoSecond } from '../../base/text/time.ts'
 import type { AuditRecord } from './record.ts'
@@ -36,7 +36,7 @@ interface Span {
   last: number
 }
 
-/** The longest period without records that is not a gap: twice the monitor's interval. */
+/** A period without records can count as a gap only if it is longer than this: twice the monitor's interval. */
 const MAX_SILENCE_MS = 600_000
 
 export class Timeline {
@@ -75,7 +75,7 @@ export class Timeline {
     const gaps: TimelineGap[] = []
     if (missing > 0 && takeover > start) {
       const when = activeSince === undefined ? '' : ` before ${isoSecond(activeSince)}`
-      const text = `missing the logs of ${missing} of the ${nodes} nodes, which may have been active${when} (for a node that was never active, pass its empty log folder with --audit-log)`
+      const text = `the audit logs of ${missing} of the ${nodes} nodes are missing, and those nodes may have been active${when} (for a node that was never active, pass its empty log folder with --audit-log)`
       gaps.push({ until: takeover, text })
     }
     let end = oldest.last

@@ -10,8 +10,8 @@ import { type AuditRecord, PROBE } from './record.ts'
 const TIMEOUT_MS = 5000
 
 /**
- * Returns the roles of the nodes that respond. Also sends one audited request to each standby that serves reads,
- * because the log of an idle standby would otherwise look like a stale copy.
+ * Returns the cluster role, such as active or standby, of each node that responds. Also sends one audited request to
+ * each standby that serves reads, because the log of an idle standby would otherwise look like a stale copy.
  */
 export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<NodeRole[]> {
   if (hub.target.kind === 'embedded') return []
@@ -38,8 +38,8 @@ export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<Nod
 }
 
 /**
- * Checks whether a record is a heartbeat. A heartbeat shows that a standby's log is current, but says nothing about the
- * active node's log.
+ * Checks whether a record is a heartbeat, a request that Plenum sends only so that a standby logs something. A
+ * heartbeat shows that the standby's log is current, but says nothing about the active node's log.
  */
 export function isHeartbeat({ isProbe, path }: AuditRecord): boolean {
   return isProbe === true && path === HEARTBEAT_PATH

@@ -42,8 +42,8 @@ export function rememberDestination(
 }
 
 /**
- * Returns the known destinations, or none if their file is damaged. A damaged file is then overwritten, because it must
- * not stop backups.
+ * Returns the known destinations. If the file that lists them is damaged, returns an empty list so that backups can
+ * continue. The damaged file is then overwritten.
  */
 function readableDestinations(hub: OpenHub): DestinationSettings[] {
   try {

@@ -26,14 +26,14 @@ type Attempt<T> = { readonly value: T; readonly why?: undefined } | { readonly v
 
 const DESTINATION_TIMEOUT_MS = 5000
 /**
- * This timeout is longer than the one for backup destinations, for two reasons. Vault has just responded, and the next
- * backup depends on Vault's copy of the log.
+ * The timeout for writing the revocation log to Vault. It is longer than the timeout for backup destinations, because
+ * Vault has just responded and the next backup depends on Vault's copy of the log.
  */
 const TIMEOUT_MS = 15_000
 
 /**
- * Records the revocations in the log. Does nothing if there are no backups yet, because without a backup no restore can
- * undo the revocations.
+ * Records the revocations in the log, so that they can be reapplied after a restore. Does nothing if there are no
+ * backups yet.
  */
 export async function logRevocation(
   open: OpenHub,
@@ -45,8 +45,8 @@ export async function logRevocation(
   const state = await attempt((signal) => stateWrittenAt(client, hub, signal))
   const destinations = known.value ?? []
   const hasBackups = destinations.length > 0 || (state.value ?? 0) > 0
-  // A team member's login may remove entries but cannot read the backup state, so a failed read is expected for entry
-  // events.
+  // A team member may remove entries but may not read the backup state. If all events are about entries, a failure to
+  // read that state is therefore expected.
   const mayBeBlind = revocations.every(({ kind }) => kind.endsWith('-entry'))
   if (!hasBackups && (state.why === undefined || mayBeBlind)) return
 
@@ -72,7 +72,7 @@ export async function logRevocation(
   const why = failures.join('; ') || 'this machine has not taken any backups'
   const hint =
     inVault.why === undefined
-      ? 'run `plenum backup` to copy the change from Vault to that log'
+      ? 'run `plenum backup` to copy the change from Vault to the revocation log stored with the backups'
       : local.why === undefined
         ? `the change was not recorded in Vault either (${inVault.why}): run \`plenum backup\` on this machine`
         : `the change was not recorded anywhere (${inVault.why}; ${local.why}): repeat this command after any restore`

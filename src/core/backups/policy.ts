@@ -3,8 +3,8 @@ import { AUTH_MOUNT, type Hub, policyText, TIMER, timerRoleName } from '../../hu
 import { statePath } from './vault-record.ts'
 
 /**
- * The secret ID for a restore test is restricted to loopback, where the scratch server listens, so it is useless from
- * any other address.
+ * A restore test logs in to a temporary server on loopback. The test's secret ID is bound to this range, so it cannot
+ * be used from any other address.
  */
 export const SCRATCH_CIDR = '127.0.0.1/32'
 

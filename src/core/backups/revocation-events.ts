@@ -2,8 +2,8 @@
  * The events in the revocation log, which record what was revoked, removed or retired. They contain names and
  * accessors, never secret values.
  *
- * Invariant: no event grants access or cancels another event. Someone who can edit a log can therefore hide an event or
- * make a restore block more access, but can do nothing else. Timestamps are only for display. Pure.
+ * Invariant: no event grants access or cancels another event. At worst, someone who edits a log can hide an event, or
+ * cause more access to be revoked after a restore. Timestamps are only for display. Pure.
  */
 import { visible } from '../../base/sensitive/index.ts'
 

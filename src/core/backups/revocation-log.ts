@@ -3,7 +3,7 @@
  *
  * - `plenum/HUB/revocation-log` in Vault: the events applied to this store. A snapshot contains the events before it.
  * - `HUB.ENV.revocations.json` next to the backups: all events. This copy survives the loss of Vault and the machine.
- * - `.plenum/revocations.ENV.json`: this machine's events, for logins that cannot write the other two copies.
+ * - `.plenum/revocations.ENV.json`: this machine's events, for users who cannot write the other two copies.
  *
  * Invariant: an event is added to Vault's copy only together with the change that it describes. The events that a
  * restored store lacks are therefore exactly those after its backup, regardless of clocks.
@@ -60,8 +60,8 @@ export async function readStoredLog(place: Destination, owner: Owner): Promise<S
 }
 
 /**
- * Reads the log file. An oversized file causes an error. It cannot be treated as damaged, because a damaged file is
- * saved under another name before it is replaced, and an oversized file cannot be saved that way.
+ * Reads the log file. Throws if the file is too large. A damaged file is copied to another name and then replaced, but
+ * an oversized file cannot be read to make that copy.
  */
 async function readLogFile(place: Destination, file: string): Promise<Buffer | undefined> {
   const bytes = await place.read(file, MAX_FILE_SIZE)

@@ -29,8 +29,8 @@ export interface Backup {
    */
   readonly markedAt?: number | undefined
   /**
-   * Set if a restore took this backup to save the data that the restore was about to replace. Such a backup must be
-   * selected by name. Otherwise, running the restore a second time would undo the first restore.
+   * Set on the safety backup that a restore takes before it replaces any data. Such a backup can only be selected by
+   * name. If it were picked as the latest backup, repeating the restore would undo the restore.
    */
   readonly replaced?: true | undefined
   readonly server: 'plenum' | 'raft'
@@ -45,8 +45,8 @@ export interface Backup {
   readonly bytes: number
   readonly sha256: string
   /**
-   * Login credentials that are valid only inside the snapshot. They are encrypted the same way as the snapshot, and
-   * base64-encoded.
+   * Credentials for logging in to a server that was restored from this snapshot. They are valid nowhere else. They are
+   * encrypted the same way as the snapshot, and base64-encoded.
    */
   readonly login?: string | undefined
   /**
@@ -109,9 +109,9 @@ export function backupName(owner: Owner, takenAt: number): string {
 }
 
 /**
- * Lists an environment's backups, newest first. A backup is left out if its description is damaged ('backup-format') or
- * cannot be fetched ('backup-place'). Such a backup is reported to `skipped`. Because it is not in the list, it is
- * never removed.
+ * Lists an environment's backups, newest first. If a backup's `NAME.json` is damaged ('backup-format') or cannot be
+ * fetched ('backup-place'), the backup is reported to `skipped` instead of being listed. Retention never removes an
+ * unlisted backup.
  */
 export async function listStored(
   place: Destination,

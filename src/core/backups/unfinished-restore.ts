@@ -24,7 +24,10 @@ export interface UnfinishedRestore {
    * revoked are skipped.
    */
   readonly revoked: readonly string[]
-  /** When the replaced store's log was read, in Unix ms. Undefined if there was no log to read. */
+  /**
+   * When the restore read the revocation log of the store that it replaces, in Unix ms. Undefined if there was no log
+   * to read.
+   */
   readonly replacedAt?: number | undefined
 }
 

@@ -14,7 +14,7 @@ import {
 import { serverConfig } from './server-config.ts'
 
 /**
- * Returns the files that can be generated from the description alone, keyed by path in the cluster's folder. They
+ * Returns the files that can be generated from `cluster.json` alone, keyed by path in the cluster's folder. They
  * contain no secrets.
  */
 export function deploymentFiles(cluster: ClusterDescription): Map<string, string> {

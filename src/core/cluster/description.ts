@@ -11,7 +11,9 @@ export const OPENBAO_VERSION = '2.7.2'
 
 export interface ClusterNode {
   readonly name: string
-  /** The address for clients. Nodes talk to each other on the port of this address plus one. */
+  /**
+   * The address for clients. Nodes talk to each other on the next higher port, for example 8201 if clients use 8200.
+   */
   readonly address: string
 }
 

@@ -15,8 +15,8 @@ export const MAX_HOURS = 2160
 const FOLDERS = { systemd: { data: 'data', logs: 'logs' }, compose: { data: '../file', logs: '../logs' } }
 
 /**
- * Returns two audit devices. The server keeps responding as long as one of them can write. The second device therefore
- * does not depend on the disk that the first device uses.
+ * Returns two audit devices that do not depend on the same disk. The server keeps responding as long as one device can
+ * write, so a full disk does not stop it.
  */
 export function auditDevices(platform: ClusterDescription['platform']): ClusterDescription['audit'] {
   return [

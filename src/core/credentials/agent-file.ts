@@ -18,7 +18,10 @@ export interface AgentFile extends FolderVault {
   readonly refreshMs: number
   /** The name of a PEM file in the folder, with a client certificate and its key. */
   readonly certificate?: string | undefined
-  /** The settings for logging in with a platform token. Default: log in with the AppRole credentials in the folder. */
+  /**
+   * The settings for logging in with a Kubernetes or JWT token. Default: log in with the AppRole credentials in the
+   * folder.
+   */
   readonly platform?: { readonly mount: string; readonly tokenFile: string } | undefined
 }
 

@@ -87,8 +87,8 @@ export function caPathOnAirflow(hub: OpenHub, role: HubRole, endpoint: AirflowEn
 }
 
 /**
- * Returns the path of a role's settings file. The role that reads for all teams has a second copy of its settings file,
- * outside its credential folder. For that role, this function returns the path of the second copy.
+ * Returns the path of a role's settings file, which is normally in the role's credential folder. For the `airflow`
+ * role, returns the path of the environment's main settings file, which is a copy outside that folder.
  */
 export function settingsFile(hub: OpenHub, role: HubRole): string {
   return role.purpose.kind === 'airflow'
@@ -120,7 +120,7 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     return { settings: secretsSettings(options), user: undefined, mounts: [], host: undefined, sharesNetwork: true }
   const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
-  // A platform login has no credential files, so the folder is only needed if it contains certificates.
+  // Kubernetes and JWT auth use no credential files, so they need the folder only if it contains certificates.
   const needsFolder = platform === undefined || caCert === files.caFile || clientCert !== undefined
   return {
     settings: secretsSettings({ ...options, kwargsFile: listens ? files.containerKwargs : files.kwargs }),
@@ -191,8 +191,8 @@ function writeContainerFiles(
 }
 
 /**
- * Writes the folder that is mounted into the containers of an adopted project. Removes the folder if the hub does not
- * use containers.
+ * Writes the folder that Airflow's containers mount after `plenum adopt`. Removes the folder if the hub does not use
+ * containers.
  */
 function writeMountedFiles(
   hub: OpenHub,
@@ -205,8 +205,8 @@ function writeMountedFiles(
     return rmSync(files.mounted, { recursive: true, force: true })
   const options = { ...settingsOptions(hub, role, endpoint, files), ...credentials }
   if (hub.target.kind === 'remote') return writeContainerFolder(files.mounted, options)
-  // A server started for a single command does not listen for containers. In that case `plenum up` writes the files
-  // later.
+  // An embedded server that was started for a single command does not accept connections from containers. In that case
+  // `plenum up` writes the files later.
   if (endpoint.containers !== undefined)
     writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.caFile })
 }
@@ -251,7 +251,9 @@ export function kwargsOnThisMachine(hub: OpenHub, role: HubRole): ReturnType<typ
   }))
 }
 
-/** Returns the settings of a role with a platform login, using this machine's Vault address and certificates. */
+/**
+ * Returns the settings of a role that uses Kubernetes or JWT auth, with this machine's Vault address and certificates.
+ */
 export function settingsOnThisMachine(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
   const here = { ...endpoint, airflowAddress: endpoint.address }
   const options = settingsOptions(hub, role, here, airflowCredentialFiles(hub, role))
@@ -284,9 +286,9 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
 }
 
 /**
- * Writes all of the role's files for Airflow and returns the settings. Without `credentials`, Airflow logs in with its
- * platform identity. An Airflow that was started with AppRole settings still reads the kwargs file, so it switches to
- * the new login automatically.
+ * Writes all of the role's files for Airflow and returns the settings. Without `credentials`, Airflow uses Kubernetes
+ * or JWT auth. An Airflow that was started with AppRole settings still reads the kwargs file, so it switches to the new
+ * auth method automatically.
  */
 export function writeAirflowFiles(
   hub: OpenHub,
@@ -332,8 +334,8 @@ export function writeClientCertificate(files: CredentialFiles, { connection }: A
 }
 
 /**
- * When running as root, sets the owner of Airflow's files to the owner of the folder, which may be the user of
- * Airflow's containers.
+ * When running as root, gives Airflow's files the same owner as their folder. That owner may be the user that Airflow's
+ * containers run as.
  */
 function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile, certificate }: CredentialFiles): void {
   const { uid, gid } = statSync(folder)
@@ -343,10 +345,10 @@ function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile,
 }
 
 /**
- * Checks whether the settings should point to the original `ca_cert` file instead of the copy in the role's folder.
- * They should if Airflow's machines may have the original but not the copy. That is possible if the original is outside
- * the hub's folder, or if an older release wrote the original's path into the settings. Always false if plenum.yaml
- * sets the location of the credential folders.
+ * Checks whether Airflow's settings should point directly to the `ca_cert` file instead of its copy in the role's
+ * folder. Airflow's machines may lack the copy in two cases: the `ca_cert` file is outside the hub's folder, or an
+ * older release wrote that file's path into the settings. Always false if plenum.yaml sets the location of the
+ * credential folders.
  */
 function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
   const { kwargs } = airflowCredentialFiles(hub, role)

@@ -1,9 +1,10 @@
 /**
  * Configures the secrets backend of a local Airflow for the duration of one command. Airflow logs in with its own role
- * if this machine has the role's credentials, and otherwise with the user's login.
+ * if this machine has the role's credentials. Otherwise it uses the user's token.
  *
- * Invariants: the login is tested against Vault before Airflow gets it, and if Vault rejects the role, there is no
- * fallback to the user's login. The credentials are written to a private folder, which is removed afterwards.
+ * Invariants: the credentials are tested against Vault before Airflow gets them. If Vault rejects the role's
+ * credentials, there is no fallback to the user's token. The credentials are written to a private folder, which is
+ * removed afterwards.
  */
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -53,15 +54,15 @@ export interface AirflowLoginOptions {
   readonly project?: string | undefined
   /** The Airflow and provider versions to generate the settings for. Default: the versions in plenum.yaml. */
   readonly installed?: InstalledAirflow | undefined
-  /** The user's own login. Default: the login that `connect` uses. */
+  /** Provides the user's own token. Default: the same credentials that `connect` uses. */
   readonly tokens?: TokenProvider | undefined
   readonly signal: AbortSignal
 }
 
 export interface AirflowLogin {
   /**
-   * The hub's environment variables, with Vault login variables removed. The new settings replace those of any other
-   * secrets backend.
+   * The environment variables for Airflow: the hub's variables without the Vault credentials, plus the settings for the
+   * Vault backend. These settings replace those of any other secrets backend.
    */
   readonly env: NodeJS.ProcessEnv
   readonly settings: AirflowSettings
@@ -79,7 +80,7 @@ export interface OwnLogin {
 
 /**
  * Runs `work` with temporary Airflow settings.
- * @throws {CommandError | VaultError} if there is no login, or Vault rejects it.
+ * @throws {CommandError | VaultError} if there are no credentials, or Vault rejects them.
  */
 export async function withAirflowSettings<T>(
   hub: OpenHub,
@@ -119,9 +120,9 @@ export async function withAirflowSettings<T>(
 }
 
 /**
- * Providers before 4.8 can read only one folder. For those providers, this function limits the paths to the team's own
- * folder. It throws if some entries are shared with all teams, because such a provider could not find them. A hub that
- * is set up for provider 4.8 stores those entries outside the team's folder.
+ * Limits the lookup paths to the team's own folder if the provider is older than 4.8, because such a provider can read
+ * only one folder. Throws if the provider would then miss entries that are shared with all teams. A hub that is set up
+ * for provider 4.8 stores those entries outside the team's folder.
  */
 function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
   const { connectionsPath, variablesPath, providerVersion } = options
@@ -131,7 +132,7 @@ function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): Settin
     return { ...options, connectionsPath: connections, variablesPath: variables }
   throw new CommandError(
     'airflow-provider-old',
-    `provider ${providerVersion} cannot read entries shared with all teams, because they are stored in the layout for provider ${hub.airflow.provider}`,
+    `version ${providerVersion} of the HashiCorp provider cannot read the entries that are shared with all teams, because Vault's folders are laid out for version ${hub.airflow.provider}`,
     {
       hint: `use provider ${hub.airflow.provider} on this machine, or ask the hub's operator to set \`airflow.provider: "${providerVersion}"\` in plenum.yaml and apply it`,
     },

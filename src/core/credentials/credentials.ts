@@ -129,7 +129,7 @@ function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandErro
   return new CommandError('role-missing', `role ${name} not found in Vault`, { hint })
 }
 
-/** Describes the issuing of a secret ID, for a preview. */
+/** Returns the line that a dry run shows for issuing a secret ID. */
 export function issueChange({ name }: Pick<HubRole, 'name'>, { folder }: CredentialFiles): string {
   return `issue a secret ID for role ${name} and write it to ${shown(folder)}`
 }

@@ -27,14 +27,14 @@ export async function warnOfExpiringCredentials(
   try {
     if (storeId !== undefined)
       check('the secret ID of the `operator` role', readRecord(hub.config.operator(storeId)).expiresAt, renew)
-    // The only roles with expiring secret IDs are the pipelines and the `renew` timer.
+    // Secret IDs expire only for the roles of the pipelines and of the scheduled `renew` job.
     const pipelines = access.roles
       .filter(({ purpose, login }) => login === undefined && ['ci', 'team-ci'].includes(purpose.kind))
       .map(shortRoleName)
     for (const role of [...pipelines, TIMER.renew]) {
       const { expiresAt, replaced } = readRecord(hub.run.credentials(hub.environment, role))
       check(`the secret ID of role ${role}`, expiresAt, renew)
-      // The timer picks up its new secret ID automatically.
+      // The scheduled `renew` job picks up its new secret ID automatically.
       if (role === TIMER.renew) continue
       const hint = `update the pipeline with the new secret ID, then run \`plenum credentials retire ${role}\``
       for (const { expiresAt: end = 0 } of replaced)

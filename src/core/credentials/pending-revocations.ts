@@ -1,7 +1,7 @@
 /**
- * Tracks the unfinished revocations of a confined hub. A revocation does not appear in any policy until Vault's
- * administrator has run the revocation script. Until then, the revocation is kept in a separate record. `operator` is
- * the only one of the hub's roles that may write that record.
+ * Tracks unfinished revocations for a hub with `confined: true`, where only Vault's administrator may change policies.
+ * A revocation does not appear in any policy until the administrator has run the revocation script. Until then, it is
+ * stored in a separate record in Vault. Of the hub's roles, only `operator` may write that record.
  */
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
@@ -16,7 +16,9 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 export interface PendingRevocation {
   /** What is being revoked, as `kind:name`. */
   readonly of: string
-  /** The administrator's script runs only while the record has this ID. */
+  /**
+   * Identifies this pending revocation. The administrator's script runs only while this ID is still stored in Vault.
+   */
   readonly id: string
   /** When the revocation started, in Unix ms. */
   readonly at: number
@@ -36,7 +38,10 @@ const RECORD: VaultRecord<{ pending: readonly PendingRevocation[] }> = {
   empty: { pending: [] },
 }
 
-/** Returns the pending revocations, or an empty list if the hub is not confined. @throws {BackupError | VaultError} */
+/**
+ * Returns the revocations that are waiting for Vault's administrator. Always empty without `confined: true`.
+ * @throws {BackupError | VaultError}
+ */
 export async function readPending(at: PendingTarget): Promise<readonly PendingRevocation[]> {
   return isConfined(at.target) ? (await readRecord(RECORD, at)).content.pending : []
 }
@@ -73,12 +78,12 @@ export function pendingProblem({ of }: Pick<PendingRevocation, 'of'>): Problem &
   return {
     code: 'revocation-pending',
     message: `the revocation of ${of} is NOT finished: leaked tokens and values may still work`,
-    hint: `run \`${call}\` to finish it or to print the script that Vault's administrator must run first. To cancel the revocation, run \`${call} --lift\``,
+    hint: `run \`${call}\` to finish the revocation. If Vault's administrator must act first, that command prints a script for them. To cancel the revocation, run \`${call} --lift\``,
   }
 }
 
 export function warnOfUnseenPending(observer: Observer): void {
-  const text = 'this login may not check for revocations that are waiting for the Vault administrator'
+  const text = 'this token is not allowed to check for revocations that are waiting for the Vault administrator'
   warn(observer, text, 'run `plenum revoke` with a token of the `operator` role', 'revocation-pending')
 }
 

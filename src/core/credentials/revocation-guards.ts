@@ -23,7 +23,7 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
   for (const of of new Set([...held.values()].flatMap(denialsIn).map((denial) => denial.of))) {
     warn(
       observer,
-      `${of} is revoked, so the policies that deny access are not updated`,
+      `${of} is revoked, so the policies that enforce the revocation are left unchanged`,
       liftHint(of),
       'revocation-in-force',
     )
@@ -31,7 +31,7 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
       warn(
         observer,
         `this plan adds a path or a policy that the revocation of ${of} does not cover`,
-        `run \`plenum revoke ${shellQuote(of)}\` again afterwards`,
+        `run \`plenum revoke ${shellQuote(of)}\` again after applying the plan`,
         'revocation-in-force',
       )
   }
@@ -51,9 +51,9 @@ function mayBypassRevocation({ changes }: Plan, of: string): boolean {
 }
 
 /**
- * Checks whether the role is revoked. Also returns false if the token may not read the role's policy. That is safe: a
- * secret ID issued for a revoked role grants no access, and the revocation cannot be lifted while that secret ID
- * exists.
+ * Checks whether the role is revoked. Returns false if the token may not read the role's policy, so the caller may end
+ * up issuing a secret ID for a revoked role. That is safe: the secret ID grants no access, and the revocation cannot be
+ * lifted while the secret ID exists.
  */
 export async function isRoleRevoked(client: VaultClient, role: string, signal?: AbortSignal): Promise<boolean> {
   return denialsIn(await unlessDenied(() => readPolicy(client, role, signal))).some(({ isWhole }) => isWhole)

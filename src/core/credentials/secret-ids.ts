@@ -33,7 +33,7 @@ interface Connected {
   readonly signal: AbortSignal
 }
 
-/** Returns the hub's AppRole roles, including the timers' roles. */
+/** Returns the hub's AppRole roles, including the roles of scheduled jobs. */
 export function rolesWithSecretIds(
   hub: Pick<OpenHub, 'hub' | 'target'>,
 ): { readonly name: string; readonly short: string }[] {

@@ -1,4 +1,7 @@
-/** Writes a timer's role to Vault, and keeps the rotation timer's policy in sync with the hub's rotation rules. */
+/**
+ * Writes the Vault role of a timer (a scheduled job, such as `backup`). Also keeps the rotation timer's policy in sync
+ * with the hub's rotation rules.
+ */
 import { AUTH_MOUNT, hasDenial, isConfined, type PlatformLogin } from '../../hub/index.ts'
 import { admissionSettings } from '../../hub/platform-login.ts'
 import { tokenSettings } from '../../hub/role-settings.ts'
@@ -34,7 +37,7 @@ export async function setUpTimerLogin(
   await requireOwnServer(open, endpoint)
   await writeTimerRole(open, role, { client, signal, preview })
   const clusterId = await issuerId(endpoint)
-  // A preview does not create the role. If the role does not exist yet, there are no credentials to check.
+  // A dry run does not create the role. If the role does not exist yet, there are no credentials to check.
   if (preview !== undefined && (await readRoleId(client, AUTH_MOUNT, role.name, signal)) === undefined)
     preview(issueChange(role, files))
   else await issueOne(role, files, { client, hub: open, endpoint, clusterId, now: Date.now(), signal, preview })
@@ -50,9 +53,10 @@ export interface AccountOptions {
 }
 
 /**
- * Lets a CronJob's service account log in with the timer's policy, without issuing credentials. The timer's AppRole
- * role is written too, for two reasons. First, backups derive the restore test's login from that role. Second, the plan
- * of a confined hub expects the role to exist whenever the policy exists.
+ * Lets a CronJob's service account log in with the scheduled job's policy, without issuing credentials.
+ *
+ * The job's AppRole role is written too, for two reasons. First, backups use that role to issue the credentials for a
+ * restore test. Second, with `confined: true`, a plan expects the role to exist whenever the policy exists.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerAccount(

@@ -1,8 +1,8 @@
 /**
  * Defines the AppRole roles for unattended jobs: `backup`, `renew`, `monitor` and `rotate`. Pure.
  *
- * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` writes the last. Their policies do not
- * have the hub's marker, so an older release of `plenum apply` does not delete them.
+ * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` writes the last. Their policies omit
+ * the hub's ownership comment. With that comment, an older release of `plenum apply` would delete them as undeclared.
  */
 import { backupPolicy, backupRole } from '../backups/policy.ts'
 import { statePath } from '../backups/vault-record.ts'
@@ -74,8 +74,8 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
 }
 
 /**
- * Returns the backup role. As with the sync role, its secret ID does not expire, so backups continue even if another
- * timer stops.
+ * Returns the backup role. Like the sync role, it has a secret ID that never expires, so backups do not depend on
+ * another scheduled job to renew it.
  */
 export function backupTimerRole(hub: Hub): TimerRole {
   const name = backupRole(hub)
@@ -130,8 +130,8 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
 
 /**
  * Returns the rotation role. The role may write only entries that have a rotation rule. It may also read the admin
- * connections of those entries, and any entries that might use the same database user. Its secret ID does not expire,
- * so rotations continue even if another timer stops.
+ * connections of those entries, and any entries that might use the same database user. Its secret ID never expires, so
+ * rotations do not depend on another scheduled job to renew it.
  */
 export function rotateRole(hub: Hub): TimerRole {
   const { mount } = hub.vault

@@ -98,9 +98,9 @@ export async function changeFields(
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
 
-  // There are two cases in which the new version must not be marked as Plenum's. If the version includes a change made
-  // outside Plenum, the next apply would silently overwrite that change. If plenum.yaml does not define the entry's
-  // values, the next import or sync could restore the old value.
+  // Plenum overwrites the versions that it has recorded as its own, so the new version must not be recorded that way in
+  // two cases. If it includes a change made outside Plenum, the next apply would silently overwrite that change. If
+  // plenum.yaml does not define the entry's values, the next import or sync could restore the old value.
   const isOurs =
     content === undefined ||
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))
@@ -297,7 +297,7 @@ function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fi
   return fields.flatMap((field) => {
     const one = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
     if (one?.kind !== 'env') return []
-    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}. An apply that still has the old value will skip this entry`
+    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}. Wherever the variable still has its old value, \`plenum apply\` will skip this entry`
   })
 }
 
@@ -314,7 +314,7 @@ function overwrittenValueNotes(
   return fields.flatMap((field) => {
     const was = declared && resolveOne(session, declared, field)?.get(field)
     if (was?.kind !== 'value' || before.get(field) === UNREAD || isSame(was.value, before.get(field))) return []
-    return `the value of ${field} in the file differs from the value in Vault (${session.environment}) and will also be overwritten`
+    return `${field} has different values in the file and in Vault (${session.environment}). Both values will be overwritten`
   })
 }
 

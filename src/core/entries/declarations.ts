@@ -21,8 +21,9 @@ export interface DeclarationFile extends YamlLocation {
 }
 
 /**
- * Returns every location where the entry could be declared. `isOnlyHere` means that entries with the same ID in other
- * environments are unrelated to this entry. In that case, only the location of this environment's override is returned.
+ * Returns every location where the entry could be declared. `isOnlyHere` means that the entry belongs to the current
+ * environment alone, even if other environments use the same ID. Only the location in the current environment's
+ * overrides is then returned.
  */
 export function possiblePlaces(open: OpenHub, entry: Named, isOnlyHere: boolean): DeclarationFile[] {
   const overrides = [...overridePaths(open.hub, entry)].map(([environment, place]) => ({ ...place, environment }))
@@ -67,7 +68,7 @@ export function requireNotExcluded(open: OpenHub, entry: Pick<Entry, 'kind' | 'i
       'entry-decided-elsewhere',
       `${titleOf(entry)} is excluded by the overrides of environment ${open.environment}`,
       {
-        hint: `first remove its null override from ${shown(open.hub.overrides?.get(open.environment)?.file ?? open.hub.file)}${otherWay}`,
+        hint: `first remove the override that sets the entry to null from ${shown(open.hub.overrides?.get(open.environment)?.file ?? open.hub.file)}${otherWay}`,
       },
     )
 }

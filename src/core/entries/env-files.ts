@@ -27,7 +27,10 @@ export function assignVariable(
   const file = fileFor(open, name, isSecret)
   const bytes = withVariable(edits.bytes(file), name, value.reveal())
   if (bytes === undefined)
-    throw notEditable(file, `${name} would not be parsed back to the value you entered (check for an unclosed quote)`)
+    throw notEditable(
+      file,
+      `the edited file would not give ${name} the value you entered (check for an unclosed quote)`,
+    )
   edits.replace(file, bytes)
   return file
 }

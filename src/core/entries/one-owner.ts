@@ -10,8 +10,8 @@ import type { Session } from './find.ts'
 
 /**
  * Throws if several teams have an entry with this ID and the token may write more than one of those entries. Without
- * this check, a team could declare the ID of another team's undeclared entry. The declaring team would then receive the
- * next value that someone enters for that ID. There is no ambiguity if the token may write only one of the entries.
+ * this check, team A could declare the ID of an undeclared entry of team B. The next value that someone enters for B's
+ * entry would then go to A.
  * @throws {CommandError | VaultError}
  */
 export async function requireOneOwner({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
@@ -20,8 +20,9 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   const paths = teamFolders(hub)
     .map((team) => objectPath(hub.vault, kind, id, team))
     .filter((path) => path !== entry.path)
-  // Check the permissions on a path under the entry instead of on the entry itself. A team's pipeline may write to the
-  // paths of its own copies in another team's folder, but never to the rest of that folder.
+  // Check the permissions on a made-up path below the entry, to learn whether the token may write to the whole team
+  // folder. The entry's own path would mislead: a pipeline may write the individual paths where it shares entries with
+  // another team.
   const beside = (path: string): string => `${mount}/data/${path}/any`
   const may = await capabilitiesOn(client, paths.map(beside), signal)
   const open = paths.filter((path) => may(beside(path), 'create', 'update', 'patch') !== false)
@@ -35,7 +36,7 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
     'entry-ambiguous',
     visible(`${titleOf(entry)} is ambiguous: it exists at both ${entry.path} and ${other}`),
     {
-      hint: "use the web UI or the team's own login, or change the declared entry's ID with `plenum rename`",
+      hint: "use the web UI or a token that is limited to one team, or change the declared entry's ID with `plenum rename`",
     },
   )
 }

@@ -1,7 +1,7 @@
 /**
- * Builds errors that explain why Vault denied a login access to an entry.
+ * Builds errors that explain why Vault denied a user access to an entry.
  *
- * Invariant: an error never suggests requesting a role that the login already has.
+ * Invariant: an error never suggests requesting a role that the user already has.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -30,7 +30,7 @@ export const NOT_COVERED_HINT =
 /** Caches each client's token policies, because an export may be denied access to thousands of entries. */
 const policiesOf = new WeakMap<VaultClient, Promise<readonly string[] | 'hidden'>>()
 
-/** Returns the roles that `plenum people` granted to the login. Empty if the login has expired. */
+/** Returns the roles that `plenum people` granted to the current user. Empty if the user's token has expired. */
 export async function readGrants({ hub, client, signal }: Reading): Promise<Grant[]> {
   const lookup = policiesOf.get(client) ?? unlessDenied(async () => (await lookupSelf(client, signal)).policies)
   policiesOf.set(client, lookup)
@@ -38,14 +38,20 @@ export async function readGrants({ hub, client, signal }: Reading): Promise<Gran
   return policies === 'hidden' ? [] : grantsOf(hub).filter((grant) => policies.includes(grantPolicy(hub, grant)))
 }
 
-/** Returns the login's role that allows the action in the project, if it has one. @throws {VaultError} */
+/**
+ * Returns the current user's role that allows the action in the project, if there is one.
+ * @throws {VaultError}
+ */
 export async function roleFor(reading: Reading, project: string | undefined, what: Action): Promise<Grant | undefined> {
   return (await readGrants(reading)).find(
     (grant) => NEEDED[what].roles.includes(grant.right) && (grant.project ?? project) === project,
   )
 }
 
-/** Filters hidden entries to those in projects where the login has a role. @throws {VaultError} */
+/**
+ * Of the entries that the token may not see, returns those in projects where the current user has a role.
+ * @throws {VaultError}
+ */
 export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
   reading: Reading,
   hidden: readonly One[],

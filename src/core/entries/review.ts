@@ -66,7 +66,9 @@ interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'no
   readonly edits: FileEdits
   /** Makes the change in Vault and returns the newest version. Undefined if there is nothing to change. */
   readonly save: (() => Promise<number>) | undefined
-  /** Returns the steps to run after saving: updating the marks and the copies. */
+  /**
+   * Returns the steps to run after saving: updating the entry's custom metadata and its copies in other teams' folders.
+   */
   readonly finish: (version: number) => readonly (() => Promise<void>)[]
 }
 
@@ -111,8 +113,8 @@ export async function propose(
 }
 
 /**
- * Throws if Vault would reject the entry's marks. This is checked in advance because marks are written after the value,
- * so a rejection would leave the change incomplete.
+ * Throws if Vault would reject the entry's custom metadata. This is checked in advance because the metadata is written
+ * after the value, so a rejection would leave the change incomplete.
  */
 function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void {
   if (action === 'remove') return
@@ -135,11 +137,11 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
       hint: 'change the entry from that hub',
     })
-  // A copy cannot be changed, because the next apply would overwrite it with the original's value.
+  // A copy of a shared entry cannot be changed, because the next apply would overwrite it with the owner's value.
   if (isCopy(marks) && isLive(entry.stored))
     throw new CommandError(
       'entry-decided-elsewhere',
-      `${titleOf(entry)} at ${visible(entry.path)} is a copy, not the original`,
+      `${titleOf(entry)} at ${visible(entry.path)} is a copy of an entry at another path, so it cannot be changed directly`,
       {
         hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
       },
@@ -206,7 +208,7 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
     target.listen === undefined
   )
     notes.push(
-      `Airflow's containers use the \`compose\` environment, not ${environment}: pass -e compose to change their values`,
+      `Airflow's containers use the \`compose\` environment, not ${environment}: pass -e compose to change the values that the containers read`,
     )
   return [...notes, ...policyNotes(session, edits)]
 }

@@ -72,7 +72,7 @@ export function changeSources(change: SourceChange, changes: Changes): Map<strin
   if (wrong !== undefined || String(now?.sharedWith) !== String(declared.sharedWith))
     throw notEditable(
       edits.paths[0] ?? declared.at.file,
-      `${visible(wrong?.[0] ?? 'the entry')} would not be parsed back to the value you entered`,
+      `the edited file would not give ${visible(wrong?.[0] ?? 'the entry')} the value you entered`,
     )
   return places
 }
@@ -150,7 +150,7 @@ function changeSource(
   if (value !== undefined && (reference?.kind === 'file' || reference?.kind === 'vault')) {
     const source = sourceOf(open.hub, declaredEntry(declared, undefined), field)
     throw new CommandError('entry-decided-elsewhere', `${field} of ${titleOf(declared)} comes from ${source}`, {
-      hint: 'change it there, and run `plenum apply`',
+      hint: 'change the value at its source, then run `plenum apply`',
     })
   }
   const { file, keys: entryKeys } = decidingPath(open.hub, declared, field)
@@ -179,8 +179,8 @@ function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined)
 
 /** Removes the key, and any mappings inside the entry that become empty as a result. */
 function without(text: string, keys: readonly string[], entryDepth: number, declared: DeclaredEntry): string {
-  // Set the override to null. If the override were deleted, the field would get the value that the project declares
-  // again.
+  // Set the override to null instead of deleting it. Without an override, the field would fall back to the value in the
+  // project's declaration.
   if (declared.override?.parts?.get(joinFieldPath(keys.slice(entryDepth))) === true) return setValue(text, keys, null)
   const above = keys.slice(0, -1)
   const around = writtenAt(text, above)

@@ -1,7 +1,7 @@
 /**
- * With `teams: apart`, a team may not read the original of an entry that is shared with the team. Read-only commands
- * use the team's copy instead, just as the team's DAGs do. The resulting `Entry` has the copy's path and versions, and
- * must never be written to.
+ * With `teams: apart`, a shared entry is copied for the teams that use it, and those teams may not read the owner's
+ * entry. Read-only commands therefore use the team's copy, just as the team's DAGs do. The resulting `Entry` has the
+ * copy's path and versions, and must never be written to.
  */
 import {
   type DeclaredEntry,
@@ -17,7 +17,10 @@ import { locate, entryFoldersOf, unlessDenied } from '../apply/index.ts'
 import { declaredEntry, type Entry, isLive } from './entry.ts'
 import type { Reading } from './refusals.ts'
 
-/** Returns a copy of the shared entry that the login may see, or undefined if there is none. @throws {VaultError} */
+/**
+ * Returns a copy of the shared entry that the token may see, or undefined if there is none.
+ * @throws {VaultError}
+ */
 export async function visibleCopy(
   { hub, client, signal }: Reading,
   declared: DeclaredEntry,

@@ -1,6 +1,6 @@
 /**
- * Finds entries that plenum.yaml does not declare, for cases where surveying all entries would be too slow or would
- * miss them.
+ * Finds entries that plenum.yaml does not declare. Used where listing all entries would be too slow, or where the token
+ * may not list the folders.
  */
 import { checkVariableKey } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -41,10 +41,10 @@ export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
 }
 
 /**
- * Returns the paths in the index and change list of the user's projects. With `teams: together`, a user with a role in
- * one project may add entries to the common folders but may not list those folders. The index and change list are then
- * the only way to find the user's entries. Other users can write to both, so a path is accepted only if it has the
- * project's prefix.
+ * Returns the paths of entries that the user cannot find by listing folders. With `teams: together`, a user with a role
+ * in one project may add entries to the common folders, but may not list those folders. The paths are therefore taken
+ * from the project's index and its list of recent changes. Other users can write to both, so a path is accepted only if
+ * it has the project's prefix.
  * @throws {VaultError}
  */
 export async function unlistedPaths(reading: Reading): Promise<string[]> {

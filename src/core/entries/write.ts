@@ -1,8 +1,8 @@
 /**
- * Writes to the store on behalf of the single-entry commands. These commands may run with a user's token. On a
+ * Writes to Vault for the commands that change a single entry. These commands may run with a user's token. On a
  * conflict, they report who made the conflicting change.
  *
- * Invariant: every write uses check-and-set with the version that was reviewed.
+ * Invariant: every write uses check-and-set with the version that the user reviewed.
  */
 import { unlessDenied } from '../apply/index.ts'
 import { type CustomMetadata, interruptedHistory, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
@@ -33,7 +33,7 @@ import { traceOfNewest, writerOf } from './writers.ts'
 
 export type Write = CopyChange | { readonly kind: 'none' }
 
-/** The two steps of a reviewed change: writing the value, then writing the marks. */
+/** The two steps of an approved change: writing the value, then writing Plenum's custom metadata. */
 interface WriteSteps {
   /** Writes the value and returns the entry's newest version. @throws {CommandError | VaultError} */
   readonly save: () => Promise<number>
@@ -65,7 +65,10 @@ export function withFieldNames(how: Write, before?: SecretData): Write {
   return 'data' in how ? { ...how, fields: changedFields(before, how.data) } : how
 }
 
-/** Runs `work` on the entry as it was reviewed. @throws {CommandError} 'entry-race' for a conflict */
+/**
+ * Runs `work` on the version of the entry that the user reviewed.
+ * @throws {CommandError} 'entry-race' for a conflict
+ */
 export async function withStore<T>(
   session: Session,
   entry: Entry,
@@ -95,8 +98,8 @@ export function raceLost(session: Session, now: Entry): CommandError {
 }
 
 /**
- * Returns the marks for an entry's first version. If the entry's values exist only in Vault, the marks prevent an apply
- * from ever deleting it as an undeclared entry.
+ * Returns Plenum's custom metadata for an entry's first version. If the entry's values exist only in Vault, the
+ * metadata says so. An apply then never deletes the entry, even if it is undeclared.
  */
 export function firstMarks({ hub }: Session, { project = '', declared }: Entry): CustomMetadata {
   const marks = marksOf({ hub: hub.name, project, owner: hub.projects.find(({ name }) => name === project)?.owner })
@@ -148,7 +151,10 @@ export async function outdatedCopies(session: Session, entry: Entry, data: Secre
   return outdated
 }
 
-/** Brings the entry's copies in sync with the original. @throws {CommandError | VaultError} */
+/**
+ * Updates the copies of a shared entry so that they match the entry.
+ * @throws {CommandError | VaultError}
+ */
 export async function finishCopies(session: Session, entry: Entry): Promise<void> {
   const [left] = await withStore(session, entry, (kv) => syncCopies(kv, session.hub.name, entry))
   if (left !== undefined)

@@ -1,6 +1,6 @@
 /**
- * Determines who wrote or deleted a version, using Vault's own record and Plenum's change record. Vault records the
- * token's display name, which is the same for every AppRole role. OpenBao records nothing.
+ * Determines who wrote or deleted a version, using Vault's version metadata and Plenum's change record. Vault stores
+ * the token's display name, which is the same for every AppRole role. OpenBao stores nothing about the writer.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { attribute, type Attribution } from '../../hub/change-authors.ts'
@@ -46,8 +46,8 @@ export function traceOfWrite({ customMetadata }: SecretVersions, one: SecretVers
 }
 
 /**
- * Returns the write that first stored a version's value. For a copied version, this is the original write. For any
- * other version, it is the version's own write.
+ * Returns when and by whom a version's value was first written. If the version was copied, for example by a rename,
+ * this describes the write of the source version.
  */
 export function firstWrite(stored: SecretVersions, one: SecretVersion): { readonly at: number; readonly trace: Trace } {
   const trace = traceOfWrite(stored, one)
@@ -89,7 +89,10 @@ export function traceOfNewest(stored: SecretVersions | undefined): Trace {
   return stored === undefined || newest === undefined ? {} : traceOfWrite(stored, newest)
 }
 
-/** Identifies the writer of a trace. `roles` maps entity IDs to their AppRole roles, where known. */
+/**
+ * Identifies who made the write or deletion that `trace` describes. `roles` maps entity IDs to their AppRole roles,
+ * where known.
+ */
 export function writerOf(trace: Trace, roles: ReadonlyMap<string, string | undefined> = new Map()): Writer {
   const entity = unnamedEntity(trace)
   const role = entity === undefined ? undefined : roles.get(entity)
@@ -101,7 +104,8 @@ export function writerOf(trace: Trace, roles: ReadonlyMap<string, string | undef
 }
 
 /**
- * Looks up the roles of the traces' entities in Vault, and returns a `writerOf` function that uses them.
+ * Looks up the AppRole role of each Vault entity in the given writes. Returns a `writerOf` function that uses those
+ * roles.
  * @throws {VaultError}
  */
 export async function readWriters(

@@ -55,9 +55,9 @@ export async function newestOf(
 }
 
 /**
- * Shrinks a change record by dropping field names that entry lists never show. The names are always dropped from the
- * record's `origin`. For a first version they are also dropped from the record itself, because a first version sets
- * every field.
+ * Shrinks a change record by dropping the names of changed fields where no listing shows them. The names are always
+ * dropped from the record's `origin`. For a first version they are also dropped from the record itself, because a first
+ * version sets every field.
  */
 function shortRecord({ origin, ...record }: ChangeRecord, version: number): ChangeRecord {
   return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }

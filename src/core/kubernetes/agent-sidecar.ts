@@ -2,9 +2,9 @@
  * Adds `plenum agent` to Airflow's pods. Pure.
  *
  * The agent is a native sidecar (an init container with `restartPolicy: Always`), so it does not keep a finished pod
- * running. Only the main containers use the agent, and they are pointed at it by their own environment variables. The
- * chart's init containers start before any extra init container, including the agent. They therefore keep the central
- * settings and read from Vault directly, as the chart's jobs do.
+ * running. Only the main containers use the agent, through container-level environment variables. The chart's init
+ * containers start before the agent does. They therefore keep the release-wide settings and read from Vault directly,
+ * as the chart's jobs do.
  */
 import { AGENT_TOKEN, envItems, POD_FILES, secretsSettings } from '../../airflow/index.ts'
 import type { SettingsOptions } from '../../airflow/settings.ts'

@@ -66,7 +66,8 @@ export async function airflowWorkloads(
   const ofAirflow = all
     .flatMap(({ spec }) => spec.template.spec.containers.filter(componentOf))
     .flatMap(variableSources)
-  // Read a Secret only if a known Airflow container uses it. Never read the Secrets of other applications.
+  // Read a Secret only if a container that is known to run Airflow uses it. Never read the Secrets of other
+  // applications.
   const read: ReadData = (kind, name) =>
     kind === 'configmap' || ofAirflow.some((one) => one.kind === kind && one.name === name)
       ? readData(kind, name)
@@ -132,8 +133,8 @@ async function mayRunAirflow(container: Container, read: ReadData): Promise<bool
         return true
     return false
   } catch (error) {
-    // Assume that the container runs Airflow. When the container is checked, the Secret or ConfigMap is read again and
-    // the error is reported.
+    // The Secret or ConfigMap could not be read, so assume that the container runs Airflow. The later check of the
+    // container repeats the read and reports the error.
     if (error instanceof CommandError && error.code === 'kubectl-failed') return true
     throw error
   }

@@ -64,8 +64,8 @@ export interface CheckAuthOptions extends AuthSetupOptions {
 }
 
 /**
- * Reads the state of each auth method with the user's login, and changes nothing. The state is `unknown` if there is no
- * login or the request fails.
+ * Reads the state of each auth method with the user's credentials, and changes nothing. The state is `unknown` if there
+ * are no credentials or the request fails.
  */
 export async function checkAuthMethods(hub: OpenHub, options: CheckAuthOptions): Promise<AuthReadiness> {
   const methods: MethodState[] = []
@@ -196,7 +196,7 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   if (runsInside(hub, options)) {
     const { kubernetesHost = INSIDE_HOST } = options
     return {
-      about: `${kubernetesHost}, with Vault's own account`,
+      about: `${kubernetesHost}, using Vault's own service account`,
       config: sensitive({ kubernetes_host: kubernetesHost }),
     }
   }
@@ -210,7 +210,7 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   // The dry run covers only cluster-scoped objects, because the namespace may not exist yet. A user who may bind a
   // cluster role can usually create the namespaced objects too.
   await kubectl.run(['apply', '--filename=-', '--dry-run=server'], { public: manifestOf(REVIEWER_CLUSTER_OBJECTS) })
-  const about = `${host}, with the account ${REVIEWER.namespace}/${REVIEWER.name} of context ${kubectl.context}`
+  const about = `${host}, using service account ${REVIEWER.namespace}/${REVIEWER.name} in context ${kubectl.context}`
   if (options.preview !== undefined) {
     options.preview(
       `apply the namespace ${REVIEWER.namespace}, with the service account ${REVIEWER.name}, its token Secret and its ClusterRoleBinding, in context ${kubectl.context}`,

@@ -73,8 +73,8 @@ export function routed(team: TeamPods, release: Pick<Release, 'name' | 'values'>
 }
 
 /**
- * Returns the worker sets to keep. The set of a team that no longer has workers is dropped. Its settings refer to a
- * role that was removed or has nothing left to read.
+ * Returns the worker sets to keep. If a team no longer needs its own workers, its set is dropped, because the set's
+ * Vault role was removed or has no entries left to read.
  */
 export function currentSets(values: Json, queues: readonly string[]): Json[] {
   const isOfTeam = (set: Json): boolean =>

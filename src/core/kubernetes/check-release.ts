@@ -123,7 +123,7 @@ function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
         severity: 'error',
         kind: 'account',
         name: accountName(account),
-        text: `role ${scheduler.role.name} does not accept this service account, so its job cannot read Airflow's options from Vault`,
+        text: `role ${scheduler.role.name} does not accept this service account, so the job that uses the account cannot read Airflow's options from Vault`,
         hint: ADD_ACCOUNT,
       }
   }
@@ -140,7 +140,7 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
     const problem = teams.includes(purpose.project) ? missingWorkers(role, purpose.project, own, facts) : undefined
     const hint = workloads.some(({ isOfChart }) => isOfChart)
       ? UPGRADE
-      : `run \`plenum airflow config patch --project ${purpose.project}\` to print the team's worker settings, or use \`pod-override\` instead of \`patch\` for a task`
+      : `run \`plenum airflow config patch --project ${purpose.project}\` to print the team's worker settings. For a task's pod, replace \`patch\` with \`pod-override\``
     if (problem !== undefined) yield { ...problem, kind: 'role', name, hint }
     for (const central of roles.filter((one) => one.purpose.kind === 'shared'))
       for (const { account } of own.filter((one) => admits(central, one.account)))
@@ -149,7 +149,7 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
           kind: 'account',
           name: accountName(account),
           text: `this service account belongs to team ${purpose.project}, but role ${central.name} also accepts it`,
-          hint: "that role reads only shared entries. To exclude the team's account, list the central accounts in airflow_auth instead of using a pattern",
+          hint: "the role can read only shared entries. To stop it from accepting the team's service account, replace the pattern in airflow_auth with a list of the non-team accounts",
         }
   }
   const shared = workloads.filter(({ role }) => role.purpose.kind === 'shared')
@@ -177,7 +177,7 @@ function missingWorkers(
         ? undefined
         : {
             severity: 'warning',
-            text: `the Secret ${team.secret}, which the team's task pods mount, was not checked for those pods`,
+            text: `the team's task pods mount the Secret ${team.secret}, but Plenum did not check that it works for them`,
           }
     return localSettings.includes('PLENUM_TEAMS')
       ? {
@@ -193,7 +193,7 @@ function missingWorkers(
   if (queue !== undefined && workers.length > 0 && !workers.some(({ queues }) => queues.includes(queue)))
     return {
       severity: 'error',
-      text: `the team's tasks go to queue ${queue}, but none of its workers is started with that queue`,
+      text: `the team's tasks go to queue ${queue}, but none of the team's workers listens on that queue`,
     }
   if (workers.length > 0) return undefined
   // With AppRole, the team's workers may run on other machines.

@@ -43,14 +43,14 @@ export function exposedVariables(
     ...problem(
       'error',
       refused,
-      'which its Vault role is not allowed to read',
+      "which the container's Vault role is not allowed to read",
       'remove the variable from the workload, or share the entry',
     ),
     ...problem(
       'warning',
       purpose.kind === 'team' ? own.filter((name) => !byName.has(name)) : [],
       'which no project declares',
-      'remove the variable, importing it first if it is still needed. If it is set on every worker, every team can read it',
+      'import the variable into Vault if it is still needed, then remove it from the workload. If it is set on every worker, every team can read it',
     ),
   ]
 }

@@ -31,8 +31,8 @@ export function teamsWithWorkers({ hub, target }: Pick<OpenHub, 'hub' | 'target'
 }
 
 /**
- * Returns the role of the central pods. With `teams: moving`, returns the role that they will have after the move,
- * because a single Helm upgrade changes all pods at once.
+ * Returns the role of the pods that belong to no team, such as the scheduler. With `teams: moving`, returns the role
+ * that they will have after the move, because a single Helm upgrade changes all pods at once.
  */
 export function centralPodRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): HubRole {
   return roleOf(accessOf(hub, target), { kind: hub.teams === undefined ? 'airflow' : 'shared' })
@@ -43,7 +43,7 @@ export function secretNameOf(role: HubRole): string {
 }
 
 export interface HubPods extends PodSetup {
-  /** The central role, followed by the role of each item in `teams`. */
+  /** The role of the pods that belong to no team, followed by the role of each item in `teams`. */
   readonly roles: readonly HubRole[]
 }
 

@@ -159,7 +159,13 @@ async function checkInit(
   ]
   return isKnown
     ? [{ severity: 'error', text, hint }]
-    : [{ severity: 'warning', text: `${text}, and it might be running Airflow`, hint: ifNotAirflow(hint, view) }]
+    : [
+        {
+          severity: 'warning',
+          text: `${text} (a problem only if this container runs Airflow)`,
+          hint: ifNotAirflow(hint, view),
+        },
+      ]
 }
 
 /**
@@ -182,14 +188,14 @@ function wantedRole(
   if (named?.role.purpose.kind === 'airflow') return named
   if (team !== undefined && !CENTRAL.has(workload.component)) return team
   const central = all.find(({ role }) => role.name === centralPodRole(hub).name)
-  if (central === undefined) throw new Error('the central role is not among the reader roles')
+  if (central === undefined) throw new Error("the role for non-team pods is missing from the list of Airflow's roles")
   return central
 }
 
 /**
  * Returns the team role that accepts the workload's service account. In the release's namespace (`home`), the role must
- * list the account by its exact name. A pattern is not enough there, because it could match central workloads by
- * mistake.
+ * list the account by its exact name. A pattern is not enough there, because it could also match workloads that belong
+ * to no team, such as the scheduler.
  */
 function teamOfAccount({ account }: AirflowWorkload, { all, home }: Roles): RoleSettings | undefined {
   return all.find(

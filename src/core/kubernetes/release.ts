@@ -37,8 +37,8 @@ export function resolveReleaseName(
 }
 
 /**
- * Returns the service accounts of the central pods. The result excludes the worker accounts of the teams that use these
- * `queues`. It also excludes the worker accounts of former teams.
+ * Returns the service accounts of the pods that belong to no team. Excludes the worker accounts of the teams that use
+ * these `queues`, and of former teams.
  */
 export function nonTeamAccounts(release: Release, queues: readonly string[]): string[] {
   const central = currentSets(release.values, []).filter((set) => !queues.includes(textAt(set, ['queue']) ?? ''))

@@ -48,9 +48,9 @@ function patchHint(
 }
 
 /**
- * Returns the problem for a setting that overrides an option in Vault. The setting's value is first compared with the
- * value in Vault. If the setting has a Fernet key that Vault lacks, removing the setting would make stored secrets
- * unreadable.
+ * Reports a container setting that overrides an Airflow option stored in Vault. The advice depends on whether the two
+ * values are equal. For example, if the setting has a Fernet key that Vault lacks, removing the setting would make
+ * Airflow's encrypted data unreadable.
  */
 export async function hiddenOption(
   { isOfChart }: Pick<AirflowWorkload, 'isOfChart'>,

@@ -17,8 +17,8 @@ export interface PeopleVault extends OperationOptions {
 export type LogRemoval = (removal: Revocation) => Promise<void>
 
 /**
- * Runs `log` right before the last step. If a run is interrupted before `log` is called, at least one step is left
- * undone. The next run then still has work to do, and writes the log entry.
+ * Runs `log` right before the last step rather than after it. If the command is interrupted before logging, a step is
+ * still left to do, so repeating the command also writes the log entry.
  */
 export function withLog(steps: readonly AccessStep[], log: () => Promise<void>): AccessStep[] {
   const last = steps.findLast(({ says }) => says.length > 0)

@@ -1,6 +1,6 @@
 /**
- * A confined token may not write users, groups or policies. This module reports what Vault's administrator must run
- * instead.
+ * With `confined: true`, the hub's tokens may not write users, groups or policies. This module reports what Vault's
+ * administrator must run instead.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { command } from '../admin/shell.ts'
@@ -10,8 +10,8 @@ import type { PeopleVault } from './context.ts'
 import { type AccessChange, requestedGrants } from './grants.ts'
 
 /**
- * In a confined hub, requires the token to have an administrator's permissions. If the token lacks them, throws an
- * error with instructions. `name` is the person's user name in Vault, or undefined for a group.
+ * With `confined: true`, throws an error with instructions unless the token has an administrator's permissions. `name`
+ * is the person's user name in Vault, or undefined for a group.
  * @throws {CommandError | VaultError}
  */
 export async function requireAdministrator(
@@ -33,7 +33,7 @@ export async function requireAdministrator(
     ...(policies.length === 0
       ? []
       : [
-          `or to attach these policies to the existing login: ${policies.join(', ')} (\`plenum admin --with-people\` prints them)`,
+          `or to attach these policies to the existing user or group: ${policies.join(', ')} (\`plenum admin --with-people\` prints them)`,
         ]),
     ...(change.kind === 'remove' && name !== undefined
       ? [
@@ -44,7 +44,7 @@ export async function requireAdministrator(
   ]
   throw new CommandError(
     'administrator-needed',
-    'nothing was changed: a confined token may not change who has access',
+    "nothing was changed: with `confined: true`, only Vault's administrator may change who has access",
     {
       hint: hint.join('\n'),
     },

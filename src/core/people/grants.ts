@@ -126,7 +126,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
   if (singlePathsOf(hub, grant.project) !== undefined && !lacksShared) return
   warn(
     observer,
-    `project ${grant.project} has too many entries outside its own folders and prefix, so this role does not cover those entries`,
+    `this role does not cover the entries of project ${grant.project} that are outside the project's folders and ID prefix, because there are too many of them`,
     'grant the role with --all-projects, or set `teams: apart` to give each project its own folders',
     'people-project-too-large',
   )

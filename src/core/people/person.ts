@@ -2,9 +2,9 @@
  * Grants, changes and revokes access for one person. A person is a user of the hub's own userpass method. Removing a
  * person also removes the cluster administrator with the same name.
  *
- * No one else sees a person's password. The initial password is random and is sent only to Vault, and Vault releases it
- * through the single-use link. A token keeps the policies that it had at login, so every change revokes the person's
- * sessions.
+ * No one else sees a person's password. The initial password is random and is sent only to Vault, which reveals it to
+ * the person through a single-use invite link. A token keeps the policies that it had at login, so every change revokes
+ * the person's sessions.
  */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -203,7 +203,9 @@ class PersonSteps {
       ]
     }
     if (hasDenial(ownText))
-      throw new CommandError('revocation-in-force', `${name} is revoked`, { hint: liftHint(`person:${name}`) })
+      throw new CommandError('revocation-in-force', `the access of ${name} is revoked`, {
+        hint: liftHint(`person:${name}`),
+      })
     if (present === undefined && change.kind !== 'add')
       throw isAdministrator
         ? usageError(
@@ -243,7 +245,7 @@ class PersonSteps {
       return { says: [`add the user ${name} and create a single-use invite link`, ...permissions], take: invite }
     if (change.kind === 'link')
       return this.#endingSessions(
-        [`replace the password of ${name} and any earlier link with a new single-use link`],
+        [`invalidate the password and any earlier link of ${name}, and create a new single-use link`],
         invite,
       )
     return this.#endingSessions(permissions, async () =>

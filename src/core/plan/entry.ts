@@ -9,7 +9,8 @@
  * | not marked by any hub            | mark (adopt)           | drift `foreign`   |
  * | marked by another hub            | drift `other-hub`      | drift `other-hub` |
  *
- * Drift becomes an update only if the caller asks to overwrite. A change is blocked if Vault would reject its marks.
+ * Drift becomes an update only if the caller asks to overwrite. A change is blocked if Vault would reject its
+ * custom metadata.
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { interruptedHistory, isMarked, OWN_KEYS, SOURCE, WRITTEN_VERSION, writtenVersion } from '../../hub/index.ts'

@@ -1,6 +1,6 @@
 /**
- * Holds back two kinds of write. A write that would revert a field to an earlier value is reported as drift. A write
- * that takes a secret from a sample file is blocked. Pure.
+ * Stops a plan from making two kinds of write. A write that would revert a field to an earlier value is reported as
+ * drift. A write that takes a secret from a sample file is blocked. Pure.
  */
 import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, RevertedField, Verdict } from './plan.ts'
@@ -26,7 +26,10 @@ export function heldBack(
   return { kind: 'drift', drift: { kind, address, reason: 'goes-back', version: cas, changedAt, fields, returns } }
 }
 
-/** Blocks the deletion of an entry for as long as its replacement is held back and cannot be written. */
+/**
+ * When an entry's ID changes in plenum.yaml, the plan deletes the old entry and creates a new one. This function blocks
+ * the deletion if the new entry cannot be written.
+ */
 export function heldDeletions(deletions: readonly Change[], drifted: readonly Drift[]): Blocked[] {
   const successors = new Map(
     drifted.flatMap(({ address, returns = [] }) => returns.map(({ of }) => [of, address] as const)),
@@ -34,7 +37,7 @@ export function heldDeletions(deletions: readonly Change[], drifted: readonly Dr
   return deletions.flatMap(({ kind, address }) => {
     const successor = successors.get(address)
     if (successor === undefined) return []
-    const text = `no longer declared, but not deleted because the change to ${idOf(successor)}, which replaces it, is on hold`
+    const text = `no longer declared, but not deleted because its replacement, ${idOf(successor)}, cannot be written yet`
     return { kind, address, text, hint: "run `plenum rename` to change an entry's ID and keep its value" }
   })
 }

@@ -51,7 +51,7 @@ function renamed(
   if (heir === undefined) return undefined
   return {
     text: `project ${gone} appears to have been renamed to ${heir}: its roles and credentials would be deleted, and its secrets created from scratch`,
-    hint: `to keep them, set \`vault_name: ${gone}\` for project ${heir} in plenum.yaml`,
+    hint: `to keep the project's roles, credentials and secrets, set \`vault_name: ${gone}\` for project ${heir} in plenum.yaml`,
   }
 }
 
@@ -63,7 +63,7 @@ function ownerRemoved(hub: Hub, changes: readonly Change[], gone: string): Inter
   if (lost.length === 0) return undefined
   return {
     text: `removing project ${gone} would delete entries that it shares with other teams: ${idsOf(lost)}`,
-    hint: 'declare each entry in another project, which keeps its value and history, or stop sharing it first',
+    hint: 'declare each entry in another project (the entry keeps its value and history), or stop sharing the entry first',
   }
 }
 
@@ -77,9 +77,9 @@ function listNeeded(
   gone: readonly string[],
   updatedPolicies: readonly string[],
 ): Interruption | undefined {
-  // The owning team's policy lists the copies of the team's entries. If the plan does not change that policy, the
-  // owning team had no copies. In that case, the apparent copy is another team's own entry, which that team has marked
-  // as a copy.
+  // Use the owning team's policy to confirm that the copies are real. That policy lists the copies of the team's
+  // entries, so it changes whenever copies are removed. If it does not change, the supposed copy is another team's own
+  // entry with metadata that claims to be a copy.
   const hadCopies = (project: string): boolean =>
     hub.teams !== 'apart' || updatedPolicies.includes(teamCiName(hub, vaultNameOf(hub, project)))
   const forAll = new Set(
@@ -97,7 +97,7 @@ function listNeeded(
   )
   if (lost.length === 0) return undefined
   return {
-    text: `workers that still use the settings for a provider before 4.8 would lose access to entries shared with all teams: ${idsOf(lost)}`,
+    text: `workers that are still configured for a provider older than 4.8 would lose access to entries shared with all teams: ${idsOf(lost)}`,
     hint: 'apply this change when you can restart the workers with the new settings from `plenum up`',
   }
 }

@@ -2,9 +2,9 @@
  * Builds the plan by comparing what the hub declares with what is in Vault. Pure and synchronous: the same inputs
  * always produce an identical plan.
  *
- * An undeclared entry, policy or role is deleted if it is marked as this hub's, and otherwise only listed. A marked
- * entry is still kept if a declared entry copies a value from it, or if an import or sync created it. Mounts and auth
- * methods are never deleted, because others may use them.
+ * An undeclared entry, policy or role is deleted if Plenum manages it for this hub, and is otherwise only listed. A
+ * managed entry is still kept if a declared entry copies a value from it, or if an import or sync created it. Mounts
+ * and auth methods are never deleted, because others may use them.
  */
 import { isImportedOrSynced, restoreHint, parseRoleLocation } from '../../hub/index.ts'
 import { SOURCE, UI_SOURCE } from '../../hub/marks.ts'
@@ -69,7 +69,10 @@ function restoreHintsOf(
   return hints.length === 0 ? {} : { restoreHints: Object.fromEntries(hints) }
 }
 
-/** Builds a plan in which each address refers to a single entry, including its copies and its former paths. */
+/**
+ * Builds a plan on the assumption that each `kind:id` identifies one entry. Everything stored under that ID is treated
+ * as the entry itself, a copy of it, or the entry at a former path.
+ */
 function planEntries(declared: readonly Desired[], stored: readonly Actual[], options: PlanOptions): Plan {
   const { leftAlone, blocked } = renamesIn(declared, stored, options.overwrite)
   const desired = declared.filter(({ address }) => !leftAlone.has(address))
@@ -135,7 +138,7 @@ function allVerdicts(
   return [...reachable, ...planEntryVerdicts(inOrder(desired.filter(isEntry)), found, overwrite)]
 }
 
-/** Returns the address of the auth method that a role belongs to. */
+/** Returns the plan's identifier for the auth method that a role belongs to, such as `auth:approle`. */
 function authOf({ address }: { readonly address: Address }): Address {
   return addressOf('auth', parseRoleLocation(idOf(address)).mount)
 }

@@ -1,5 +1,5 @@
 /**
- * Defines the order of resources in a plan: dependencies first (a mount before its entries), then by address in
+ * Defines the order of resources in a plan: dependencies first (a mount before its entries), then by `kind:id` in
  * code-unit order. Deletions use the reverse order of kinds. A role must be deleted before its policy, because Plenum
  * recognises its own roles by their policies.
  */

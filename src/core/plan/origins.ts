@@ -1,6 +1,6 @@
 /**
- * Annotates a plan with the origin of each changed value. A new entry is annotated in only two cases: the environment
- * has overrides, or the entry has references that are declared in a project's own file.
+ * Annotates a plan with where each changed value is declared. A new entry is annotated in only two cases: the
+ * environment has overrides, or the entry has references that are declared in a project's own file.
  */
 import {
   type DeclaredEntry,

@@ -1,7 +1,9 @@
 /**
- * Plans the moves, copies and deletions that put an entry's original at one path and identical copies at its other
- * paths. Pure. The rest of the plan sees only the original, and treats it as if it had already been moved. A generated
- * password is therefore preserved when its entry moves.
+ * Plans the moves, copies and deletions that put an entry at the right paths. An entry is stored once for its owner
+ * (the original), and may have identical copies for other teams. Pure.
+ *
+ * The rest of the plan sees only the original, and treats it as if it had already been moved. A generated password is
+ * therefore preserved when its entry moves.
  *
  * Invariant: this module overwrites or deletes data in only two cases. Either the data equals the original, or the data
  * is a copy that has not changed since Plenum wrote it.
@@ -10,8 +12,8 @@ import { type EntryPaths, isCopy, isMarked, MOVED, writtenVersion, isUnchangedCo
 import type { ActualEntry, Change, ChangePlace, Drift } from './plan.ts'
 
 /**
- * Finds the original among the entries that share one address. An entry transferred with `--hand-over` takes
- * precedence, followed by the entry at `path`.
+ * Among stored entries with the same kind and ID, finds the one that the others are copied from. An entry transferred
+ * with `--hand-over` takes precedence, followed by the entry at `path`.
  */
 export function originalOf(found: readonly ActualEntry[], path: string | undefined): ActualEntry | undefined {
   const originals = found.filter((one) => !one.deleted && !isCopy(one.metadata))
@@ -24,10 +26,10 @@ export function originalOf(found: readonly ActualEntry[], path: string | undefin
 }
 
 export interface Placing extends Pick<ActualEntry, 'kind' | 'address'> {
-  /** All entries in Vault with this address. */
+  /** All entries in Vault with this kind and ID. */
   readonly found: readonly ActualEntry[]
   readonly wanted: EntryPaths
-  /** The action that the rest of the plan takes on the original. */
+  /** The action that the rest of the plan takes on the entry itself, as opposed to its copies. */
   readonly action: Change['action'] | undefined
   readonly overwrite: boolean
 }
@@ -69,7 +71,7 @@ export function placeEntry({ kind, address, found, wanted, action, overwrite }: 
     !isRewritten &&
     there !== undefined &&
     !there.deleted &&
-    // After a move, every copy is rewritten, because a copy's marks must point to the original's new path.
+    // After an entry moves, every copy is rewritten, because a copy's metadata must point to the entry's new path.
     (there === original || (moves.length === 0 && isEqual(there) && isFinished(there)))
   const kept = new Set(remains ? [wanted.path, ...copies] : [])
   const changes = [

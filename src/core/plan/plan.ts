@@ -95,7 +95,7 @@ export interface ActualEntry {
   /** When `delete_version_after` will delete, or has deleted, the newest version, in Unix milliseconds. */
   readonly expiresAt?: number | undefined
   /**
-   * A fingerprint of all of the entry's data. Set only if teams have their own folders, where one address can exist at
+   * A fingerprint of all of the entry's data. Set only if teams have their own folders, where the same ID can exist at
    * several paths.
    */
   readonly digest?: Fingerprint | undefined
@@ -113,10 +113,10 @@ export interface ActualEntry {
   readonly isHandedOver?: boolean | undefined
   /**
    * Set if the entry has the ID of a declared entry but belongs to another team.
-   * - `mayBeCopy`: it has no marks and is at the path of the declared entry's copy.
+   * - `mayBeCopy`: it lacks Plenum's metadata and is at the path of the declared entry's copy.
    * - `mayBeGivenUp`: the team seems to have stopped declaring it, but only according to data that the team itself can
    *   write.
-   * - `isOutsider`: it is in the common folder, and the hub never marked or declared it there. `team` is then empty.
+   * - `isOutsider`: it is in the common folder, and the hub never managed or declared it there. `team` is then empty.
    */
   readonly keptBy?:
     | { readonly team: string; readonly mayBeCopy: boolean; readonly mayBeGivenUp: boolean; readonly isOutsider?: true }
@@ -124,14 +124,16 @@ export interface ActualEntry {
 }
 
 /**
- * The current values that a declared entry's `same` fields would copy, converted to that entry's stored format. These
- * values are used only for comparison, and the plan never changes them.
+ * The values that a declared entry's `vault` references currently point to, converted to that entry's stored format.
+ * These values are used only for comparison, and the plan never changes them.
  */
 export interface ActualSource {
   readonly kind: 'source'
-  /** The address of the declared entry. */
+  /** The kind and ID of the declared entry. */
   readonly address: Address
-  /** The fingerprint of each `same` field, by name. Fields with a broken reference are omitted. */
+  /**
+   * The fingerprint of each field that has a `vault` reference, by name. Fields with a broken reference are omitted.
+   */
   readonly fields: ReadonlyMap<string, Fingerprint>
 }
 
@@ -149,7 +151,8 @@ export type Actual = ActualSettings | ActualEntry | ActualSource | ActualHidden
 export type FieldChange = { readonly field: string; readonly change: 'added' | 'removed' | 'changed' }
 
 /**
- * The path that a change applies to, if teams have their own folders.
+ * The path that a change applies to, if teams have their own folders. The original is the owning team's entry, from
+ * which the copies for other teams are made.
  *
  * - `move`: the original moves to `path`, and what remains at `from` becomes a copy. `version` is the version at
  *   `from`.
@@ -200,7 +203,7 @@ export type RevertedField = {
 /** The reasons why an entry must not be written with its declared values. */
 export interface Hold {
   readonly returns: readonly RevertedField[]
-  /** The secrets that a sample file would replace. */
+  /** The secrets that would be overwritten with values from a sample file. */
   readonly samples: readonly { readonly field: string; readonly source: string }[]
   /** A reason to block the write. Takes precedence over `returns` and `samples`. */
   readonly refusal?: Pick<Blocked, 'text' | 'hint'> | undefined
@@ -215,7 +218,7 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
    * resources.
    */
   readonly cas: number
-  /** The path that the change applies to. Default: the original, at the path derived from its address. */
+  /** The path that the change applies to. Default: the entry's own path, which is derived from its kind and ID. */
   readonly place?: ChangePlace
   /**
    * Where the changed values are declared. Always set for updates. For a new entry, set only if the environment has
@@ -252,7 +255,7 @@ export interface Drift {
   readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back'
   /** The fields that an overwrite would revert to earlier values. Can be set with any `reason`. */
   readonly returns?: readonly RevertedField[]
-  /** The path of a copy that differs from its original. Default: the original itself has drifted. */
+  /** Set if a copy of the entry has drifted rather than the entry itself: the path of that copy. */
   readonly path?: string
   /** The newest version. 0 for policies and roles, which have no versions. */
   readonly version: number
@@ -283,8 +286,8 @@ export interface Shadow {
 export interface Plan {
   readonly formatVersion: 1
   /**
-   * The changes, sorted by kind and then by address, with deletions last. `apply/` follows this order, except that it
-   * writes an entry after the entries that it copies from.
+   * The changes, sorted by kind and then by ID, with deletions last. `apply/` follows this order, except that it writes
+   * an entry after the entries that it copies from.
    */
   readonly changes: readonly Change[]
   /** The number of declared resources that already match Vault. */
@@ -292,8 +295,8 @@ export interface Plan {
   readonly drifted: readonly Drift[]
   readonly blocked: readonly Blocked[]
   /**
-   * Undeclared resources that the plan keeps. A resource is kept if Plenum did not create it for this hub, or if an
-   * import or sync created it. It is also kept if a client still logs in with it.
+   * Undeclared resources that the plan keeps: resources that Plenum did not create for this hub, entries that an import
+   * or sync created, and roles that clients still log in with.
    */
   readonly unmanaged: readonly Address[]
   /** The entries in `unmanaged` that were created in the web UI. Default: none. */
@@ -308,13 +311,13 @@ export interface Plan {
   /** The projects that were skipped because of a broken reference, which is reported in `blocked`. Default: none. */
   readonly leftOut?: readonly string[]
   /**
-   * The teams that have stopped declaring an entry that cannot be moved to its new owner yet. The applied catalogs of
-   * these teams are not updated. Not displayed.
+   * The teams that have stopped declaring an entry that cannot be moved to its new owner yet. Plenum keeps its record
+   * of what these teams declared before (see `apply/applied-catalog.ts`). Not displayed.
    */
   readonly handingOver?: readonly string[]
   /**
-   * The entries with a pending `plenum set` change that the files being applied now contain. Not displayed, because the
-   * apply changes only a mark on these entries.
+   * Entries that were changed with `plenum set`, where the files being applied now contain the same change. Not
+   * displayed, because the apply only records that fact in the entries' metadata.
    */
   readonly arrivals?: readonly Pick<ActualEntry, 'address' | 'path' | 'version'>[]
   /**
@@ -342,7 +345,7 @@ export interface PlanOptions {
    * that copy from it. The plan does not delete the entries stored at these paths. Default: none.
    */
   readonly usedByOthers?: ReadonlyMap<string, Address> | undefined
-  /** The reasons for not writing an entry, by address. Default: none. */
+  /** The reasons for not writing an entry, keyed by `kind:id`. Default: none. */
   readonly holds?: ReadonlyMap<Address, Hold> | undefined
 }
 

@@ -11,7 +11,7 @@ import { addressOf, idOf, isEntry } from './address.ts'
 import type { Actual, Address, Blocked, Desired } from './plan.ts'
 
 export interface Renames {
-  /** The addresses that the plan must neither create nor delete. */
+  /** The entries that the plan must neither create nor delete, as `kind:id`. */
   readonly leftAlone: ReadonlySet<string>
   readonly blocked: readonly Blocked[]
 }
@@ -28,8 +28,8 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
     const address = addressOf(kind, oldId)
     if (!declared.has(address)) {
       if (!declared.has(renamed) || interruptedHistory(metadata, version) === undefined) continue
-      // Both entries must belong to the same team. Each team writes its own marks, so one team's marks must not prevent
-      // the deletion of another team's entry.
+      // Both entries must belong to the same team. A team can write its own entries' metadata, so it could otherwise
+      // fake a rename to prevent the deletion of another team's entry.
       if (live.some((one) => one.address === address && one.team === team && !isCopy(one.metadata)))
         leftAlone.add(address)
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {

@@ -1,8 +1,9 @@
 /**
  * Separates entries of different teams that have the same ID. Pure.
- * The rest of the plan assumes that all entries with one address are an original and its copies, and may move,
- * overwrite or delete them on that basis. This module therefore removes another team's entries from the input first.
- * They are planned separately, as undeclared entries of that team.
+ *
+ * The rest of the plan assumes that everything stored under one kind and ID is a single entry and its copies. It may
+ * move, overwrite or delete data on that basis. This module therefore removes other teams' entries from the input
+ * first. They are planned separately, as undeclared entries of their teams.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { append } from '../../base/collections/groups.ts'
@@ -78,9 +79,9 @@ function isOutsider({ keptBy }: ActualEntry): boolean {
 }
 
 /**
- * Checks whether an entry belongs to another team. An unmarked entry counts as a copy if it has the same value as the
- * original. A copy can be unmarked because a write with a user's token stores the data first and adds the marks
- * afterwards.
+ * Checks whether a stored entry is another team's own entry rather than a copy of the declared entry. An entry without
+ * Plenum's metadata counts as a copy if the values are equal. A copy can lack the metadata, because a write with a
+ * user's token stores the data first and the metadata afterwards.
  */
 function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly ActualEntry[]): boolean {
   if (one.keptBy === undefined) return false
@@ -89,8 +90,8 @@ function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly 
 }
 
 /**
- * Returns the previous owner's entry if it was not moved in time. That happens when the new owner's pipeline runs
- * before the move and creates its own entry with a different value.
+ * Detects a transfer between teams in which the new owner's pipeline ran before the entry was moved, and created an
+ * entry with a different value. Returns the previous owner's entry in that case.
  */
 function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly ActualEntry[]): ActualEntry | undefined {
   const originals = all.filter(({ deleted, metadata, keptBy }) => !deleted && !isCopy(metadata) && keptBy === undefined)
@@ -105,7 +106,10 @@ function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly Actu
   )
 }
 
-/** For an undeclared ID, returns the originals of all teams except the first. */
+/**
+ * Several teams may each have an undeclared entry with the same ID. Returns those entries, except for the first team's.
+ * Copies are ignored.
+ */
 function originalsOfOtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
   const originals = all.filter(({ deleted, metadata }) => !deleted && !isCopy(metadata))
   return originals.filter(({ team }) => team !== originals[0]?.team)
@@ -120,9 +124,9 @@ function wantsValueOf({ external, fields }: DesiredEntry, { keptBy }: ActualEntr
 }
 
 /**
- * Handles a team that has its own entry with the same ID as a shared entry. Blocks each of the team's entries that
- * copies a value from the shared entry. Such a `vault` reference resolves to the shared original, but the team may have
- * meant its own entry.
+ * Blocks entries with an ambiguous `vault` reference. A reference is ambiguous if it points to a shared entry, and the
+ * referring team has its own entry with the same ID. The reference resolves to the shared entry, but the team may have
+ * meant its own.
  */
 function borrowersOf(declared: ReadonlyMap<Address, DesiredEntry>, shared: DesiredEntry, own: ActualEntry): Blocked[] {
   return [...declared.values()]
@@ -158,13 +162,13 @@ function notGivenUp(one: ActualEntry): Blocked {
 
 function notMoved({ kind, address, path }: ActualEntry, entry: DesiredEntry): Blocked {
   const text = visible(`not moved from ${path}, because ${entry.path} already exists with a different value`)
-  const hint = `ask the hub's operator to run ${handOverCommand(address, true)} to keep the old value, or to pass only --overwrite to keep the new value`
+  const hint = `to keep the old value, ask the hub's operator to run ${handOverCommand(address, true)}. To keep the new value, ask them to run that command without --hand-over`
   return { kind, address, text, hint }
 }
 
 function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
   const what = deleted ? 'older versions of its own entry' : 'its own entry'
-  const text = visible(`cannot share at ${path}: another team has ${what} at that path`)
+  const text = visible(`cannot copy this shared entry to ${path}: another team has ${what} at that path`)
   return {
     kind,
     address,

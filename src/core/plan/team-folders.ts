@@ -1,10 +1,10 @@
-/** Combines the plan for the originals with the moves and copies from `placing.ts`. Pure. */
+/** Combines the planned changes to the entries' values with the moves and copies from `placing.ts`. Pure. */
 import { isCopy } from '../../hub/index.ts'
 import { inExecutionOrder, inOrder } from './order.ts'
 import { originalOf, placeEntry } from './placing.ts'
 import type { ActualEntry, Address, Blocked, Change, DesiredEntry, Plan } from './plan.ts'
 
-/** All entries in Vault with one address, and the declaration for that address, if any. */
+/** All entries in Vault that have the same kind and ID, and their declaration, if any. */
 interface Group extends Pick<ActualEntry, 'kind' | 'address'> {
   readonly declared: DesiredEntry | undefined
   readonly found: ActualEntry[]
@@ -24,8 +24,8 @@ export function groupsOf(desired: readonly DesiredEntry[], actual: readonly Actu
 }
 
 /**
- * Returns the single entry that represents the group in the rest of the plan. A copy without its original counts as
- * deleted.
+ * Returns the single entry that represents the group in the rest of the plan. If only copies are left, the entry counts
+ * as deleted.
  */
 export function standInOf({ declared, found }: Group): ActualEntry[] {
   const original = originalOf(found, declared?.path)

@@ -1,5 +1,6 @@
 /**
- * Detects when the files being applied contain a change made by `plenum set`, and updates the entry's pending-set mark.
+ * `plenum set` flags a changed field in the entry's metadata, so that an outdated checkout cannot undo the change. This
+ * module updates the flag once the files being applied contain the change.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Hub, ResolvedEntry } from '../../hub/index.ts'
@@ -12,8 +13,8 @@ import { checkoutId, PENDING_SET, settledSet } from '../replaced/index.ts'
 import { writeMarks } from '../store/index.ts'
 
 /**
- * Adds `arrivals` to the plan. An arrival is an entry that has a pending `plenum set`, and whose value in Vault will
- * match the local files once the plan is applied. Pure.
+ * Adds `arrivals` to the plan: the entries that were changed with `plenum set`, and whose value in Vault will match the
+ * local files once the plan is applied. Pure.
  */
 export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: readonly ResolvedEntry[]): Plan {
   const left = new Set([...plan.drifted, ...plan.blocked].map(({ address }) => address))
@@ -29,8 +30,9 @@ export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: re
 }
 
 /**
- * After an apply, records that the files now contain each pending `plenum set`. If the token lacks permission or the
- * entry has changed since, the pending mark stays. That is harmless: the field just stays protected.
+ * After an apply, records in each entry's metadata that the files now contain its `plenum set` change. The metadata is
+ * left alone if the token lacks permission or the entry has changed since. That is harmless: the field just stays
+ * protected against being reverted.
  * @throws {VaultError}
  */
 export async function settleArrivals(

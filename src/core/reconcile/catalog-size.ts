@@ -1,6 +1,6 @@
 /**
- * Checks that each project's catalog fits in Vault. A catalog is stored as one string and includes the literal values
- * from the project's file.
+ * Checks that each project's catalog (its published list of entries) fits in Vault. A catalog is stored as one string
+ * and includes the literal values from the project's file.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
@@ -31,9 +31,11 @@ export async function requireCatalogsFit(
     for (const part of ids.length === 0 ? [] : catalogOf(hub, project)) {
       const limit = await exceededLimit(client, sensitive({ json: JSON.stringify(part) }), signal)
       if (limit === undefined) continue
-      const text = `the catalog of project ${project.name} is too large, so nothing was saved: ${limit}`
+      const text = `nothing was saved, because the catalog (list of entries) of project ${project.name} is too large: ${limit}`
       throw new CommandError('vault-too-large', text, {
-        hint: visible(`the catalog includes literal values: use { file: … } instead for ${ids.join(', ')}`),
+        hint: visible(
+          `literal values count towards the catalog's size: replace them with { file: … } in ${ids.join(', ')}`,
+        ),
       })
     }
   }

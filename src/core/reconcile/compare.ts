@@ -163,8 +163,8 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
 }
 
 /**
- * Returns the occupied copy paths (see `Plan.occupied`) of the entries that are not part of an import. The import needs
- * these paths because it writes the team policies, and those policies cover the copies of all entries.
+ * Returns `Plan.occupied` for the entries that are not being imported: the paths where a shared copy would collide with
+ * another team's entry. An import rewrites the team policies, and must exclude these paths from them.
  */
 async function occupiedPathsOfOtherEntries(
   { hub }: OpenHub,

@@ -50,9 +50,9 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
 }
 
 /**
- * Records the secrets from the older versions of each entry that is about to move. A move leaves those versions behind.
- * Without this record, Plenum would forget that the secrets in them had been replaced. If the token cannot write the
- * record, the user still gets the warning about the lost history.
+ * Saves digests of the older secrets of each entry that is about to move, because the move leaves the older versions
+ * behind. Plenum needs the digests to detect a later write that would bring back one of those secrets. If the token
+ * cannot save them, the user still gets the warning about the lost history.
  */
 async function recordHistoryOfMovedEntries(
   { hub }: OpenHub,

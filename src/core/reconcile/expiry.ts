@@ -9,7 +9,10 @@ import { type Observer, type OperationOptions, warn } from '../runtime/observer.
 
 const CODE = 'vault-versions-expire'
 
-/** Expiry dates closer together than this count as equal, because an apply writes a copy shortly after its original. */
+/**
+ * Expiry dates closer together than this count as equal, because an apply writes an entry's copies shortly after the
+ * entry itself.
+ */
 const SAME_DATE_MS = 3_600_000
 
 /**
@@ -32,7 +35,7 @@ export function expiryHint({ vault: { mount }, name }: Hub): string {
     `turn off expiry on the mount (an entry cannot override it): \`vault write ${mount}/config delete_version_after=0s\``,
     `if an entry has its own setting, turn it off with \`vault kv metadata put -mount=${mount} -delete-version-after=0s PATH\``,
     `existing versions still expire unless you run \`vault kv undelete -mount=${mount} -versions=N PATH\`, which also restores a deleted version`,
-    `the mount's setting also deletes Plenum's records under ${ownFolder({ name })}/; docs/reference/existing-vault.md#expiring-versions has a script for all paths`,
+    `the mount's setting also deletes Plenum's own data under ${ownFolder({ name })}/; for a script that covers all paths, see docs/reference/existing-vault.md#expiring-versions`,
   ].join('\n')
 }
 
@@ -59,7 +62,7 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
     ),
     ...(apart.length === 0
       ? []
-      : [`copies that expire at a different time than their original: ${abridged(apart, 3)}`]),
+      : [`copies that expire at a different time than the entry they were copied from: ${abridged(apart, 3)}`]),
   ]
   warn(observer, visible(`delete_version_after: ${parts.join('; ')}`), expiryHint(hub), CODE)
 }

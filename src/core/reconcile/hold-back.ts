@@ -1,7 +1,7 @@
 /**
- * Finds the entries that a plan must not write. A write is held back if it would revert to an old value, replace an
- * expired value, exceed the size limit, or take a secret from a sample file. The plan is then rebuilt with these holds,
- * so that entries that copy from a held entry stay unchanged too.
+ * Finds the entries that a plan must not write. An entry is skipped if the write would revert to an old value, replace
+ * an expired value, exceed the size limit, or take a secret from a sample file. The plan is then rebuilt, so that
+ * entries that copy a value from a skipped entry stay unchanged too.
  */
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -87,8 +87,8 @@ export async function readHolds(
   if (unchecked.length > 0)
     warn(
       observer,
-      `this token cannot read the record of revoked values, so only the version history was checked for ${abridged(unchecked.sort(), 5)}`,
-      "ask the hub's operator to run `plenum apply`, which grants this permission to the hub's roles",
+      `this token cannot read Plenum's list of revoked values, so the new values of ${abridged(unchecked.sort(), 5)} were checked only against earlier versions`,
+      "ask the hub's operator to run `plenum apply`, which lets the hub's roles read the list of revoked values",
       'revoked-values-unchecked',
     )
   return holds
@@ -114,7 +114,7 @@ async function refusalOf(
   )
     return {
       text: `expired on ${expiryDate(stored.changedAt)} (delete_version_after); applying would set a new value for ${kept.join(', ')}`,
-      hint: `restore it with \`vault kv undelete -mount=${mount} -versions=${stored.version} ${stored.path}\`, or pass --overwrite to set a new value`,
+      hint: `restore the expired version with \`vault kv undelete -mount=${mount} -versions=${stored.version} ${stored.path}\`, or pass --overwrite to set a new value`,
     }
   const limit = await exceededLimit(client, knownData(resolved), signal)
   if (limit === undefined) return undefined
@@ -132,7 +132,7 @@ function knownData({ entry, fields }: ResolvedEntry): SecretData {
 /** Warns that values come from a sample file. Each item of `fields` describes one field and its source. */
 export function warnOfSamples(environment: string, fields: readonly string[], observer: Observer): void {
   if (fields.length === 0) return
-  const text = `${environment} gets values from a sample file: ${abridged(fields.toSorted(), 5)}`
+  const text = `environment ${environment} gets values from a sample file: ${abridged(fields.toSorted(), 5)}`
   warn(observer, visible(text), SAMPLE_HINT, 'plan-sample-value')
 }
 

@@ -37,9 +37,9 @@ export function resolveIncluded(open: OpenHub): ResolvedEntry[] {
 }
 
 /**
- * Finds the broken references that can only be detected by querying Vault. Returns the hub with the projects of those
- * references added to the skipped projects. Each skipped project loses its broken references and any new copies, so
- * that no policy grants access to their paths.
+ * Queries Vault to find broken references, and returns a hub in which the affected projects are skipped. The broken
+ * references and any newly shared copies are removed from each skipped project, so that no policy grants access to
+ * their paths.
  * @throws {ProblemsError | VaultError}
  */
 export async function withoutBrokenReferences(

@@ -14,7 +14,8 @@ interface LoginFactsOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   /**
-   * Returns a client that is logged in as the operator. Throws a CommandError if this machine has no operator login.
+   * Returns a client that is logged in as the operator. Throws a CommandError if this machine has no operator
+   * credentials.
    */
   readonly operator: () => VaultClient
   readonly signal: AbortSignal

@@ -1,9 +1,9 @@
 /**
- * Rejects a project's new reference if another project already uses the same source. A reference is not new if it was
- * part of an earlier apply of the whole hub, or if the project already has the referenced value.
+ * Rejects a project's new reference if another project already uses the same source. A reference counts as existing if
+ * it was part of an earlier apply of the whole hub, or if the project already has the referenced value.
  *
- * Invariant: a team's marks and catalog are never enough to show that a reference is old, because the team's own role
- * can write them.
+ * Invariant: a team's custom metadata and catalog are never enough to prove that a reference already existed, because
+ * the team can forge both.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
@@ -53,7 +53,7 @@ export async function refuseNewReferences(
   const { hub } = open
   const uses = unlistedUses(hub).filter(isChecked)
   if (uses.length === 0 || (hub.onlyFor === undefined && contestsOf(open, uses).length === 0)) return
-  // A team's login cannot read the record of applied references, so the check is skipped for such a login. That is safe
+  // Skip the check for a team's token, which cannot read the list of previously applied references. That is safe
   // because the command then runs in the team's own environment, where the team supplies the values itself.
   const record = catalogPath(hub.name, appliedCatalogName(vaultNameOf(hub, uses[0]?.entry.project ?? '')))
   if ((await unreadablePaths(reading.client, hub, [record], reading.signal)).size > 0) return
@@ -123,8 +123,9 @@ async function isEstablished(contest: Contest, history: History): Promise<boolea
   if (stored === undefined) return false
   if (isSame(await history.current(contest), stored)) return true
   if ([own, ...others].some((one) => one !== undefined)) return false
-  // This is the first run after an upgrade, and the source's value has changed. Give the source to the project whose
-  // catalog listed it first. A team can add a reference to its catalog, but cannot backdate it.
+  // Ownership of the source is still unclear: this is the first run after a Plenum upgrade, and the source's value has
+  // changed. Allow the project whose catalog listed the source first. A team can add a reference to its catalog, but
+  // cannot backdate it.
   const first = await history.firstClaim([contest, ...rivals])
   if (first === undefined) return false
   return first.entry.project === entry.project ? !isIndirect : isSame(await history.stored(first), stored)
@@ -166,7 +167,7 @@ class History {
     return read
   }
 
-  /** Returns the use that appeared earliest in its project's catalog. */
+  /** Returns the reference that was published first, based on when each project's catalog first listed it. */
   async firstClaim(uses: readonly ReferenceUse[]): Promise<ReferenceUse | undefined> {
     const { client, signal } = this.#reading
     const dated = await Promise.all(

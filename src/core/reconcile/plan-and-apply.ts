@@ -41,8 +41,8 @@ export interface PlanHubOptions extends OperationOptions {
    */
   readonly project?: string | undefined
   /**
-   * For a confined hub, the optional policies and roles to include in the plan even though they do not exist in Vault
-   * yet. Default: none.
+   * With `confined: true`, the optional policies and roles to include in the plan even though they do not exist in
+   * Vault yet. Default: none.
    */
   readonly adding?: readonly OptionalPart[] | undefined
   /** Creates the Vault client. Defaults to logging in as the operator. */

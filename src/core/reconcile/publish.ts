@@ -1,7 +1,7 @@
 /**
- * Updates the catalogs and the user policies after an apply. Missing permissions are not an error, because the CI role
- * of a hub that predates the web UI lacks them. Such a CI job keeps working, and warns about what the operator must
- * apply.
+ * Updates the projects' catalogs and the user policies after an apply. Missing permissions cause a warning rather than
+ * an error. In a hub that was set up before the web UI existed, the CI role lacks these permissions, and its jobs must
+ * keep working. The warning says what the operator must apply.
  */
 import { publishCatalogs, publishPolicies, capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import {
@@ -37,7 +37,7 @@ export interface PublishOptions extends OperationOptions {
 export async function publishHub(hub: Hub, options: PublishOptions): Promise<void> {
   const { client, project, observer, signal } = options
   const catalogs = await unlessDenied(() => publishCatalogs(client, hub, options))
-  // For a confined hub, the user policies are part of the plan and a Vault administrator writes them.
+  // With `confined: true`, the user policies are part of the plan and a Vault administrator writes them.
   const writesPolicies = !isConfined(options.target)
   // With `teams: apart`, the user policies do not depend on a project's entries.
   const taken =
@@ -56,7 +56,7 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
     warn(
       observer,
       `policy ${name} was not created by Plenum, so it was not changed`,
-      'rename the existing policy so that users can be given this role',
+      'rename the existing policy, so that Plenum can create its own policy with that name and grant it to users',
     )
 }
 
@@ -75,16 +75,18 @@ export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal
 export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
   if (!isComplete(plan, applied, options.signal)) return
   await settleArrivals(hub, plan, applied, options)
-  // The applied catalog tells the next run that a team has released an entry, so write it only if all moves succeeded.
+  // Update the record of what each team declared only if all moves succeeded. The next run needs the old record to see
+  // that a team has given up an entry.
   const done = new Set(applied.done.map(({ address }) => address))
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
   await publishHub(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
 }
 
 /**
- * Removes policy changes that must be left to the operator. A change is removed if two conditions hold. First, this
- * token cannot write the policy. Second, the change does nothing but add rules that a newer Plenum release introduced.
- * These include the additional rules for the CI and operator roles. They also include the rules for revoked values, the
+ * Removes a policy change from the plan if this token cannot write the policy and the change only adds rules from a
+ * newer Plenum release. The operator applies such changes later.
+ *
+ * These rules include the additions for the CI and operator roles. They also include the rules for revoked values, the
  * index, the `read` role, and shared entries that a team copies from.
  */
 export async function withoutOperatorsPart(

@@ -6,8 +6,8 @@ import { type Actual, type Address, addressOf, handOverCommand, isEntry, type Pl
 import { type Observer, warn } from '../runtime/observer.ts'
 
 /**
- * Resolves the arguments of `--hand-over` to addresses. Each is an ID, or has the form `variable:id` if a connection
- * and a variable share the ID.
+ * Resolves each argument of `--hand-over` to a `kind:id`. An argument is a plain ID, or has the form `variable:id` if a
+ * connection and a variable share the ID.
  * @throws {CommandError}
  */
 export function handedOver(hub: Hub, names: readonly string[] = [], project?: string): ReadonlySet<Address> {

@@ -20,8 +20,8 @@ import { type OperationOptions, warn } from '../runtime/observer.ts'
 const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --project"
 
 /**
- * Throws if the `teams` layout in plenum.yaml has not been applied to Vault. A partial run does not move entries, so it
- * would miss the existing ones and create them again.
+ * Throws if the `teams` layout in plenum.yaml has not been applied to Vault. A run for only part of the hub does not
+ * move entries. It would overlook the entries at their old paths and create them again.
  * @throws {CommandError | VaultError}
  */
 export async function requireLayoutApplied(hub: Hub, client: VaultClient, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,4 @@
-/** Fails the verification of a confined hub while a revocation is pending. */
+/** With `confined: true`, fails verification while a revocation is waiting for Vault's administrator. */
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { accessOf, isConfined, roleOf } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
@@ -10,9 +10,10 @@ import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
- * Throws if a revocation is pending. Client roles cannot read the record of pending revocations, and `verify` does not
- * require a token. This function therefore tries the operator's login, then the local credentials of the `ci` role, and
- * warns if neither works. If `project` is set, revocations of other projects are ignored.
+ * Throws if a revocation is pending. The roles of Airflow and the services cannot read the list of pending revocations,
+ * and `verify` may run without a token. This function therefore tries the operator's credentials, then the local
+ * credentials of the `ci` role, and warns if neither works. If `project` is set, revocations of other projects are
+ * ignored.
  * @throws {ProblemsError | VaultError}
  */
 export async function requireNonePending(

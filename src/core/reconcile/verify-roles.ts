@@ -110,7 +110,7 @@ export async function rolesWithOutdatedCa(
   for (const role of access.roles.filter(({ purpose }) => isReader(purpose) || purpose.kind === 'project')) {
     const files = hub.run.credentials(hub.environment, shortRoleName(role))
     if (!(await isCaCopyOutdated(files, endpoint))) continue
-    const hint = `run \`${commandLineFor('up', hub)}\`, then copy the folder to the machines that use it`
+    const hint = `run \`${commandLineFor('up', hub)}\`, then copy the role's credential folder to the machines that use it`
     outdated.set(
       role.name,
       new Elsewhere(`${shown(files.caFile)} does not contain the CA that signed Vault's certificate`, hint),
@@ -121,8 +121,7 @@ export async function rolesWithOutdatedCa(
 
 /**
  * If a role's token or credentials are not on this machine, returns where the role can be verified instead. This
- * applies only to environments where Airflow logs in with a platform identity, because no single machine needs all
- * credentials in that setup.
+ * applies only if Airflow uses Kubernetes or JWT auth, because no single machine needs all credentials in that setup.
  */
 export function elsewhereOf(
   hub: OpenHub,
@@ -140,8 +139,8 @@ export function elsewhereOf(
 }
 
 /**
- * Explains why a role's platform token is unavailable. Returns undefined if the token is available or the role does not
- * need one.
+ * Explains why a role's Kubernetes or JWT token is unavailable. Returns undefined if the token is available or the role
+ * does not need one.
  */
 export function missingToken(hub: OpenHub, { name, login }: HubRole, tokens?: RoleTokens): Elsewhere | undefined {
   const token = tokens?.get(name)

@@ -33,7 +33,10 @@ export function pendingFields(marks: CustomMetadata, checkout: string): (field: 
   return (field) => fields.has(field) || fields.has(ALL)
 }
 
-/** Returns the entry's marks after an apply from this checkout. `written` lists the fields that the apply changed. */
+/**
+ * Returns the entry's custom metadata after an apply from this checkout. `written` lists the fields that the apply
+ * changed.
+ */
 export function settledSet(marks: CustomMetadata, checkout: string, written: readonly string[]): CustomMetadata {
   const own = fieldsIn(marks).filter(([field, state]) => state.startsWith(checkout) && !written.includes(field))
   const next = withFields(

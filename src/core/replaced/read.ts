@@ -1,4 +1,7 @@
-/** Reads the data that `returns.ts` needs for one entry. The history is read only if a guarded field changes. */
+/**
+ * Reads the data that `returns.ts` needs to detect a reverted value in one entry. The history is read only if a secret
+ * changes, or a field that was changed with `plenum set`.
+ */
 import { RENAMED_FROM } from '../../hub/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import type { RevertedField } from '../plan/index.ts'

@@ -70,7 +70,10 @@ interface RevokedIndex {
  * to change.
  */
 export class RevokedValues {
-  /** The entries, as `kind:id`, that could not be checked because this token cannot read their record. */
+  /**
+   * The entries, as `kind:id`, that could not be checked because this token cannot read their project's list of revoked
+   * values.
+   */
   readonly unchecked: Set<string> = new Set()
   readonly #vault: Vault
   readonly #records = new Map<string, Promise<RevokedIndex | 'hidden' | undefined>>()
@@ -101,9 +104,9 @@ export class RevokedValues {
   }
 
   /**
-   * Returns whether the entry had this secret in a version that was lost when the entry moved. `formerId` comes from a
-   * mark that the entry's team can write. With `teams: apart`, `formerId` is therefore looked up only in that team's
-   * own record.
+   * Returns whether the entry had this secret in a version that was lost when the entry moved. `formerId` comes from
+   * custom metadata that the entry's team could forge. With `teams: apart`, `formerId` is therefore looked up only
+   * among that team's own digests.
    * @throws {CommandError | VaultError}
    */
   async wasLeftBehind(entry: EntryName, formerId: string | undefined, value: Sensitive<Json>): Promise<boolean> {
@@ -239,8 +242,8 @@ async function readIndex(vault: Vault, path: string): Promise<RevokedIndex | und
 }
 
 /**
- * Reads one record. With `mayUndelete`, an expired record is undeleted first, so that it does not block a revocation or
- * a restore.
+ * Reads one record of revoked values. With `mayUndelete`, an expired record is undeleted first, so that it does not
+ * block a revocation or a restore.
  */
 async function readRecord(
   { hub, client, signal }: Vault,

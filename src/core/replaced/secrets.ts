@@ -42,8 +42,8 @@ export function revocableFields(entry: EntryName, fields: Fields): string[] {
 }
 
 /**
- * Returns whether the field's value identifies a secret. If it does, an equal value in another entry must be the same
- * secret. The result is false for fields such as the `user` or `region` of a service secret.
+ * Returns whether the field's value is unique enough that an equal value in another entry must be the same secret.
+ * False for fields such as the `user` or `region` of a service secret.
  */
 export function isDistinctive(entry: EntryName, fields: Fields, field: string): boolean {
   const value = fields.get(field)

@@ -1,9 +1,10 @@
 /**
- * Lets a long-running process use the store of a stopped embedded server, by starting a server only while it is needed.
+ * Lets a long-running process use the store of a stopped embedded server, by starting a temporary server only while it
+ * is needed.
  *
- * Invariant: other commands behave as if no server were running. The server is unlisted, so `down` does not signal this
- * process and Airflow never gets its address. It stops as soon as it is idle and another command is waiting for the
- * store.
+ * Invariant: other commands behave as if no server were running. The temporary server is not registered as running, so
+ * `down` does not signal this process and Airflow never gets the server's address. The server stops as soon as it is
+ * idle and another command is waiting for the store.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
@@ -15,7 +16,9 @@ import { findRunning } from './running.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { inTurn, isTurnWanted } from './turn.ts'
 
-/** How long an idle server keeps running. Long enough for all requests of one screen to share one server start. */
+/**
+ * How long an idle server keeps running. Long enough that loading one screen of the web UI starts the server only once.
+ */
 const IDLE_MS = 3000
 const POLL_MS = 25
 /** While waiting for the store, how often to check whether the command that holds it has started a server. */
@@ -44,7 +47,8 @@ export class BorrowedStore {
   }
 
   /**
-   * Runs `work` with the borrowed server. If another process has started the server, `work` receives undefined instead.
+   * Runs `work` with a temporary server. If another process has started the regular server, `work` receives undefined
+   * instead.
    * @throws {CommandError | StoreError | KeyFileError}
    */
   async use<T>(work: (server: Unlisted | undefined) => Promise<T>): Promise<T> {
@@ -88,7 +92,10 @@ export class BorrowedStore {
     return this.#closing.signal.aborted || (users === 0 && (Date.now() - usedAt > IDLE_MS || isTurnWanted(this.#hub)))
   }
 
-  /** Starts an unlisted server and passes it to `serve`. Does nothing if a server is already running. */
+  /**
+   * Starts a temporary server that other commands cannot see, and passes it to `serve`. Does nothing if a server is
+   * already running.
+   */
   async #whileStopped(serve: (server: Unlisted) => Promise<void>): Promise<void> {
     const hub = this.#hub
     requireStoreConsent(hub)

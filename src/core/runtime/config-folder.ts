@@ -6,7 +6,7 @@
  *     unseal/<storeId>.json                        the embedded store's key (0600)
  *     credentials/<storeId>/operator/              the operator's role_id and secret_id (0600)
  *     agent/<digest of role and address>.key       the key of an agent's store (0600)
- *     runs/<pid>-<random>/                         Airflow's login during `plenum run` or `test`, see airflow-login.ts
+ *     runs/<pid>-<random>/                         Airflow's credentials for `run` or `test`, see airflow-login.ts
  *     sessions/<digest of addresses>.json          the token from `plenum login` (0600), see saved-session.ts
  *     trusted/<digest>.json                        an address trusted for a folder (0600), see consent-records.ts
  *     hubs/<digest>.json                           the embedded stores of a hub (0600), see known-stores.ts

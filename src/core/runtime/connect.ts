@@ -11,13 +11,16 @@
  *
  * In a CronJob's pod, `backup` and `rotate` use the service account token instead of their files.
  *
- * `auth` is the login declared in plenum.yaml, by default `~/.vault-token`. On the embedded server it is the operator's
- * AppRole. An expired session fails an interactive command, but a job must keep working after the session of a user on
- * its machine expires. Jobs therefore skip a session that has expired or that is for the embedded server.
+ * "Its own files" are the role's credential files. `auth` means the credentials declared in plenum.yaml, by default
+ * `~/.vault-token`. On the embedded server it means the operator's AppRole.
  *
- * Invariant: role files, platform tokens and declared logins are sent only to a server that passes `requireOwnServer`.
- * A session is used only for the addresses that it was created for. VAULT_TOKEN and `~/.vault-token` are sent to any
- * VAULT_ADDR, as with the `vault` command, unless that address is the Vault of another environment.
+ * An expired session makes an interactive command fail. A job must keep working when a user's session on the same
+ * machine expires, so jobs skip expired sessions. They also skip sessions for the embedded server.
+ *
+ * Invariant: role files, Kubernetes or JWT tokens and `auth` credentials are sent only to a server that passes
+ * `requireOwnServer`. A session is used only for the addresses that it was created for. VAULT_TOKEN and
+ * `~/.vault-token` are sent to any VAULT_ADDR, as with the `vault` command, unless that address is the Vault of another
+ * environment.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -68,7 +71,7 @@ export interface ConnectOptions {
    * skipped.
    */
   readonly issued?: Credentials | undefined
-  /** For a role with a platform login: the token to use instead of its token file. */
+  /** For a role that uses Kubernetes or JWT auth: the token to use instead of the role's token file. */
   readonly jwt?: Sensitive<string> | undefined
   /** The environment to read VAULT_TOKEN from. Default: the hub's environment variables. */
   readonly env?: NodeJS.ProcessEnv | undefined
@@ -76,7 +79,7 @@ export interface ConnectOptions {
 
 /**
  * Returns a client, which the caller must close. Its first request checks the server and logs in.
- * @throws {CommandError} if no login is available
+ * @throws {CommandError} if no credentials are available
  */
 export function connect(hub: OpenHub, options: ConnectOptions): VaultClient {
   return openClient(options.endpoint, tokensFor(hub, options))
@@ -95,7 +98,7 @@ export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider 
   return own ?? operatorTokens(hub, as, endpoint, env)
 }
 
-/** Where the login for `as: 'operator'` comes from. */
+/** Where the credentials for `as: 'operator'` come from. */
 export type LoginSource = 'VAULT_TOKEN' | 'session' | 'embedded' | 'auth' | 'token-file'
 
 export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): LoginSource {
@@ -116,7 +119,7 @@ export function usesAppRole(hub: OpenHub, endpoint: Endpoint): boolean {
   )
 }
 
-/** Returns whether `connect` uses the job's own role rather than the operator's login. */
+/** Returns whether `connect` uses the job's own role rather than the operator's credentials. */
 export function usesOwnRole(hub: OpenHub, job: Job, endpoint: Endpoint): boolean {
   return jobTokens(hub, job, endpoint, hub.env.all()) !== undefined
 }
@@ -149,8 +152,8 @@ function sessionFor(hub: OpenHub, as: 'operator' | Job, endpoint: Endpoint): Sav
 }
 
 /**
- * Logs in with the job's own role, ignoring any other login. Returns undefined if the role's files are not on this
- * machine.
+ * Logs in with the job's own role, ignoring any other credentials. Returns undefined if the role's files are not on
+ * this machine.
  */
 export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): TokenProvider | undefined {
   // The embedded server has no backup role, because it is backed up with its unseal key.
@@ -185,9 +188,9 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
 }
 
 /**
- * Returns the folder in which to record a rejected login. Only `sync` and `monitor` need such a folder, because they
- * run again within minutes and their failed logins would add up. The other jobs run at most once an hour, and Vault
- * resets its count of failed logins in less than an hour.
+ * Returns the folder in which to record a rejected login, so that repeated attempts do not lock the role. Only `sync`
+ * and `monitor` need such a folder, because they run again within minutes. The other jobs run at most once an hour, and
+ * Vault resets its count of failed logins sooner than that.
  */
 function refusalFolderFor({ env }: OpenHub, as: 'operator' | Job): string | undefined {
   return as === 'sync' || as === 'monitor' ? refusalFolderOf(env.all()) : undefined
@@ -274,7 +277,12 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
         : 'this server belongs to another user: run `plenum login`',
     })
   }
-  return fromFiles(hub, files, appRoleTokens(credentials), 'run `plenum down`, then `plenum up` to issue new ones')
+  return fromFiles(
+    hub,
+    files,
+    appRoleTokens(credentials),
+    'run `plenum down`, then `plenum up` to issue new credentials',
+  )
 }
 
 /**

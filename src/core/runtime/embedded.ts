@@ -193,7 +193,7 @@ const IN_PROCESS_ADDRESS = 'http://embedded'
 interface InMemoryOptions {
   /** The contents of the store on disk. Empty if there is no store. */
   readonly content: Awaited<ReturnType<typeof readStored>>
-  /** The run folder whose audit log receives the entries. */
+  /** The `.plenum` folder whose audit log records the server's requests. */
   readonly audit: RunFolder
   readonly observer: Observer
   /** The port to listen on. By default the server has no listener. */

@@ -73,8 +73,8 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.
   if (storeId !== undefined && existsSync(hub.config.unsealKey(storeId))) return endpoint
   const request = vaultRequest(hub, [address, ...otherAddresses])
   if (source === 'VAULT_ADDR') {
-    // The user chose this address, but did not choose the other nodes in plenum.yaml. Those nodes would receive the
-    // token on failover, so the user must still consent to them.
+    // The user chose this address, so it needs no consent. The other nodes in plenum.yaml still need consent, because
+    // they would receive the token on failover.
     if (otherAddresses.length === 0 || readSession(hub, endpoint) !== undefined) return endpoint
     if (hub.consent?.isWithheld(request) === true)
       return { ...endpoint, connection: { ...connection, otherAddresses: [] } }

@@ -1,6 +1,6 @@
 /**
- * Identifies who is logged in. Plenum knows where the login came from, but must request every other detail from Vault.
- * An expired or revoked login therefore causes an error.
+ * Identifies who is logged in. Plenum knows where the token came from, but must request every other detail from Vault.
+ * An expired or revoked token therefore causes an error.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS, type Grant, grantPolicy, grantsOf, type Hub, namePrefix } from '../../hub/index.ts'
@@ -27,7 +27,7 @@ export interface Identity {
 }
 
 /**
- * Looks up the current login. `client` must come from `connect(hub, { as: 'operator', endpoint })`.
+ * Looks up who the client is logged in as. `client` must come from `connect(hub, { as: 'operator', endpoint })`.
  * @throws {CommandError | VaultError}
  */
 export async function identify(
@@ -87,7 +87,7 @@ export function describeHolder({ kind, name }: Identity): string {
   return visible({ person: name, role: `the ${name} role`, token: `the token ${JSON.stringify(name)}` }[kind])
 }
 
-/** Describes a login and its source, for example `ada (from plenum login)`. */
+/** Describes who is logged in and where their token came from, for example `ada (from plenum login)`. */
 export function describeIdentity(identity: Identity): string {
   return `${describeHolder(identity)} (from ${SOURCES[identity.source]})`
 }

@@ -44,9 +44,13 @@ export async function checkNamespace(
     : `remove environments.${hub.environment}.vault.namespace from plenum.yaml`
   const twin = twinOf(hub)
   if (twin !== undefined)
-    throw new CommandError(CODE, `${ignored}: ${hub.environment} and ${twin} would overwrite each other's entries`, {
-      hint: 'use a separate Vault for each environment, or a server that supports namespaces',
-    })
+    throw new CommandError(
+      CODE,
+      `${ignored}: environments ${hub.environment} and ${twin} would overwrite each other's entries`,
+      {
+        hint: 'use a separate Vault for each environment, or a server that supports namespaces',
+      },
+    )
   if (!(await isSetUp(hub, client)))
     throw new CommandError(CODE, `${ignored}; nothing was written`, { hint: `to use the root namespace, ${remove}` })
   warn(observer, `${ignored}: hub ${hub.hub.name} is in the root namespace`, remove, CODE)

@@ -43,14 +43,14 @@ export function readRecord(files: CredentialFiles): IssueRecord {
       'credentials-record',
       `${shown(file)} is damaged or was written by a newer version of Plenum`,
       {
-        hint: 'delete the file; the replaced secret IDs that it lists are then treated as issued on another machine',
+        hint: 'delete the file. Plenum will then treat the old secret IDs that the file listed as if another machine had issued them',
         cause,
       },
     )
   }
 }
 
-/** Updates the record, and deletes the file if the record becomes empty. */
+/** Updates `issued.json`, and deletes the file if it becomes empty. */
 export function changeRecord(files: CredentialFiles, change: (before: IssueRecord) => Partial<IssueRecord>): void {
   const before = readRecord(files)
   const { clusterId, expiresAt, replaced } = { ...before, ...change(before) }

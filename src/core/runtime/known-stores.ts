@@ -1,7 +1,7 @@
 /**
- * Keeps a record of a hub's embedded stores, so that Plenum can detect a missing store. The records are in the user's
- * configuration folder and contain no secrets. There is one record per hub folder, and one per named store. Several hub
- * folders may share a named store.
+ * Remembers which embedded stores a hub has, so that Plenum can detect a missing store. The records are files in the
+ * user's configuration folder and contain no secrets. There is one record per hub folder, and one per store that is
+ * named with `store: NAME`. Several hub folders may share a named store.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -15,8 +15,8 @@ import { realPath } from './consent-records.ts'
 
 export interface KnownStores {
   /**
-   * The name of the hub. If a different hub later uses the same folder, the name prevents Plenum from reporting that
-   * this new hub has lost its store.
+   * The name of the hub. A different hub may later use the same folder, and must not be told that it has lost its
+   * store.
    */
   readonly hub: string
   /** The folder that contains the hub's stores. */
@@ -36,8 +36,8 @@ const STORED = z.object({
 })
 
 /**
- * Reads a record. Returns undefined if it is missing, damaged or has another format version. The next server start
- * replaces such a record.
+ * Reads the list of a hub's known stores. Returns undefined if the file is missing, damaged or has another format
+ * version. The next server start then rewrites the file.
  */
 export function readKnownStores(config: ConfigFolder, key: RecordKey): KnownStores | undefined {
   const file = fileOf(config, key)
@@ -45,7 +45,10 @@ export function readKnownStores(config: ConfigFolder, key: RecordKey): KnownStor
   return STORED.safeParse(parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString())).data
 }
 
-/** Writes the record, or deletes it if `known` is undefined. @throws {CommandError} */
+/**
+ * Writes the list of a hub's known stores, or deletes it if `known` is undefined.
+ * @throws {CommandError}
+ */
 export function writeKnownStores(config: ConfigFolder, key: RecordKey, known: KnownStores | undefined): void {
   if (known === undefined) return rmSync(fileOf(config, key), { force: true })
   const { hub, folder, stores } = known

@@ -1,7 +1,8 @@
 /**
  * Reports an embedded store that used to exist on this machine and is now missing, before an empty store replaces it.
- * This is an error in two cases: the store still exists elsewhere, or it was a named store and some of its values are
- * not in any file. In all other cases Plenum only warns, because scripts delete `.plenum` to start over.
+ *
+ * This is an error if the store still exists elsewhere. It is also an error if plenum.yaml sets `store` and some values
+ * existed only in that store. In all other cases Plenum only warns, because scripts delete `.plenum` to start over.
  */
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'
@@ -71,7 +72,7 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
     `to restore a backup, run \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --overwrite\` (requires ${config.unsealKey(storeId)})`,
-    `if you are asked to choose a backup, specify the newest backup of store ${storeId.slice(0, 8)}`,
+    `if you are asked to choose a backup, specify the newest one with store ID ${storeId.slice(0, 8)}`,
     ...(isError ? [startOver] : []),
   ]
   return {
@@ -121,7 +122,7 @@ export function rememberStore(open: StoreHub, storeId: string, observer: Observe
     if (!(error instanceof CommandError || (error instanceof Error && 'syscall' in error))) throw error
     warn(
       observer,
-      `cannot record this store, so Plenum will not notice if it goes missing: ${describeFailure(error).problems[0]?.message}`,
+      `cannot save the embedded store's ID, so Plenum will not notice if the store goes missing: ${describeFailure(error).problems[0]?.message}`,
     )
   }
 }

@@ -1,8 +1,8 @@
 /**
  * Decides whether an environment's embedded server must keep running. `status`, `verify` and `why` share this rule.
  *
- * The `started-by` file next to the store records which command provides Airflow's server: `run` or `up`. If the file
- * is missing, the answer is derived from plenum.yaml.
+ * The `started-by` file next to the store records which command starts the server for Airflow: `run` (on demand) or
+ * `up` (permanently). If the file is missing, plenum.yaml decides.
  *
  * Invariant: `run` is never recorded if an earlier command may have given the server's address to Airflow.
  */

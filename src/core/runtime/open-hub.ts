@@ -63,8 +63,8 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'>
    */
   readonly onlyToken?: Sensitive<string> | undefined
   /**
-   * Set if this process uses the store of a stopped server through a server of its own, which is not recorded in
-   * `server.json`. See borrowed-store.ts.
+   * Set if the embedded server is stopped and this process has started a temporary server on the same store. The
+   * temporary server is not recorded in `server.json`. See borrowed-store.ts.
    */
   readonly borrowed?: { readonly address: string; readonly storeId: string } | undefined
 }

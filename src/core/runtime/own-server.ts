@@ -56,7 +56,8 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   if (reported !== undefined && (reported === given || (check.role !== undefined && recorded.includes(reported))))
     return
   const declared = await declaredIds(hub, endpoint)
-  // If the declared Vault responds, trust its cluster ID over the IDs recorded in the folders of unrelated roles.
+  // If the Vault declared in plenum.yaml responds, trust the cluster ID that it reports over the IDs saved with other
+  // roles' credentials.
   const isOutranked = check.role === undefined && declared.length > 0
   const known = [given, ...declared, ...(isOutranked ? [] : recorded)].filter((id) => id !== undefined)
   if (reported !== undefined && known.includes(reported)) return

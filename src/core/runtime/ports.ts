@@ -38,7 +38,7 @@ export async function settlePort(hub: OpenHub, named: number | undefined, observ
   if (copies.includes(hub.environment))
     warn(
       observer,
-      `environment ${hub.environment} used to share the server of ${first}; it now gets its own server at ${addressAt(port)}, with a copy of all secrets`,
+      `environment ${hub.environment} used to share a server with environment ${first}. Now ${hub.environment} gets its own server at ${addressAt(port)}, with a copy of all secrets`,
       `run \`plenum up -e ${hub.environment}\` to update Airflow's settings, then restart Airflow; give the new address to any other clients of this environment`,
     )
   return port

@@ -1,7 +1,7 @@
 /**
  * Finds a role's credential files. The files of the `operator` role are in the user's configuration folder, and those
- * of all other roles are in `.plenum`. A role that logs in with a platform identity has a token file instead of
- * credential files.
+ * of all other roles are in `.plenum`. A role that uses Kubernetes or JWT auth has a token file instead of credential
+ * files.
  */
 import { accessSync, constants } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -30,7 +30,8 @@ export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string 
     'credentials-missing',
     `no credentials for role ${shortRoleName(role)} of environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
     {
-      // `up` issues credentials only for an embedded environment's own server.
+      // Do not suggest `plenum up` if VAULT_ADDR points an embedded environment at another Vault, because `up` issues
+      // no credentials for that Vault.
       hint:
         hub.target.kind === 'embedded' && storeId === undefined
           ? 'VAULT_ADDR points to a Vault that does not belong to this environment: unset it, or declare that Vault as an environment'

@@ -11,7 +11,7 @@
  *     port                           the embedded server's port, as written to Airflow's settings
  *     started-by                     whether `plenum run` or `plenum up` starts the server, see on-demand.ts
  *     environments/<env>/            the six items from vault/ to started-by, for each other embedded environment
- *     removed/                       the files that declared what `plenum remove` removed; no secrets
+ *     removed/                       the files that declared entries deleted by `plenum remove`; no secrets
  *     *.<env>.json                   backup destinations, the revocation log, an unfinished restore; see core/backups
  *     airflow.env                    Airflow's settings for environment dev; no secrets
  *     airflow.<env>.env              Airflow's settings for each other environment

@@ -8,8 +8,8 @@ import { type RunningServer, readMovedServer, readServerFile } from './server-fi
 import { withClient } from '../../vault/with-client.ts'
 
 /**
- * Generous, because a server on a busy machine may take seconds to respond. If nothing is listening, the connection
- * fails immediately.
+ * The timeout is generous, because a server on a busy machine may take seconds to respond. If nothing is listening, the
+ * connection fails immediately.
  */
 const TIMEOUT_MS = 15_000
 

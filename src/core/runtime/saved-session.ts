@@ -49,9 +49,11 @@ export interface SavedSession {
 export const NEVER: number = Number.MAX_SAFE_INTEGER
 
 /**
- * Reads the saved session, even if it has expired. Commands can then report the expiry instead of falling back to
- * another login. However, an expired administrator session is ignored. `cluster harden` and `cluster login` leave an
- * administrator session behind, and scripts on the same machine must still be able to log in through `auth`.
+ * Reads the saved session, even if it has expired. Commands can then report the expiry instead of silently using other
+ * credentials.
+ *
+ * An expired administrator session is ignored, however. `cluster harden` and `cluster login` leave such a session
+ * behind, and it must not stop scripts on the same machine from using the `auth` settings in plenum.yaml.
  * @throws {CommandError}
  */
 export function readSession(user: User, place: SessionLocation): SavedSession | undefined {

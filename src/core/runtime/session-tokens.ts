@@ -77,7 +77,7 @@ export function sessionTokens(hub: OpenHub, endpoint: Endpoint, saved: SavedSess
 
   return {
     deniedHint:
-      'your login does not have permission for this: run `plenum whoami` to list your roles. Commands that manage the hub need the `operator` role',
+      'you do not have permission for this request: run `plenum whoami` to list your roles. Commands that manage the hub need the `operator` role',
     async token() {
       if (isSuspect || isDue()) await (checking ??= check().finally(() => (checking = undefined)))
       return session.token

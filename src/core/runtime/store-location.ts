@@ -1,9 +1,11 @@
 /**
  * Decides where a hub's embedded stores are located: in `.plenum`, or in the user's data folder if `store: NAME` is
- * set. Invariant: a hub folder can use an existing named store only if the user has given consent for that hub folder.
- * Consent is recorded in the user's configuration folder. The hub folder that creates the store gets consent
- * automatically, but any other hub folder could contain an untrusted plenum.yaml. If a hub folder has no consent, its
- * paths point to its own `.plenum`, and any attempt to use the named store fails.
+ * set.
+ *
+ * Invariant: a hub folder can use an existing named store only with the user's consent, because an untrusted
+ * plenum.yaml could name any store. The folder that creates the store gets consent automatically. Consent is recorded
+ * per hub folder, in the user's configuration folder. Without consent, the hub's paths point to its own `.plenum`, and
+ * any attempt to use the named store fails.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

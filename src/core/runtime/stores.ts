@@ -18,7 +18,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 export interface Stores {
   /** The environment whose store is `.plenum/vault`. */
   readonly first: string
-  /** The environments that used to share the first store and do not have their own yet. */
+  /** The environments that used to share the first environment's store and do not have a separate store yet. */
   readonly copies: readonly string[]
 }
 
@@ -87,7 +87,7 @@ function readStores(runPath: string): Stores | undefined {
     'stores-unreadable',
     `cannot determine which store each environment uses: ${file} is damaged or has an unsupported format`,
     {
-      hint: 'restore the file from a backup, or use the version of Plenum that wrote it; guessing could give one environment the secrets of another',
+      hint: "restore the file from a backup, or use the version of Plenum that wrote it. Plenum does not guess, because a wrong guess would expose one environment's secrets to another",
     },
   )
 }
