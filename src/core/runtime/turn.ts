@@ -1,7 +1,7 @@
 /**
- * Serializes commands that use a stopped embedded server. While a command holds the lock (its "turn"), it may start the
- * server, issue credentials and stop the server again. Other commands must therefore not rely on that server in the
- * meantime.
+ * Makes commands run one at a time while the embedded server is stopped. The command that holds the store's lock (its
+ * "turn") may start the server, issue credentials and stop the server again. Other commands must not use that server,
+ * because it can stop at any moment.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { join } from 'node:path'

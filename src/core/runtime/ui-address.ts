@@ -18,7 +18,10 @@ export interface UiAddressOptions {
   /** The paths of the TLS certificate and key, in PEM format. */
   readonly tlsCert?: string | undefined
   readonly tlsKey?: string | undefined
-  /** The public https URL of the web UI. Setting it disables automatic sign-in with the command line's login. */
+  /**
+   * The public https URL of the web UI. If set, the browser is not signed in automatically with the CLI's Vault
+   * credentials.
+   */
   readonly url?: string | undefined
 }
 
@@ -39,7 +42,10 @@ export function uiAddressOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKe
   if (tls === undefined && !(URL.canParse(plain) && isLoopback(plain)))
     throw needsTls(`on ${host}`, 'pass --tls-cert, --tls-key and --url, or listen on 127.0.0.1 behind a TLS proxy')
   if (tls !== undefined && url === undefined)
-    throw usageError('serving the web UI over TLS requires its public URL', 'pass --url https://plenum.example.com')
+    throw usageError(
+      'serving the web UI over TLS requires its public URL (--url)',
+      'pass --url https://plenum.example.com',
+    )
   const publicOrigin = url === undefined ? undefined : originOf(url)
   if (publicOrigin?.startsWith('http:') === true)
     throw usageError(

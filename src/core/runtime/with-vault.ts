@@ -28,13 +28,13 @@ export interface VaultWork<T> {
   /** Cancels waiting for another command that is using a stopped server's store. */
   readonly signal?: AbortSignal | undefined
   /**
-   * If set, the command fails instead of starting with an empty store. `unless-new` allows an empty store if the hub
-   * was created by `init` and has no other Vault. Such a hub may be too new to have a store.
+   * If set, the command fails when the embedded server has no store yet, instead of creating an empty one. `unless-new`
+   * makes an exception for a hub that may be brand new: one that `init` created and that has no remote Vault.
    */
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
   readonly readOnly?: boolean | undefined
-  /** Runs before the work, if the embedded server was started for it. */
+  /** Runs before `work`, but only if this command had to start the embedded server. */
   readonly prepare?: ((client: VaultClient) => Promise<void>) | undefined
   /** The role to log in as if the server is already running. Default: the operator. */
   readonly as?: Job | undefined
@@ -47,7 +47,8 @@ export interface VaultWork<T> {
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   const { hub, observer, env, readOnly = false } = options
-  // Never start a server on another user's behalf, because the work would then run as root.
+  // `onlyToken` means that Plenum is acting for another user. Never start a server in that case, because `work` would
+  // run with a root token instead of the user's token.
   if (hub.onlyToken !== undefined) return onRunning(options)
   // If another command holds the lock, do not use the running server, because that command may stop it at any moment.
   const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
@@ -116,9 +117,10 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
 }
 
 /**
- * Throws if the embedded server is stopped. If the server is meant to run only on demand, warns instead. Without this
- * function, Plenum would start a temporary server, and its checks of Airflow's lookups would pass although Airflow
- * cannot reach that server.
+ * Requires the embedded server to be running. If the server is meant to run only on demand, warns instead of throwing.
+ *
+ * Without this check, Plenum would test Airflow's lookups against a temporary server. The tests would pass, even though
+ * Airflow has no server to connect to.
  * @throws {CommandError}
  */
 export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {
@@ -127,7 +129,7 @@ export async function checkServing(hub: OpenHub, observer: Observer): Promise<vo
   if (!isOnDemand(hub)) throw notRunning(hub)
   warn(
     observer,
-    'the embedded server is not running, so its store is checked directly',
+    'the embedded server is not running, so Plenum is checking its data on disk instead',
     'Airflow can read secrets only while `plenum run` or `plenum up` is running the server',
   )
 }

@@ -1,6 +1,6 @@
 /**
- * Collects the entries that a command changes and adds them to their projects' change lists when the command finishes.
- * This takes two requests per project, regardless of the number of entries.
+ * Tracks the entries that a command changes. When the command finishes, they are added to each project's list of
+ * changed entries, which the web UI reads. This takes two requests per project, regardless of the number of entries.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -52,7 +52,7 @@ export async function noteWritten(hub: Hub, client: VaultClient, observer: Obser
     )
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    if (!signal.aborted) warn(observer, `could not update the change lists for the web UI: ${problem?.message}`)
+    if (!signal.aborted) warn(observer, `could not update the web UI's lists of changed entries: ${problem?.message}`)
   }
 }
 

@@ -35,7 +35,8 @@ export interface CopiedHub {
 
 /**
  * Collects the files, arguments and variables for a ConfigMap copy of the hub. `recipients` are the public key files
- * passed with `--recipient`. If the job needs the real folder instead, returns the reason as a string.
+ * passed with `--recipient`. If the job cannot use a copy and must mount the hub's folder, returns the reason as a
+ * string.
  * @throws {CommandError}
  */
 export async function copyHub(
@@ -44,7 +45,7 @@ export async function copyHub(
   recipients: readonly string[],
 ): Promise<CopiedHub | string> {
   const { hub, target } = open
-  if (target.kind === 'embedded') return 'the folder contains the embedded store'
+  if (target.kind === 'embedded') return "the folder contains the embedded server's data"
   if (target.clientKey !== undefined) return 'the job needs the key of a client certificate'
   const declared = [...declaredFiles(hub)]
   if (!declared.every(([, file]) => isInside(hub.folder, file))) return "a project's file is outside the folder"

@@ -21,7 +21,8 @@ import type { Timer } from './timer.ts'
 /** A command's requirements for its pod, in addition to plenum.yaml. */
 export interface PodNeeds {
   /**
-   * Set if the job needs the real hub folder. The value is the reason, as a clause that follows "because" in a message.
+   * Set if the job must mount the hub's folder and cannot use a ConfigMap copy. The value is the reason, which a
+   * message prints after "because".
    */
   readonly folder?: string | undefined
   /** The folder that the job writes to, as passed on the command line. Default: none. */
@@ -58,7 +59,7 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
     )
   const output = pod.output === undefined ? undefined : ownVolumeAt(pod.output)
   const account = accountOf(hub, job, observer)
-  // `--trust` writes to the configuration folder, which is read-only in the pod.
+  // Drop `--trust`: it writes to the configuration folder, which is read-only in the pod.
   const args = job.args.filter((word) => word !== '--trust')
   const copied =
     namespace === undefined
@@ -87,7 +88,9 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
       : 'the job uses a copy of plenum.yaml: after changing the file, run this command again and apply the manifests',
     ...(output === undefined
       ? []
-      : [`${output} is on the new volume claim ${name}${copy ? '' : ", which must be writable by the image's user"}`]),
+      : [
+          `the output folder ${output} is on the new volume claim ${name}${copy ? '' : ", which must be writable by the image's user"}`,
+        ]),
     ...(account === undefined ? [] : [`the job logs in at auth/${account.mount} with the service account ${name}`]),
     ...(held === undefined
       ? []
@@ -164,10 +167,15 @@ function reasonForHubClaim(
   output: string | undefined,
   account: PlatformLogin | undefined,
 ): string | undefined {
-  if (pod.output !== undefined && output === undefined) return `${pod.output} is inside the folder`
+  if (pod.output !== undefined && output === undefined) return `it contains the output folder ${pod.output}`
   const auth = target.kind === 'remote' && account === undefined ? target.auth : { kind: 'ambient' as const }
   const references = auth.kind === 'token' ? [auth.token] : auth.kind === 'approle' ? [auth.roleId, auth.secretId] : []
-  return pod.folder ?? (references.some(({ kind }) => kind === 'file') ? '`auth` refers to a file' : undefined)
+  return (
+    pod.folder ??
+    (references.some(({ kind }) => kind === 'file')
+      ? '`auth` in plenum.yaml reads a credential from a file'
+      : undefined)
+  )
 }
 
 /** Returns the job's service account login, or undefined if the job does not use one. @throws {CommandError} */
@@ -181,7 +189,7 @@ function accountOf(
     if (platform !== undefined)
       warn(
         observer,
-        'without a namespace, the job needs stored credentials',
+        'the job needs stored Vault credentials, because no Kubernetes namespace was given',
         'pass --namespace so that the job logs in with its own service account',
       )
     return undefined

@@ -14,21 +14,23 @@ import type { Scheduler } from './periods.ts'
 import { variablesFile } from './timer.ts'
 
 export interface TimerLogin {
-  /** The command's own role, which is used if its credentials are on this machine. */
+  /**
+   * The Vault role for the scheduled command. The timer uses this role if the role's credentials are on this machine.
+   */
   readonly role: Job
   /** A hint on how to get credentials for the role. */
   readonly fix: string
   /**
-   * Runs before the timer is written. `account` is the login of a CronJob that has its own service account. If
-   * `preview` is set, the function must change nothing. It must then return whether a real run would leave credentials
-   * on this machine.
+   * Sets up the timer's access to Vault, before the timer's files are written. `account` is set if the job is a CronJob
+   * that logs in with a service account. If `preview` is set, the function must change nothing, and must return whether
+   * a real run would leave credentials on this machine.
    */
   readonly setUp?: (account: PlatformLogin | undefined, preview: Preview | undefined) => Promise<boolean>
 }
 
 /**
- * Checks that the timer has a login. Returns a warning if this command cannot confirm that.
- * @throws {CommandError} if the timer has no login
+ * Checks that the timer will have credentials for Vault. Returns a warning if this command cannot tell.
+ * @throws {CommandError} if the timer has no credentials
  */
 export function requireTimerLogin(
   { target, run, environment, env }: OpenHub,
@@ -39,7 +41,7 @@ export function requireTimerLogin(
 ): string | undefined {
   if (target.kind === 'embedded') return undefined
   if (own !== undefined && readCredentials(run.credentials(environment, own.role)) !== undefined) return undefined
-  const needs = (what: string): string => `the ${noun} has no login of its own, so it needs ${what}`
+  const needs = (what: string): string => `to log in to Vault, the ${noun} needs ${what}`
   if (target.auth.kind !== 'ambient')
     return needs(`the credentials specified by \`auth\` for environment ${environment}`)
   if (scheduler === 'kubernetes') return needs(`VAULT_TOKEN in the Secret ${name}`)
@@ -48,7 +50,7 @@ export function requireTimerLogin(
   if (existsSync(join(homeOf(env.all()), '.vault-token'))) return needs('a valid token in ~/.vault-token')
   throw new CommandError(
     'token-missing',
-    `the ${noun} was not written, because it would not be able to log in to ${environment}`,
+    `the ${noun} was not written, because it has no Vault credentials for environment ${environment}`,
     {
       hint: `${own === undefined ? '' : `${own.fix}, or `}put VAULT_TOKEN in ${file} first`,
     },

@@ -102,7 +102,8 @@ export interface ServiceJob
 }
 
 /**
- * Writes a systemd service unit. Without a hub, the unit is written under the current folder and no login is checked.
+ * Writes a systemd service unit. If there is no hub, writes the unit under the current folder and does not check that
+ * the service can log in to Vault.
  * @throws {CommandError}
  */
 export function scheduleService(

@@ -1,9 +1,12 @@
 /**
- * Keeps each team's copy of an entry in sync with the original. Only the current value is copied, not older versions or
- * settings. Invariant: a copy that was changed outside Plenum is never overwritten. A path is marked as a copy before
- * data is written to it, so that an interruption cannot leave a second original. A user's token cannot mark an empty
- * path, so with such a token the data is written first. If the command is interrupted before it writes the mark, the
- * next apply recognises the copy by its value.
+ * Keeps each team's copy of a shared entry in sync with the source entry (the "original"). Only the current value is
+ * copied, not older versions or settings.
+ *
+ * Invariant: a copy that was changed outside Plenum is never overwritten.
+ *
+ * Custom metadata identifies a path as a copy. The metadata is written before the data, so that an interrupted copy is
+ * never mistaken for an original. A user's token cannot write metadata to an empty path, so it writes the data first.
+ * If the command is interrupted between those two writes, the next `plenum apply` recognises the copy by its value.
  */
 import {
   copyMarks,
@@ -27,8 +30,8 @@ export interface Original {
 export type CopyChange = DataChange | { readonly kind: 'delete' | 'undelete' }
 
 /**
- * Updates the copies to the original's current value. Needs permission to read values. Returns the paths that were
- * skipped because they were changed outside Plenum.
+ * Writes a shared entry's current value to the teams' copies. Needs permission to read values. Returns the paths that
+ * were skipped because they were changed outside Plenum.
  */
 export async function syncCopies(
   kv: KvMount,
@@ -37,7 +40,8 @@ export async function syncCopies(
 ): Promise<string[]> {
   if (copies.length === 0) return []
   const [source, targets] = await Promise.all([kv.readValue(path), Promise.all(copies.map((one) => kv.readValue(one)))])
-  // If an original or a copy is at the wrong path, the entry has moved or is about to move. Leave the move to an apply.
+  // If the source entry or a copy is at the wrong path, the entry has moved or is about to move. Leave the move to
+  // `plenum apply`.
   const misplaced = [source, ...targets].filter((one) => one.isLive && (one === source) === isCopy(one.marks))
   if (misplaced.length > 0 && !(source.isLive && !isCopy(source.marks))) return misplaced.map((one) => one.path)
   const original = { hub, path }
@@ -65,9 +69,9 @@ export async function syncCopies(
 }
 
 /**
- * Returns a function that applies the original's change to one copy, without reading any value. The function resolves
- * to false if the copy was changed outside Plenum. If the function fails, a second call resumes where the first one
- * stopped.
+ * Returns a function that repeats a change to a shared entry on one team's copy, without reading any value. The
+ * function resolves to false if the copy was changed outside Plenum. If the function fails, a second call resumes where
+ * the first one stopped.
  */
 export function copyUpdate(kv: KvMount, original: Original, path: string, change: CopyChange): () => Promise<boolean> {
   let written: KvVersion | undefined
@@ -113,7 +117,7 @@ export function closeCopy(kv: KvMount, { hub, path }: Original, copy: KvVersion)
   return writeMarks(kv, copy, () => copyMarks(hub, path, copy.version))
 }
 
-/** Returns the marks that a path needs before it is written as a copy. */
+/** Returns the custom metadata to set on a path before a copy's data is written to it. */
 export function openCopyMarks({ hub, path }: Original, { isLive, marks, version }: KvVersion): CustomMetadata {
   return isLive && isCopy(marks) ? marks : copyMarks(hub, path, isLive ? version : undefined)
 }
@@ -124,8 +128,8 @@ export function isUnfinished(marks: CustomMetadata): boolean {
 }
 
 /**
- * Returns whether an interrupted command left this copy unmarked while the copy contains an earlier value of the
- * original.
+ * Detects a copy that an interrupted command left behind: it contains an earlier value of the source entry, but its
+ * custom metadata does not record that Plenum wrote the value.
  */
 async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: string): Promise<boolean> {
   if (!isAsWritten({ ...copy, version: copy.version - 1 }, hub)) return false

@@ -1,10 +1,11 @@
 /**
  * Copies the history of an entry: its readable versions and the settings `max_versions`, `cas_required` and
- * `delete_version_after`. Invariant: the settings are written first, because Vault applies them as each version is
- * written. There is one exception. If `delete_version_after` was set on the source after the source's value was
- * written, that value does not expire. This setting is then written last, so that the copied value does not expire
- * either. Anything that could not be copied is returned as a loss. Deleted and destroyed versions cannot be read and
- * are not copied.
+ * `delete_version_after`. Deleted and destroyed versions cannot be read, so they are skipped. Anything else that could
+ * not be copied is reported in `loss`.
+ *
+ * Invariant: the settings are written first, because Vault applies them as each version is written. The exception is a
+ * source value that never expires because it was written before `delete_version_after` was set. That setting is then
+ * written last, so that the copied value does not expire either.
  */
 import { plural } from '../../base/text/plural.ts'
 import { type Origin, originOf } from '../../hub/change-records.ts'
@@ -32,7 +33,7 @@ export interface History {
   readonly versions: readonly SecretData[]
   /** The original author of each version. If omitted, the user who copies a version is recorded as its author. */
   readonly origins?: readonly (Origin | undefined)[]
-  /** The source's settings. If undefined, the target keeps its own. */
+  /** The source's settings. If undefined, the target keeps its current settings. */
   readonly settings?: SecretSettings | undefined
   /** True if the newest version does not expire. */
   readonly isUntimed?: boolean | undefined
@@ -56,20 +57,23 @@ interface HistoryWrite extends History {
    * deferred `delete_version_after`.
    */
   readonly isPartial?: boolean
-  /** Returns the marks to set while the versions are being written, so that a later run can detect an interruption. */
+  /**
+   * Returns the custom metadata to set while the versions are being written, so that a later run can detect an
+   * interruption.
+   */
   readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
   /**
-   * Called if the token cannot write the settings, which is the case for user and pipeline tokens. Throw to abort
-   * before anything is written. `isNeeded` is false if nothing would be lost without the settings. This assumes that
-   * the mount keeps the default number of versions.
+   * Called if the token may not write the entry's settings, as is the case for user and pipeline tokens. Throw to abort
+   * before anything is written. `isNeeded` is true if skipping the settings would lose something, assuming that the
+   * mount keeps the default number of versions.
    */
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
   /**
-   * Set if clients may read the target during the copy. Adds a mark that lets `verify` and `plan` detect an
-   * interruption.
+   * Set if clients may read the target during the copy. Adds a custom metadata key that lets `verify` and `plan` detect
+   * an interrupted copy.
    */
   readonly announce?: { readonly command: 'rename' | 'restore'; readonly marks?: CustomMetadata }
-  /** The target's current value. The first version's change record lists the fields that differ from it. */
+  /** The target's current value. Used to record which fields the first copied version changes. */
   readonly current?: SecretData | undefined
   readonly onWritten?: (version: number) => void
 }
@@ -113,7 +117,7 @@ export function expiryWarning(target: KvState, source: KvState): string | undefi
 
 /**
  * Writes the history as new versions, following the version in `seen`. Pass the returned `written` to `writeMarks` or
- * `saveRecords`. `loss` is the result of `historyLoss`.
+ * `saveRecords`. The returned `loss` describes anything that could not be copied.
  */
 export async function writeHistory(
   kv: KvMount,
@@ -144,8 +148,8 @@ export async function writeHistory(
 }
 
 /**
- * Adds a mark that says that the entry's history is being copied. A user's token cannot mark an empty path, so in that
- * case the copying continues without the mark.
+ * Records in the entry's custom metadata that its history is being copied. A user's token cannot write metadata to an
+ * empty path. In that case, the history is copied without this metadata.
  */
 async function markOpen(
   kv: KvMount,

@@ -1,9 +1,11 @@
 /**
  * Moves or copies an entry to another path on its mount, as specified by a plan.
  *
- * Invariant: after an interruption at any point, the entry still has an original and the next plan completes the work.
- * The target is marked as a copy before data is written to it. A move then marks the target as the original, and
- * finally marks the source as a copy.
+ * Custom metadata labels each path as either the entry's source of truth (the "original") or a copy. The target is
+ * labelled as a copy before data is written to it. A move then labels the target as the original, and finally labels
+ * the old path as a copy.
+ *
+ * Invariant: after an interruption at any point, the entry still has an original, and the next plan completes the work.
  */
 import { originOf } from '../../hub/change-records.ts'
 import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'
@@ -42,7 +44,7 @@ export async function relocate(
     ;({ written, loss } = await copyHistory(kv, original, { ...source, data }, target))
   } else {
     if (!isSameData(data, target.data)) {
-      // Preserve the version's author, because a team's copy may become the original later.
+      // Preserve the version's author, because a team's copy may later become the entry's source of truth.
       const origin = originOf(await kv.readState(from), source.version)
       written = await writeCopy(kv, original, target, {
         kind: 'put',
@@ -72,8 +74,8 @@ async function copyHistory(kv: KvMount, original: Original, source: KvValue & { 
 }
 
 /**
- * Copies the settings, but no old versions, to a target that is already in use. While old versions were being written,
- * clients would briefly read each of them as the current value.
+ * Copies the settings to a target that is already in use. Old versions are not copied, because clients would briefly
+ * read each of them as the current value.
  */
 async function copySettings(kv: KvMount, from: string, target: KvVersion): Promise<string | undefined> {
   const { settings, liveVersions } = await kv.readState(from)

@@ -1,10 +1,15 @@
 /**
- * Writes, marks, deletes and undeletes one version of an entry. Invariant: each function takes the version that the
- * caller last read, and throws `kv.conflict` if the entry has changed since. Marks are written only for a version that
- * exists, so pass the result of `writeVersion` to `writeMarks`. If the marks were written first, a crash could leave a
- * mark without its version. That mark would attribute the next version to Plenum, no matter who wrote it. A version's
- * change record is stored together with its marks, which saves a request. A caller that writes no marks must call
- * `saveRecords`.
+ * Writes, deletes and undeletes one version of an entry, and updates Plenum's custom metadata keys (the "marks").
+ *
+ * Invariant: each function takes the version that the caller last read, and throws `kv.conflict` if the entry has
+ * changed since.
+ *
+ * Write the version before its marks: pass the result of `writeVersion` to `writeMarks`. In the opposite order, a crash
+ * could leave marks for a version that does not exist yet. Plenum would then appear to be the author of the next
+ * version, no matter who wrote it.
+ *
+ * `writeMarks` also stores the version's change record for `plenum history`, which saves a request. A caller that
+ * writes no marks must call `saveRecords`.
  */
 import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
 import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
@@ -83,7 +88,10 @@ export function writeMarks(
   })
 }
 
-/** Saves the pending change records without changing any other metadata. Set `isFresh` if the marks were just read. */
+/**
+ * Saves the pending change records without changing any other custom metadata. Set `isFresh` if the caller has just
+ * read the metadata.
+ */
 export async function saveRecords(
   kv: KvMount,
   { path, version, marks, unsaved = {} }: KvVersion,
@@ -93,7 +101,7 @@ export async function saveRecords(
   if (Object.keys(patch).length === 0) return
   await unlessFailed(kv, async () => {
     if (kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch)))) return
-    // `putMarks` replaces all marks, and the caller may have read them minutes ago, so read them again.
+    // Read the custom metadata again. `putMarks` replaces all of it, and the caller's copy may be minutes old.
     const present = isFresh ? marks : (await requireUnchanged(kv, { path, version })).marks
     await kv.putMarks(path, withRecordsOf(present, { ...present, ...unsaved }))
   })
@@ -120,7 +128,7 @@ export async function remove(kv: KvMount, seen: Expected, versions: 'newest' | '
     await kv.deleteVersions(path, versions === 'all' ? now.versions : [version])
     return now
   })
-  // The teams' copies of an entry do not appear in any history, so they need no deletion record.
+  // Do not record the deletion of a team's copy, because copies do not appear in any history.
   if (!before.isLive || isCopy(before.marks)) return
   const deleted = await withDeletionRecord(kv, path, version)
   if (deleted !== undefined) await saveRecords(kv, deleted, true)
@@ -139,8 +147,8 @@ export async function withDeletionRecord(kv: KvMount, path: string, version: num
 }
 
 /**
- * Runs `work` and ignores Vault errors. A change has succeeded even if its record cannot be saved, and `plenum history`
- * then reports that the record is missing.
+ * Runs `work` and ignores Vault errors. Failing to save a history record must not fail the change itself. `plenum
+ * history` then reports that the record is missing.
  */
 async function unlessFailed<T>(kv: KvMount, work: () => Promise<T>): Promise<T | undefined> {
   try {

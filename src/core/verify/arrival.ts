@@ -34,7 +34,7 @@ export type ArrivalOutcome =
   | { readonly kind: 'equal'; readonly translatesType?: true }
   /** The client gets different data. `fields` lists the fields that differ, are missing, or are not in the source. */
   | { readonly kind: 'different'; readonly fields: readonly string[] }
-  /** Airflow cannot read the entry in the source either. */
+  /** The entry was already unreadable for Airflow before the import. */
   | { readonly kind: 'unreadable'; readonly reason: string }
   | Exclude<LookupOutcome, { kind: 'resolved' | 'untried' }>
 
@@ -42,7 +42,7 @@ export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
   readonly outcome: ArrivalOutcome
   /**
    * The name of the role that should have read the entry. Set if that role cannot log in from this machine, in which
-   * case the entry was read with the user's own login.
+   * case the entry was read with the user's credentials.
    */
   readonly untriedRole?: string
 }
@@ -51,7 +51,7 @@ export interface ArrivalOptions
   extends Pick<VerifyOptions, 'hub' | 'access' | 'concurrency' | 'onProgress' | 'signal'> {
   /** Creates a client that logs in as the role. Called once per role. `verifyImportedEntries` closes the client. */
   readonly clientFor: (role: HubRole) => VaultClient
-  /** Returns whether `clientFor` uses the user's own login for this role. Default: never. */
+  /** Returns whether `clientFor` uses the user's credentials instead of this role's. Default: never. */
   readonly isUntried?: ((role: HubRole) => boolean) | undefined
   readonly objects: readonly ExpectedObject[]
   readonly key: FingerprintKey

@@ -53,9 +53,10 @@ export interface Check {
 }
 
 /**
- * Returns the checks for each role. A role's first check also logs it in. If `only` names a project, returns the checks
- * of that project's roles and one additional check. The additional check confirms that a role shared by all tasks
- * cannot read the project's secrets.
+ * Returns the checks for each role. The role logs in during its first check.
+ *
+ * If `only` names a project, returns only the checks for that project's roles, plus a check that the role shared by all
+ * tasks cannot read the project's secrets.
  */
 export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMap<HubRole, readonly Check[]> {
   const checks = new Map<HubRole, readonly Check[]>()
@@ -111,8 +112,8 @@ function isolationChecks(hub: Hub, role: HubRole): Check[] {
 }
 
 /**
- * Returns the checks for a team's pipeline role. There used to be a single role for all teams, and one check confirms
- * that its policy has been deleted. That check uses the pipeline role, because a pipeline is allowed to read that
+ * Returns the checks for a team's pipeline role. One of them confirms that the legacy policy, which all teams used to
+ * share, has been deleted. That check runs as the pipeline role, because pipelines are allowed to read the legacy
  * policy.
  */
 function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
@@ -234,8 +235,8 @@ async function answerTo(
 }
 
 /**
- * Returns whether an apply wrote the entry. Such an entry is either a copy, or a declared original that has not moved
- * to its new owner yet.
+ * Returns whether `plenum apply` wrote the entry. If so, it is either a team's copy of a shared entry, or a declared
+ * entry that has not moved to its new owner's folder yet.
  */
 function isPlacedByApply(marks: CustomMetadata): boolean {
   return isMarked(marks) && !isImportedOrSynced(marks)
@@ -263,7 +264,7 @@ const PROBLEMS: Readonly<Record<Check['expected'], ResponseCheck>> = {
     if (answer.kind === 'denied') return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     if (answer.kind === 'absent') return undefined
     return {
-      text: `${path} exists and gives a team access to entries that are not shared with it`,
+      text: `${path} exists and lets a team access entries that are not shared with that team`,
       hint: 'run `plenum apply` for the whole hub to remove it, or to see why it cannot be removed',
     }
   },
@@ -271,7 +272,7 @@ const PROBLEMS: Readonly<Record<Check['expected'], ResponseCheck>> = {
     if (answer.kind === 'denied') return undefined
     return {
       text: `role ${role.name} is unexpectedly allowed to ${method} ${path}`,
-      hint: `the role has more permissions than it needs: run \`plenum plan\` to see what changed in policy or role ${role.name}`,
+      hint: `the role has more permissions than it needs: run \`plenum plan\` to see what changed in role ${role.name} or its policy`,
     }
   },
 }

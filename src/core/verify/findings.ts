@@ -12,7 +12,7 @@ export interface Lookup {
   readonly project: string
   /** The request path without `/v1/`, such as `secret/data/airflow/connections/x`. */
   readonly request: string
-  /** True if the entry is declared `external`, so an apply never writes it. */
+  /** True if the entry is declared `external`, so `plenum apply` never writes it. */
   readonly external?: boolean
   /**
    * The role that performs the lookup. Set only if teams have their own roles. A shared entry is looked up once per
@@ -67,8 +67,8 @@ export interface IsolationFinding {
   /** True if the only problem is that the check cannot run from this machine. */
   readonly isUntried?: true
   /**
-   * True if the check did not run because this machine has no platform token for the role, which is normal outside a
-   * pod.
+   * True if the check did not run because this machine has no Kubernetes token or JWT for the role, which is normal
+   * outside a pod.
    */
   readonly lacksToken?: true
 }

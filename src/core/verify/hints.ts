@@ -9,9 +9,9 @@ export function missingHint(external: boolean): string {
 }
 
 /**
- * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. If the policy or
- * role is no longer marked as Plenum's, an apply overwrites it only with `--overwrite`.
+ * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. If Plenum no longer
+ * recognises the policy or role as one that it wrote, `plenum apply` needs `--overwrite` to replace it.
  */
 export function deniedHint(role: string): string {
-  return `policy or role ${role} does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`
+  return `role ${role} or its policy does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); this does not restore access that was revoked`
 }

@@ -1,7 +1,10 @@
 /**
  * Performs one lookup the way Airflow does: sends the VaultBackend's request with Airflow's role, and parses the
- * response as the provider would. The declared provider version decides whether the lookup succeeds. A successful
- * lookup gets a warning if the other generation of providers cannot read the entry, because the hub may upgrade later.
+ * response as the provider would.
+ *
+ * Provider versions up to 4.7.1 parse entries differently from later versions. The version in plenum.yaml decides
+ * whether the lookup succeeds. If only the other parser fails, the lookup gets a warning, because the hub may upgrade
+ * later.
  */
 import {
   type AirflowReading,

@@ -23,7 +23,7 @@ export function causesOf(asked: AirflowBackendInfo, settingsFile: string): reado
   const causes: Cause[] = []
   if (differing.length > 0)
     causes.push({
-      text: `${kwargsFrom} has keyword arguments that differ from those written by Plenum: ${differing.join(', ')}`,
+      text: `these backend kwargs in ${kwargsFrom} differ from the ones that Plenum generated: ${differing.join(', ')}`,
       hint: `remove that setting and ${startWith}`,
     })
   if (proxy !== undefined)
@@ -33,7 +33,7 @@ export function causesOf(asked: AirflowBackendInfo, settingsFile: string): reado
     })
   if (variables.length > 0)
     causes.push({
-      text: `the backend takes settings that are not in its keyword arguments from the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
+      text: `for settings that its kwargs omit, the secrets backend uses the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
       hint: "check that each value is correct for this Vault, or unset it in Airflow's environment",
     })
   return causes

@@ -54,8 +54,8 @@ export interface AirflowBackendInfo {
    */
   readonly variables: readonly string[]
   /**
-   * The settings that tell Airflow to look up an option in the backend, where that option does not exist. Airflow then
-   * falls back to a default.
+   * The `_secret` settings that refer to a secret that the backend cannot find. Airflow uses the default value for
+   * those options.
    */
   readonly lostOptions: readonly string[]
 }
@@ -72,7 +72,7 @@ export interface RealBackendRequest {
   readonly settings: AirflowSettings
   /** The backend's keyword arguments as written by Plenum. Empty if they are unknown. */
   readonly kwargs: Sensitive<Readonly<Record<string, Json>>>
-  /** If true, the backend uses `kwargs` instead of the keyword arguments that the settings contain or refer to. */
+  /** If true, the backend is created with `kwargs`, and any backend kwargs in `settings` are ignored. */
   readonly replacesKwargs?: boolean
   /** A token that the backend receives when it opens the file at `path`. The token is never written to disk. */
   readonly token?: { readonly path: string; readonly jwt: Sensitive<string> } | undefined

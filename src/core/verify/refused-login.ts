@@ -6,7 +6,7 @@
 import type { PlatformLogin } from '../../hub/index.ts'
 import type { JsonRecord, SecretIdInfo, VaultError } from '../../vault/index.ts'
 
-/** What Plenum could read from Vault about a role and the hub's secret ID for it. */
+/** What Plenum could read from Vault about an AppRole and about the secret ID that Plenum stores for that role. */
 export interface RoleFacts {
   /** The role's settings. Undefined if the role does not exist. */
   readonly settings: JsonRecord | undefined
@@ -41,7 +41,7 @@ const DAY = 24 * 60 * 60
 export function explainRefusedLogin(
   { code, errors }: Pick<VaultError, 'code' | 'errors'>,
   found: LoginFacts | undefined,
-  newCredentialsHint = 'run `plenum up` to issue new ones',
+  newCredentialsHint = 'run `plenum up` to issue new credentials',
 ): RefusedLogin | undefined {
   const facts = found?.role
   if (found?.isBeingRevoked === true) return { text: "the role's revocation is still pending; see `plenum revoke`" }
@@ -49,18 +49,18 @@ export function explainRefusedLogin(
   if (code === 'vault-denied') return explainDenial(found)
   if (code !== 'vault-bad-request') return undefined
   if (errors.some((text) => text.includes('source address')))
-    return { text: 'the role is not allowed to log in from this address' }
+    return { text: "the role is not allowed to log in from this machine's IP address" }
   return { text: explainInvalidCredentials(facts), hint: `the role ID or secret ID is invalid: ${newCredentialsHint}` }
 }
 
-/** Returns the hint for a rejected platform token. Vault's own error message gives the specific reason. */
+/** Returns the hint for a rejected Kubernetes or JWT login. Vault's own error message gives the specific reason. */
 export function refusedTokenHint({ kind, tokenFile }: PlatformLogin): string {
-  return `the token in ${tokenFile} on this machine is not accepted by airflow_auth.${kind} in plenum.yaml: fix that setting, or verify on a machine that runs Airflow`
+  return `this machine's token (${tokenFile}) does not match airflow_auth.${kind} in plenum.yaml: fix that setting, or verify on a machine that runs Airflow`
 }
 
 function explainDenial(found: LoginFacts | undefined): RefusedLogin {
   if (found !== undefined && found.unlock === undefined)
-    return { text: 'the role is not allowed to log in from this address, or its auth method is disabled' }
+    return { text: "the role is not allowed to log in from this machine's IP address, or its auth method is disabled" }
   const settings = found?.role?.settings
   const isCertain = settings !== undefined && !isSome(settings['token_bound_cidrs'])
   const unlock =
@@ -68,8 +68,8 @@ function explainDenial(found: LoginFacts | undefined): RefusedLogin {
       ? 'run `plenum verify` to see the unlock command'
       : `ask a Vault administrator to run \`${found.unlock}\``
   return {
-    text: `the role is locked out after too many failed logins, ${isCertain ? 'so all of its secret IDs are rejected' : 'or is not allowed to log in from this address'}`,
-    hint: `stop any client that still uses a retired secret ID, then wait until the lockout expires (15 minutes by default) or ${unlock}`,
+    text: `the role is locked out after too many failed logins, ${isCertain ? 'so all of its secret IDs are rejected' : "or is not allowed to log in from this machine's IP address"}`,
+    hint: `stop any client that still uses an old secret ID, then wait until the lockout expires (15 minutes by default) or ${unlock}`,
   }
 }
 

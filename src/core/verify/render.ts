@@ -36,7 +36,7 @@ export function verifySummaryLines({ lookups, isolation, provider, values = [] }
       ? 'no connections or variables are declared'
       : elsewhere > 0
         ? `${elsewhere} of ${lookups.length} lookups were not tested: Airflow's role cannot log in from this machine`
-        : `${resolved} of ${lookups.length} Airflow lookups succeeded (provider ${provider}, ${lookups[0]?.role === undefined ? 'role airflow' : "each with its client's role"})`,
+        : `${resolved} of ${lookups.length} Airflow lookups succeeded (provider ${provider}, ${lookups[0]?.role === undefined ? 'role airflow' : 'using the roles that Airflow uses'})`,
   ]
   const projects = new Map<string, boolean>()
   for (const { subject, problem } of isolation) {

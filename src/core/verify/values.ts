@@ -43,7 +43,9 @@ export function withValuesAsWarnings(report: VerifyReport): VerifyReport {
   return { ...lenient, ok: isOk(lenient) }
 }
 
-/** Returns the roles that were not tested because their platform token is unavailable. */
+/**
+ * Returns the roles that were not tested because this machine lacks the Kubernetes token or JWT that they log in with.
+ */
 export function untriedRoles({ isolation }: VerifyReport): string[] {
   return isolation.flatMap(({ role, lacksToken }) => (lacksToken === true ? role : []))
 }

@@ -44,7 +44,10 @@ export interface VerifyOptions {
   readonly factsOf?: ((role: HubRole) => Promise<LoginFacts>) | undefined
   /** The hint to show when a role's credentials are rejected. The default suggests `plenum up`. */
   readonly newCredentialsHint?: string | undefined
-  /** Returns the hint to show when a role's platform token is rejected. The default refers to the token file. */
+  /**
+   * Returns the hint to show when Vault rejects a role's Kubernetes token or JWT. The default hint refers to the token
+   * file.
+   */
   readonly refusedHintOf?: ((role: HubRole) => string | undefined) | undefined
   /** The maximum number of concurrent requests. */
   readonly concurrency: ConcurrencyLimit
@@ -62,7 +65,7 @@ export interface VerifyOptions {
 export class Elsewhere {
   readonly text: string
   readonly hint: string
-  /** True if the reason is that this machine has no platform token for the role. */
+  /** True if the role cannot log in because this machine lacks its Kubernetes token or JWT. */
   readonly lacksToken: boolean
 
   constructor(text: string, hint: string, lacksToken = false) {
@@ -72,7 +75,9 @@ export class Elsewhere {
   }
 }
 
-/** A role with the result of its first check and, if it could log in, its client and remaining checks. */
+/**
+ * The result of a role's first check. If the login succeeded, also contains the role's client and its remaining checks.
+ */
 interface RoleLoginResult {
   readonly role: HubRole
   readonly first: IsolationFinding
@@ -102,8 +107,8 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
 
 async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options: VerifyOptions): Promise<VerifyReport> {
   const { hub, project, concurrency, signal } = options
-  // If teams have their own roles, a digest key is always needed, because each team's copy is compared with its
-  // original by digest.
+  // With team isolation, a digest key is always needed: each team's copy of a shared entry is compared with the source
+  // entry by digest.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
   const readers = entered.filter(({ role }) => isReader(role.purpose))
   const part = project === undefined ? hub : hubOfProject(hub, project)
@@ -149,7 +154,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
     })
     return count({ ...shown, outcome })
   })
-  // Add restore hints after all lookups, because a role that reads a copy cannot see the original's version.
+  // Add restore hints after all lookups. A hint needs the source entry's version, which a role that reads only a team's
+  // copy cannot see.
   const lookups = comparedWithOriginals(made, options).map((one, index) => {
     const hint = one.outcome.kind === 'missing' ? restoreHintOf(declared[index]?.lookup.entry) : undefined
     return hint === undefined ? one : { ...one, restoreHint: hint }
@@ -166,8 +172,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
 }
 
 /**
- * Marks a lookup as failed if its result differs from the original entry. A difference means that the team's copy of
- * the entry is outdated, or that Airflow finds another entry before that copy.
+ * Fails each lookup of a shared entry whose result differs from the source entry. A difference means that the team's
+ * copy is outdated, or that Airflow finds another entry before that copy.
  */
 function comparedWithOriginals(
   lookups: readonly LookupFinding[],
@@ -185,9 +191,9 @@ function comparedWithOriginals(
     const { hiddenBy } = one.outcome
     const advice =
       hiddenBy === undefined
-        ? 'run `plenum apply` to update an outdated copy, or to see what to do about a copy that was changed outside Plenum'
+        ? "run `plenum apply` to update the team's copy. If the copy was changed outside Plenum, that command explains what to do"
         : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
-    const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the original: ${advice}`
+    const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the shared entry: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
   })
 }

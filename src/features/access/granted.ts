@@ -13,7 +13,10 @@ import { warn } from '../../core/runtime/observer.ts'
 
 const CLOSED: readonly string[] = ['vault-denied', 'vault-unsupported']
 
-/** Returns the policy holders and their policies. Omits holders that are known to be unrelated to the hub. */
+/**
+ * Returns the roles, people and groups in Vault, with their policies. Omits those that are known to be unrelated to the
+ * hub.
+ */
 export async function readGranted(session: Session): Promise<Granted & { readonly unseen: readonly string[] }> {
   const { hub, client, signal, mount, observer } = session
   const unseen: string[] = []

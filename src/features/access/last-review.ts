@@ -1,4 +1,7 @@
-/** Stores a record of the last access review in the hub's Vault, for the reminder and for monitoring. */
+/**
+ * Stores the result of the last access review in the hub's Vault. Used for monitoring, and to remind users when the
+ * next review is due.
+ */
 import { z } from 'zod'
 import { type Hub, ownFolder } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -28,8 +31,8 @@ export async function readLastReview(client: VaultClient, hub: Hub): Promise<Las
 }
 
 /**
- * Stores a review. A review with gaps in its logs never makes the next review due later than it already was. A review
- * of a short period never makes it due earlier.
+ * Stores a review and the date when the next one is due. If the audit logs had gaps, the existing due date is kept.
+ * Otherwise the later of the existing and the new due date is used.
  */
 export async function recordReview(client: VaultClient, hub: Hub, review: LastReview): Promise<void> {
   const { last, cas } = await read(client, hub)
@@ -46,7 +49,7 @@ async function read(client: VaultClient, hub: Hub): Promise<{ last?: LastReview;
     'access-record-format',
     `${hub.vault.mount}/${pathOf(hub)} is not a valid access review record (expected format version 1)`,
     {
-      hint: 'use the newer Plenum release that wrote it, or delete the record',
+      hint: 'upgrade Plenum to the release that wrote this record, or delete the record',
     },
   )
 }

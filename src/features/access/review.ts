@@ -93,8 +93,8 @@ export async function reviewAccess(
   for (const [file, text] of Object.entries(reportFiles(review))) writePrivateFile(join(folder, file), text)
 
   const unused = grants.filter(({ verdict }) => verdict === 'unused').length
-  // The next review is due after as much time as this review covered, but after a quarter of a year at the latest. This
-  // leaves no time unreviewed.
+  // A review of 30 days makes the next one due in 30 days, so that no time goes unreviewed. The interval is at most
+  // three months.
   const last = { at: until, dueAt: until + Math.min(QUARTER, until - since), isCovered, unused }
   const recorded = await inSession(open, options, 'change', ({ client }) =>
     unlessDenied(() => recordReview(client, hub, last)),

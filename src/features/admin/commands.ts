@@ -12,8 +12,8 @@ import { type AdminSetup, rulesOf } from './setup.ts'
 import { requireUnusedFolders } from './shared-folders.ts'
 
 /**
- * Returns the setup script, which is safe to rerun if interrupted. The `operator` policy is written last, because plans
- * use it to find the other policies.
+ * Returns the setup script, which is safe to rerun if interrupted. The `operator` policy is written last, because
+ * `plenum plan` reads it to find the other policies.
  */
 export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminSetup): string {
   const { hub } = open
@@ -29,8 +29,8 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
   const gone = ofKind(deleted, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
   const again =
     'Nothing was changed: this hub is already set up. Ask its operator to run `plenum admin` with their token.'
-  // The hub's `operator` role can issue credentials for these roles, so check that no other hub has roles with the same
-  // names.
+  // Check that no other hub has roles with these names. Otherwise this hub's `operator` role could issue credentials
+  // for the other hub's roles.
   const timers = timerRoles(open).flatMap(({ name, policy }) =>
     actionOf.has(`policy:${operator}`) && !actionOf.has(`policy:${name}`) ? [[name, policy] as const] : [],
   )
@@ -82,8 +82,8 @@ function enableAppRole({ hub, target }: OpenHub, path: string): string {
 }
 
 /**
- * Stops the script if the auth method is not enabled. Plenum cannot set it up, because that needs platform details that
- * Plenum does not have.
+ * Stops the script if the auth method is not enabled. The script cannot enable the method itself, because Plenum does
+ * not know how to configure it for the user's platform.
  */
 function requireMethod({ address, settings: { type } }: DesiredSettings): string {
   const path = idOf(address)

@@ -1,4 +1,7 @@
-/** `plenum admin`: determines what Vault's administrator must set up for a confined hub. Changes nothing. */
+/**
+ * `plenum admin`: determines what Vault's administrator must set up for an environment with `confined: true`, where
+ * Plenum does not write policies or roles. Changes nothing.
+ */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { rolePath } from '../../core/admin/shell.ts'
@@ -40,7 +43,7 @@ export interface AdminSetup {
 export async function planAdminSetup(open: OpenHub, options: AdminOptions): Promise<AdminSetup> {
   if (!isConfined(open.target))
     throw usageError(
-      `environment ${open.environment} is not confined, so \`plenum apply\` writes its policies and roles itself`,
+      `environment ${open.environment} does not need \`plenum admin\`: without \`confined: true\`, \`plenum apply\` writes the policies and roles`,
       open.target.kind === 'embedded'
         ? 'use -e to select an environment that uses your own Vault'
         : `set environments.${open.environment}.vault.confined to true in plenum.yaml`,
@@ -48,7 +51,8 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
   if (options.offline === true) return firstSetup(open, options.adding ?? [])
   const plan = await planHub(open, options).catch((cause: unknown) => {
     if (!(cause instanceof CommandError) || cause.code !== 'token-missing') throw cause
-    const hint = "run `plenum admin --offline` to print the initial setup; later changes require the operator's token"
+    const hint =
+      'run `plenum admin --offline` to print the initial setup; to print later changes, use a token with the `operator` role'
     throw new CommandError('token-missing', cause.message, { hint, cause })
   })
   const drifted = plan.drifted.find(needsAdministrator)
@@ -76,8 +80,8 @@ function firstSetup(open: OpenHub, parts: readonly OptionalPart[]): AdminSetup {
 }
 
 /**
- * Builds the setup from a plan. Policies and roles are not deleted while entries are moving. Plans need a team's policy
- * to find the team's folders, and the team's role may still be reading the entries.
+ * Builds the setup from a plan. A team's policy and role are not deleted until its entries have moved. `plenum plan`
+ * needs the policy to find the team's folders, and the role may still be reading the entries.
  */
 function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   const { changes: all = [], desired = [], stored = [] } = plan.administrator ?? {}

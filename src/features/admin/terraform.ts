@@ -107,8 +107,8 @@ resource "vault_generic_endpoint" "approle_tuning" {
 }
 
 /**
- * The policy resources. A revocation is stored only in the policy itself, so every Terraform run checks for revocations
- * before it writes the policies.
+ * The policy resources. `plenum revoke` records a revocation only in the policy's text. Every Terraform run therefore
+ * reads the policies first, so that it does not overwrite a revocation.
  */
 const POLICIES = `data "vault_kv_secrets_list" "policies" {
   path = "sys/policies/acl"

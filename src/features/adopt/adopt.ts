@@ -34,7 +34,7 @@ export interface Proposal {
   readonly remarks: readonly Remark[]
   /** Items in the sources that Plenum could not read or resolve. */
   readonly findings: readonly Finding[]
-  /** The addresses of the items that will change in Vault. */
+  /** The identifiers of the entries, policies and roles that will change in Vault. */
   readonly vault: readonly string[]
 }
 
@@ -95,14 +95,18 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   // remove them.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
-  // Skip verification if the project uses a chart and nothing needs to change. The folder may be a colleague's clone,
-  // which has no credentials. Such a clone needs no credentials, because `verify --kubectl` checks the release.
+  // Skip verification if the project uses a Helm chart and nothing needs to change. The folder may be a colleague's
+  // clone, without the credentials that verification needs. The colleague can check the release with `verify --kubectl`
+  // instead.
   const proves = options.skip?.includes('proof') !== true && !(isIdle && planned.survey.release !== undefined)
-  // If nothing changes, the user gets no confirmation prompt. In that case, load the DAGs only if the user passed
-  // --airflow.
+  // Loading the DAGs executes their code, but a run without changes shows no confirmation prompt. In such a run, load
+  // the DAGs only if the user passed --airflow.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
   if (airflow !== undefined)
-    project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which executes their code` })
+    project.draft.remarks.unshift({
+      where: 'proof',
+      text: `the DAGs will be loaded with ${airflow}, which executes their code`,
+    })
   for (const { file, why, call } of planned.survey.sources.passedOver)
     project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; run \`${call}\` to read it` })
   const proposal = { files: diffsOf(edits), remarks: project.draft.remarks, findings, vault }
@@ -186,8 +190,8 @@ async function importValues(
 }
 
 /**
- * Records which command starts the embedded server. `isNew` is true if no Airflow had been given the server's address
- * before this run.
+ * Records whether `plenum up` or `plenum run` starts the embedded server. `isNew` is true if this run is the first to
+ * give Airflow the server's address.
  */
 function recordHowItStarts({ hub, project, connection }: Planned, isNew: boolean, { wired }: AdoptOptions): void {
   if (hub.target.kind !== 'embedded') return
@@ -209,8 +213,8 @@ async function changeFiles(
       await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
       prepareFiles(edits.filter((edit) => !isIgnoreFile(edit)))
       connection?.write()
-      // plenum.yaml gets a separate undo record. That record is undone last, because Plenum needs plenum.yaml to find
-      // the undo record for the other files.
+      // Save the undo data for plenum.yaml separately. `--undo` restores plenum.yaml last, because it needs that file
+      // to find the undo data for the other files.
       const now = Date.now()
       for (const [index, isHub] of [true, false].entries()) {
         const { left } = await executeFinish(

@@ -114,9 +114,9 @@ function isSameVault(one: VaultTarget, other: VaultTarget): boolean {
 }
 
 /**
- * Refuses to overwrite roles that existed before plenum.yaml defined the pods' login. Such roles belong to another hub
- * with the same name, or to an environment that uses this Vault at another address. Overwriting the roles would lock
- * out the pods that use them.
+ * Refuses to overwrite roles that were already in Vault before plenum.yaml specified how pods log in. Such roles belong
+ * to another hub with the same name, or to an environment that uses this Vault at another address. Overwriting the
+ * roles would lock out the pods that use them.
  * @throws {CommandError}
  */
 export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['changes']): void {
@@ -124,7 +124,7 @@ export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['
   const taken = changes.filter(({ kind, action }) => kind === 'role' && action === 'update')
   if (hasLogin(before) || !hasLogin(after) || taken.length === 0) return
   throw usageError(
-    `Vault already has ${someOf(taken.map(({ address }) => address))} for other service accounts, which would be locked out`,
+    `Vault already has ${someOf(taken.map(({ address }) => address))} for other service accounts, and overwriting would lock those accounts out`,
     'use a different Vault, or pass --overwrite if no release uses these roles',
   )
 }
@@ -170,8 +170,8 @@ export interface AuthMethodProblem {
 }
 
 /**
- * Returns the first auth method that is not set up. Roles cannot be written for such a method. If the token is not
- * allowed to check a method, this function skips it, and the plan checks it later.
+ * Returns the first auth method that is not set up. Roles cannot be written for such a method. Methods that the token
+ * is not allowed to check are skipped here, and are checked later during planning.
  */
 export async function findAuthMethodProblem(
   hub: OpenHub,

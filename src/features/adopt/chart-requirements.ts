@@ -69,11 +69,12 @@ export function requireWirable(
   const { values } = release
   if (chart?.isOfficial !== true)
     throw new NotWirable(
-      "these values are not for the official Airflow chart. Add the environment variables and volumes from the generated patch to the chart's pods",
+      "these values are not for the official Airflow chart. Generate a patch with the command below, then add its environment variables and volumes to the chart's pods",
       ['plenum airflow config patch', `${RERUN_ADOPT} --wired`],
     )
   const last = files.at(-1) ?? ''
-  // If the shared file already points to Vault, the other releases must override its settings anyway.
+  // Do not edit a values file that other releases share, unless it already points to Vault. In that case, the other
+  // releases must already override its Vault settings.
   if (chart.shared.includes(last) && !leadsToHub(project.draft.read(last), undefined))
     throw new NotWirable(
       `other releases also use ${last} and would be connected to this Vault too. Specify the values files for this release`,
@@ -82,7 +83,7 @@ export function requireWirable(
   const [deployed] = sources.versions.flatMap(({ of, versions }) => (of === 'airflow' ? versions : []))
   if (deployed !== undefined && Number.parseInt(deployed) !== Number.parseInt(release.airflowVersion))
     throw new NotWirable(
-      `the chart values specify Airflow ${deployed}, but ${HUB_FILE} specifies ${release.airflowVersion}. Correct the version and provider in that file, because the service accounts and settings depend on them`,
+      `the chart values specify Airflow ${deployed}, but ${HUB_FILE} specifies ${release.airflowVersion}. Correct the Airflow and provider versions in ${HUB_FILE}, because the service accounts and settings depend on them`,
       [RERUN_ADOPT],
     )
   const needed = pods.teams.length === 0 ? CHART_VERSIONS.volumes : CHART_VERSIONS.workerSets
@@ -93,7 +94,7 @@ export function requireWirable(
     )
   if (hasOwnPodTemplate(values))
     throw new NotWirable(
-      'task pods use a custom pod template, so they would not get the token for logging in to Vault. Add the generated values to the release, and copy their volume and settings into the template',
+      'task pods use a custom pod template, so they would not get the token for logging in to Vault. Generate chart values with the command below and add them to the release. Then copy the volume and settings from those values into the pod template',
       ['plenum airflow config helm', `${RERUN_ADOPT} --wired`],
     )
   const [refused] = unadmittedAccounts(pods, release, facts.namespace)
@@ -111,7 +112,7 @@ export function requireWirable(
   const own = code.find(({ path }) => posix.basename(path) === 'airflow_local_settings.py')
   if (own !== undefined && textAt(values, [LOCAL_SETTINGS]) === undefined)
     throw new NotWirable(
-      `Plenum puts the policy that routes each team's tasks in ${LOCAL_SETTINGS}, and Airflow loads only one local settings file. Move the contents of ${own.path} into that key`,
+      `Airflow loads only one local settings file, and Plenum needs the chart value ${LOCAL_SETTINGS} for the cluster policy that routes each team's tasks. Move the contents of ${own.path} into ${LOCAL_SETTINGS}`,
       [RERUN_ADOPT],
     )
 }

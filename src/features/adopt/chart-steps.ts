@@ -56,20 +56,20 @@ function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
       yield [
         'notes',
         'wiring',
-        `${hidden}. Adopt will set ${off} after confirming that the cluster has the same value`,
+        `${hidden}. \`plenum adopt\` will set ${off} after confirming that the cluster and Vault have the same value`,
         `${RERUN_ADOPT} --kubectl`,
       ]
     else if (state === 'absent')
       yield [
         'notes',
         'wiring',
-        `${hidden}. The release was not found in the cluster, so the values were not compared. If its database is new, set ${off}`,
+        `${hidden}. The release was not found in the cluster, so its value was not compared with Vault's. If the release will use a new database, set ${off}`,
       ]
     else
       yield [
         'left',
         'wiring',
-        `${hidden}, and the two values differ. Store the cluster's value in ${hub.airflow.options.get(option)} so that adopt can set ${off}`,
+        `${hidden}. The cluster and Vault have different values. Store the cluster's value in ${hub.airflow.options.get(option)} so that \`plenum adopt\` can set ${off}`,
         `${RERUN_ADOPT} --kubectl`,
       ]
   }
@@ -128,7 +128,7 @@ function* workerVariables({ pods, release: { values } }: Wired): Generator<Item>
     yield [
       'notes',
       'deployment',
-      `The teams' workers do not get the same ${someOf(names)} as the other workers, because a worker set's env replaces the shared worker env. Copy each variable to every worker set, or move it to the top-level env`,
+      `These environment variables are missing or different on the teams' workers: ${someOf(names)}. A worker set's env replaces the shared worker env. Copy each variable to every worker set, or move it to the top-level env`,
     ]
 }
 
@@ -142,7 +142,7 @@ function* teams({ hub: { hub }, pods, release, code }: Wired): Generator<Item> {
     yield [
       'left',
       'value',
-      `Lookups would fail after the upgrade. In ${HUB_FILE}, add shared: true or share_with to ${someOf(refused)}`,
+      `Lookups would fail after the Helm upgrade, because some entries are not shared with the pods that need them. In ${HUB_FILE}, add \`shared: true\` or \`share_with\` to ${someOf(refused)}`,
       RERUN_ADOPT,
     ]
   const shared = hub.entries.flatMap(({ id, sharedWith }) => (sharedWith === 'all' ? id : []))

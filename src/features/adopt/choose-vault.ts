@@ -36,7 +36,10 @@ export interface VaultChoice {
   readonly service?: { readonly path: string; readonly services: Record<string, Json>; readonly volumes: string[] }
   /** Adds the required settings to the text of plenum.yaml. */
   declare(text: string): string
-  /** Writes the service's key files, which are not part of the draft. */
+  /**
+   * Writes the key files of the Vault compose service. They are written separately from the edits to the project's
+   * files.
+   */
   write(): void
   /** The commands that start and populate the Vault. */
   readonly next: readonly string[]
@@ -64,7 +67,7 @@ export async function chooseVault(
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
     throw usageError(
-      '--vault and --listen apply only to a compose project that does not use your own Vault',
+      '--vault and --listen apply only to compose projects for which Plenum runs the Vault server',
       'omit these options',
     )
   const declare = (old: string): string => {

@@ -1,8 +1,10 @@
 /**
  * Populates the embedded Vault in a clone of an adopted project. The clone's plenum.yaml declares entries, but adoption
  * removed their values from the files. The values are therefore read from the git commit before the adoption, and from
- * this clone's `.env`. Invariant: an entry's old value is restored only if the entry has never had a value in this
- * Vault. An old key is restored only if it is missing from `.env`.
+ * this clone's `.env`.
+ *
+ * Invariant: an entry's old value is restored only if the entry has never had a value in this Vault. An old encryption
+ * key is restored only if it is missing from `.env`.
  */
 import { existsSync } from 'node:fs'
 import { formatOf, settingsInText } from './model/settings.ts'
@@ -79,8 +81,8 @@ const REQUIRED = new RegExp(String.raw`^\$\{(\w+):\?(?:${WHEN_UNSET})?\}$`)
 const KEY = /^AIRFLOW__\w+_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
 
 /**
- * Restores the keys that the adoption moved to `.env`, because this clone's database was encrypted with them. Generates
- * a new key if the old one is not in git history.
+ * Restores the encryption keys that adoption moved from tracked files to `.env`. This clone's Airflow database was
+ * encrypted with those keys. Generates a new key if the old one is not in git history.
  */
 function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFresh: boolean): void {
   const { draft, settings } = project

@@ -167,7 +167,7 @@ export async function connectChart(
   const isChanged = (): boolean => draft.changed().length > 0
   const check: Item[] = isChanged()
     ? []
-    : [['notes', 'proof', 'Adopt does not check the deployed release. To check it, run', verify]]
+    : [['notes', 'proof', '`plenum adopt` does not check the deployed release. To check it, run', verify]]
   return {
     environment: hub.environment,
     isInUse: false,

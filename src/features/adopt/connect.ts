@@ -107,7 +107,7 @@ export async function connect(
     )
       draft.remarks.push({
         where: draft.dotenv,
-        text: `this file is tracked by git; do not commit ${KEYS}, because that path is specific to this machine`,
+        text: `this file is tracked by git; do not commit the variable ${KEYS}, because it contains a path that is specific to this machine`,
       })
     if (options.provider === undefined && !wasWired) provide(project, survey, compose)
     checkMounts(project, hub.run.path, service?.path ?? hub.config.path)
@@ -149,7 +149,9 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
   const { hub, target } = survey.early
   if (hub.teams !== undefined) throw new NotEditable('each team needs its own Airflow settings')
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
-    throw new NotEditable('Airflow is configured to read through `plenum agent`, which you must start alongside it')
+    throw new NotEditable(
+      'Airflow is configured to read secrets through `plenum agent`, so you must start the agent alongside Airflow',
+    )
   const images = project
     .airflow()
     .flatMap(({ image = '', dockerfile }) => [image, dockerfile ? decodeText(dockerfile).text : ''])
@@ -206,8 +208,8 @@ function readerOf(project: Project, { hub, endpoint, service }: VaultChoice, rol
   if (!isEmbedded && isLoopback(endpoint.airflowAddress ?? endpoint.address))
     throw new NotEditable('containers cannot reach a Vault on a loopback address; set airflow_address in plenum.yaml')
   const escaped = (path: string): string => path.replaceAll('$', '$$$$')
-  // With a platform login, the settings refer to a token file on this machine, so mount that file at the same path in
-  // the containers.
+  // With Kubernetes or JWT auth, the settings refer to a token file on this machine. Mount that file at the same path
+  // in the containers.
   if (role.login !== undefined) {
     const { settings, mounts } = composeService(hub, role, endpoint)
     return {
@@ -303,7 +305,9 @@ function checkMounts(project: Project, runFolder: string, keys: string): void {
     .containers()
     .find(({ isAirflow, mounts }) => !isAirflow && mounts.some(({ target }) => target === MOUNTED.target))
   if (heir !== undefined)
-    throw new NotEditable(`${heir.name} extends an Airflow service and would inherit its Vault credentials`)
+    throw new NotEditable(
+      `the service ${heir.name} extends an Airflow service and would inherit Airflow's Vault credentials`,
+    )
   const exposing = services.flatMap(({ mounts }) => mounts).find(({ source }) => isInside(source, keys))
   if (exposing !== undefined)
     throw new NotEditable(

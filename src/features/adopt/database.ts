@@ -79,7 +79,8 @@ async function locateDatabase(
   isInstalled: boolean,
 ): Promise<DatabaseSource | string | undefined> {
   const { kind } = project.deployment
-  // The Astro CLI picks the database port at each start, and the default port may belong to another project.
+  // Do not guess the port of an Astro project's database. The Astro CLI picks it at each start, and the default port
+  // may belong to another project.
   if (kind === 'astro') return 'it is managed by the Astro CLI'
   if (kind === 'helm') return 'it is only reachable from inside the cluster'
   const { cfg, usedHome, path: airflowHome } = homeOf(project, isInstalled)
@@ -116,8 +117,8 @@ async function locateDatabase(
 }
 
 /**
- * Locates Airflow's home folder. `usedHome` is set for an Airflow that is installed on this machine, unless a file in
- * the project starts that Airflow.
+ * Locates Airflow's home folder. `usedHome` is set only if the project uses the Airflow installed on this machine and
+ * has no deployment files that Plenum edits.
  */
 function homeOf(project: Project, isInstalled: boolean) {
   const { kind, home } = project.deployment

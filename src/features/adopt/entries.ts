@@ -106,7 +106,7 @@ export function spellingRemarks(entries: readonly ImportedEntry[], { asked }: Su
     if (all.length < 2) return []
     const spellings = all.map(({ id }) => `${id} (${asked.get(id.toUpperCase())?.get(id) ?? 'already defined'})`)
     const text =
-      'stored under each spelling that may be looked up, because Vault lookups are case-sensitive, unlike lookups in the environment'
+      'stored once for each spelling in use, because Airflow looks up IDs case-sensitively in Vault but not in environment variables'
     return { where: spellings.join(' and '), text }
   })
 }

@@ -1,6 +1,6 @@
 /**
- * `plenum doctor --fix`: makes those edits of `plenum adopt` that do not need Vault. It writes no undo record, so users
- * revert the edits with git.
+ * `plenum doctor --fix`: makes the same edits as `plenum adopt`, except for those that need Vault. It saves no undo
+ * data, so users revert the edits with git.
  */
 import { isAcceptedRead } from './model/accepted.ts'
 import { declareConnection, escapeDollar, intendedOption, respelt } from './model/corrections.ts'
@@ -97,8 +97,8 @@ function startupProblem(facts: Facts): string | undefined {
 }
 
 /**
- * Corrects misspelt backend options. Airflow has ignored these options until now and will start to use them, so
- * doctor's rules are first run on the corrected project.
+ * Corrects misspelt backend options. Airflow ignores a misspelt option, so the correction activates a setting that was
+ * never tested. The `plenum doctor` rules therefore check the corrected project first.
  */
 async function correctOptions(
   { folder, draft, env }: Project,
@@ -127,7 +127,7 @@ async function correctOptions(
     for (const [file, text] of texts) draft.write(file, text)
     draft.remarks.push({
       where,
-      text: "with the option's spelling corrected, Airflow checks the secrets backend before its environment and database",
+      text: "once the option's spelling is corrected, Airflow will search the secrets backend before environment variables and the database",
     })
   })
 }

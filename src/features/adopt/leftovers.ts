@@ -113,7 +113,8 @@ function emptyExports(project: Project, opened: OpenedImport, code: readonly Cod
     const path = project.pathOf(file)
     const isOpened = python.some(({ text }) => text.includes(basename(file)))
     const isWhole = found.every((one) => isMoved(one) || defaults.has(one.origin.where))
-    // An export that was made for adopt can always be emptied, because the exported values are still in the database.
+    // An export file that the user created for `plenum adopt` can always be emptied, because its values are still in
+    // the database.
     if (!found.every(isFreshExport) && (isOpened || !isWhole)) return []
     const isDone = project.draft.attempt(path, () =>
       project.draft.write(path, path.endsWith('.env') ? '' : `{}${lineEndOf(project.draft.read(path))}`),

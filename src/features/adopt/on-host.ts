@@ -79,7 +79,7 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
     )
   if (installed === undefined)
     throw new NotEditable(
-      'no project file starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run adopt again. You can then start it with `plenum run` to use Vault',
+      'no file in the project starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run `plenum adopt` again. To use Vault, you then start Airflow with `plenum run`',
     )
   const { python, airflow, provider } = installed
   if (provider === undefined)

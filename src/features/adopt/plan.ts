@@ -73,8 +73,8 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
   for (;;) {
     const { planned, changes } = await attempt(survey, options, limits)
     const [change] = changes
-    // If Airflow cannot be connected to Vault, plan again. The new plan omits the safe edits that were drafted in order
-    // to connect Airflow.
+    // If Airflow cannot be connected to Vault, plan again without the edits that were drafted to prepare that
+    // connection.
     if (planned.refusal !== limits.refusal) {
       limits = { kept: [], refusal: planned.refusal }
       continue
@@ -118,15 +118,20 @@ async function attempt(
   const takesValues = !skip.includes('secrets')
   const { movable, held } = choose(survey, before, containers, limits)
   for (const { where, pattern } of acceptedEntries(survey.examination.silenced, project.settings))
-    draft.remarks.push({ where, text: `${pattern} was not moved because a comment suppresses its finding` })
+    draft.remarks.push({
+      where,
+      text: `${pattern} was not moved, because a comment suppresses its \`plenum doctor\` finding`,
+    })
 
   const recovered = takesValues ? await recoverInClone(survey, project, before) : NOTHING_RECOVERED
   const { release } = survey
   const wires = !skip.includes('wiring') && options.wired !== true
-  // A chart is connected to Vault last. If that fails, the next attempt receives the error in `limits`.
+  // A Helm chart is connected to Vault in the last planning step. If that step fails, planning starts again with the
+  // error in `limits`.
   const wiresChart = wires && release !== undefined && limits.refusal === undefined
   const first = wires && !wiresChart ? await draftWiring(project, survey, options, limits.refusal) : NOT_WIRED
-  // A release's existing Vault settings do not count here, because they may be inherited from another environment.
+  // Do not assume that a Helm release with Vault settings is already connected. It may inherit those settings from
+  // another environment.
   const isWired = first.connection !== undefined || wiresChart || (wasWired && (release === undefined || !wires))
   const moves = isWired && takesValues && survey.unseen.length === 0
   const chosen = await chooseEntries(survey, {
@@ -206,7 +211,8 @@ async function attempt(
 }
 
 /**
- * Drafts the safe edits and connects Airflow to Vault. `known` is the error from an earlier planning attempt, if any.
+ * Drafts the fixes that do not need Vault, then the edits that connect Airflow to Vault. `known` is the error from an
+ * earlier planning attempt, if any.
  */
 async function draftWiring(
   project: Project,

@@ -1,4 +1,4 @@
-/** Models a project's Airflow processes as the draft configures them, so that their lookups can be simulated. */
+/** Models a project's Airflow processes with the pending file edits applied, so that their lookups can be simulated. */
 import { type BackendSetting, backendSettings } from './model/chart-backend.ts'
 import { chartValues } from './model/chart-files.ts'
 import { formatOf, settingsIn } from './model/settings.ts'

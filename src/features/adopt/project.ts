@@ -90,7 +90,8 @@ export class Project {
   }
 
   /**
-   * Returns the compose services as the draft defines them. `instead` overrides file contents, keyed by absolute path.
+   * Returns the compose services with the pending edits applied. `instead` overrides file contents, keyed by absolute
+   * path.
    */
   containers(instead: ReadonlyMap<string, TextFile> = new Map()): readonly Container[] {
     if (!this.hasContainers) return []

@@ -187,7 +187,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
         target.kind === 'remote'
           ? { address: target.airflowAddress ?? target.address, vault: early.hub.vault }
           : undefined,
-      // If an entry has already been imported, assume that the old backend has the same value.
+      // If an entry is already in Vault, assume that Airflow's previous secrets backend has the same value.
       otherBackend: new Map(
         seededIds(
           facts,

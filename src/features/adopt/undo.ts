@@ -63,8 +63,8 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
   requireOwnVault(hub)
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) !== undefined)
     throw usageError(
-      `the embedded server is running, and the undo may delete its ${HUB_FILE}`,
-      'stop it first with `plenum down`',
+      `cannot undo while the embedded server is running, because the undo may delete ${HUB_FILE}`,
+      'stop the server first with `plenum down`',
     )
   return withVault({
     hub,

@@ -43,8 +43,8 @@ export function verdictOf(planned: Planned, proof: AdoptionVerification | undefi
 }
 
 /**
- * Returns a function that adds this run's options to suggested `plenum adopt` commands. Without those options, a
- * suggested command could resolve one step but reopen another step that the options had resolved.
+ * Returns a function that adds this run's options to suggested `plenum adopt` commands. Otherwise a suggested command
+ * could drop an option such as `--except`, and bring back the problem that the option solved.
  */
 function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
   const { skip = [], except = [], file = [], wired } = options
@@ -78,7 +78,7 @@ function* wiring(
     const how =
       unready.script === undefined
         ? 'Specify a different auth mount in plenum.yaml'
-        : "Ask Vault's administrator to run the script that adopt prints to stdout"
+        : "Ask Vault's administrator to run the script that this command prints to stdout"
     yield ['left', 'wiring', `${unready.text}. ${how}, then run adopt again`, RERUN_ADOPT]
   }
   const format = project.hasContainers ? ' compose' : project.deployment.kind === 'helm' ? ' helm' : ''
@@ -116,7 +116,7 @@ function* wiring(
     yield [
       'notes',
       'skipped',
-      "Airflow's settings were not checked because of --wired. To check that its provider can read from Vault, run",
+      "Airflow's settings were not checked, because you passed --wired. To check that Airflow can read from Vault, run",
       ...(hub.target.kind === 'embedded' ? [inEnvironment('plenum up --detach', hub)] : []),
       inEnvironment('plenum verify --airflow PYTHON', hub),
     ]
@@ -229,7 +229,7 @@ function* values(
   if (lacking.length === 0) return
   const ids = someOf(lacking.map(({ id }) => id))
   const { environment } = connection ?? survey.early
-  // Values that were added to the compose service later are not in the embedded store.
+  // Plenum read only the embedded store, which lacks any values that were added directly to the Vault compose service.
   if (connection?.isInUse === true)
     yield [
       'notes',
@@ -241,12 +241,12 @@ function* values(
     yield [
       'left',
       'value',
-      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. If an .env from before the adoption has the values, restore it and run adopt again. In a shallow clone, fetch the full history and run adopt again. Otherwise use \`plenum backup restore\` (docs/operate/backup.md), or add the values`,
+      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. If an .env file from before the adoption has the values, restore that file and run \`plenum adopt\` again. If this is a shallow clone, fetch the full git history and run \`plenum adopt\` again. Otherwise use \`plenum backup restore\` (docs/operate/backup.md), or add the values`,
       ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
     ]
 }
 
-/** Findings that are not about a connection or variable, or that another step covers. */
+/** Findings to omit here: either they are not about a connection or variable, or another step reports them. */
 const COVERED = new Set(['import-compose-variable', 'import-compose-file', 'import-setting-secret'])
 /** Errors that Airflow or docker compose would also reject, so they are reported as existing defects. */
 const DEFECTS = new Set(['import-bad-connection', 'import-bad-line', 'import-compose-shape', 'import-compose-extends'])
@@ -319,7 +319,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
       ({ isUnset, script }) => !isUnset && script === undefined,
     ],
     [
-      'These entries come from environment variables that are not set here, so their lines were not changed. To store them in Vault instead, run',
+      'These entries get their values from environment variables that are not set on this machine, so they were left in their files. To store them in Vault instead, run',
       ({ isUnset }) => isUnset,
     ],
     [

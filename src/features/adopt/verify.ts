@@ -23,8 +23,8 @@ export interface AdoptionVerification {
   readonly lookups: number
   readonly isVerified: boolean
   /**
-   * Roles that were not tested because this machine has no platform token for them. If nothing else fails,
-   * `lacksValuesOnly` is true.
+   * Roles that were not tested because this machine lacks the Kubernetes token or JWT that they log in with. They do
+   * not count as failures for `lacksValuesOnly`.
    */
   readonly untriedRoles?: readonly string[]
   /** Whether the only failures are external entries that have no value. */
@@ -96,8 +96,8 @@ export async function verifyAdoption(
 }
 
 /**
- * Returns the DAGs that no longer load. Also writes the names of their files to the run folder, because a later run
- * cannot tell which DAGs loaded before the adoption.
+ * Returns the DAGs that no longer load. Also saves their file names on disk, because a later run cannot tell which DAGs
+ * loaded before the adoption.
  */
 function lostDags({ run }: OpenHub, before: LoadedDags | undefined, now: LoadedDags): string[] {
   const list = join(run.path, BROKEN_LIST)

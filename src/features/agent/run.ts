@@ -61,7 +61,7 @@ export function findAgent(choice: AgentStartOptions): { folder: string; file: Ag
     throw usageError('--socket-mode requires --socket', 'add --socket')
   if (socket === undefined && port === undefined)
     throw usageError(
-      `${file.role} has no port under agent.ports in plenum.yaml`,
+      `role ${file.role} has no port under agent.ports in plenum.yaml`,
       'add a port to agent.ports, or pass --socket or --port',
     )
   return { folder, file, port }
@@ -90,7 +90,7 @@ export async function runAgent(choice: AgentStartOptions, run: AgentRun): Promis
     if (socket === undefined)
       warn(
         observer,
-        `every user and program that can reach 127.0.0.1 on this machine can read the secrets of ${file.role}`,
+        `every user and program that can reach 127.0.0.1 on this machine can read the secrets of role ${file.role}`,
         'do not share this machine or pod with other teams, or use --socket',
         'agent-loopback',
       )

@@ -9,7 +9,7 @@ import { readRaftSnapshot } from './raft-snapshot.ts'
 
 const PATHS_SHOWN = 5
 const EFFECTS =
-  "after the restore, Vault revokes every lease that has expired according to the backup. This drops the lease's user, even if the lease was renewed later. Static roles and root credentials revert to the passwords in the backup, which may no longer work"
+  'after the restore, Vault revokes every lease whose expiry time in the backup has passed, even if the lease was renewed later. Revoking a lease deletes the user that was created for it. Static roles and root credentials revert to the passwords in the backup, which may no longer work'
 
 /**
  * Warns about engines that act on other systems, and returns follow-up steps for the result. `engines` lists the
@@ -39,6 +39,6 @@ export async function warnOfActiveEngines(
   const named = visible(`${parts.join(', ')}${leases}`)
   report(`${backup.name} contains ${named}, which may change live systems`)
   return [
-    `notify the owners of ${named}: they must rotate static roles, check root credentials, recreate dropped users, and remove users that were leased after the backup`,
+    `notify the owners of ${named}: they must rotate static roles, check root credentials, recreate the users that Vault deleted, and remove the users that Vault created after the backup`,
   ]
 }

@@ -1,4 +1,7 @@
-/** Saves the known revocations in the restore's marker file, just before the restore replaces anything. */
+/**
+ * Writes the marker file that records a restore in progress, just before the restore replaces anything. The file lists
+ * the known revocations, so that they can be repeated in the restored Vault.
+ */
 import { visible } from '../../base/sensitive/index.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
 import { eventsAfter, mergeEvents, type RevocationEvent, targetsOf } from '../../core/backups/revocation-events.ts'
@@ -102,9 +105,11 @@ export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () 
 }
 
 /**
- * Returns the marker for the restore of a single entry. `inBackup` is the revocation log in the snapshot. The only
- * events that this restore repeats are revocations of the entry or of its project. It does not repeat the entry's
- * removal, because the purpose of the restore is to undo that removal.
+ * Returns the contents of the marker file for restoring a single entry. `inBackup` is the revocation log in the
+ * snapshot.
+ *
+ * After this restore, only revocations of the entry or of its project are repeated. The entry's removal is not
+ * repeated, because the user wants the entry back.
  */
 export async function planEntryRestore(
   session: Session,
@@ -124,7 +129,7 @@ export async function planEntryRestore(
   if (readers.length > 0)
     warn(
       options.observer,
-      `revoked since this backup was taken: ${readers.map((name) => visible(name)).join(', ')}`,
+      `access has been revoked since this backup was taken for: ${readers.map((name) => visible(name)).join(', ')}`,
       'if any of them could read this entry, replace the restored value',
     )
   const earlier = readUnfinishedRestore(session)

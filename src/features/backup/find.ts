@@ -110,7 +110,7 @@ export async function findBackup(
   const place = placeOf(hub, options)
   const backup = name === undefined ? await newestAt(hub, options, purpose) : await findStored(place, name)
   if (backup === undefined || backup.takenAt > at) {
-    const which = name === undefined ? `of ${hub.hub.name} in ${hub.environment}` : visible(name)
+    const which = name === undefined ? `of hub ${hub.hub.name} in environment ${hub.environment}` : visible(name)
     throw new BackupError(
       'backup-unknown',
       `no backup ${which} found in ${place.address}${at === Infinity ? '' : ' at or before the requested time'}`,
@@ -122,8 +122,8 @@ export async function findBackup(
 }
 
 /**
- * Returns the newest backup as of `at`. A damaged backup is returned too, and causes an error later. This way, the user
- * never gets an older backup than requested without noticing.
+ * Returns the newest backup as of `at`, even if it is damaged. Using a damaged backup fails later, which is better than
+ * silently choosing an older one.
  */
 async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Purpose): Promise<Backup | undefined> {
   const { at, observer } = options
@@ -149,8 +149,8 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
 }
 
 /**
- * Narrows the backups to those of a single cluster. Nodes that were initialised by mistake form a new cluster. A backup
- * of that cluster may be the newest one, but must not be picked for that reason alone.
+ * Narrows the backups to those of a single cluster. Simply picking the newest backup would be unsafe: it may come from
+ * a new cluster that was created by initialising the nodes by mistake.
  */
 async function narrowToOneCluster(
   hub: OpenHub,

@@ -71,7 +71,7 @@ export async function finishRestore(
     )
       warn(
         observer,
-        'Vault no longer has a record of values that were written and then revoked after the backup, so an apply would write them again',
+        'Vault no longer knows about values that were both written and revoked after the backup, so `plenum apply` would accept them again',
         'make sure that no .env file or pipeline still contains a revoked value',
       )
     const names = rotatedNames(session, restore)
@@ -79,7 +79,7 @@ export async function finishRestore(
     outcome.rotated = await checkRotatedEntries(session, { names })
   }
   try {
-    // Restored nodes may reject all current credentials, so log in only if there is work to do.
+    // Log in only if there is work to do, because the restored Vault may reject all current credentials.
     if (all.events.length + all.revoked.length + rotatedNames(hub, restore).length > 0)
       await withVault({
         hub,
@@ -89,7 +89,7 @@ export async function finishRestore(
         work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
       })
     if (outcome.shutOut.some(({ state }) => state === 'open'))
-      outcome.unfinished = 'the items marked OPEN are usable again'
+      outcome.unfinished = 'some revocations or removals were not reapplied (see the items marked OPEN)'
     else removeUnfinishedRestore(hub)
   } catch (error) {
     if (signal.aborted || describeFailure(error).status === 2) throw error
@@ -117,12 +117,12 @@ export async function previewFinish(
 ): Promise<string[]> {
   const all = withStoredEvents(restore, await readStoredLog(placeOf(hub, options), backup))
   const revoked = all.revoked.map((name): Revocation => ({ kind: 'revoked', name }))
-  const action = options.leaveOpen === true ? 'leave open' : 'block again'
+  const action = options.leaveOpen === true ? 'do not reapply' : 'reapply'
   return [
     ...targetsOf([...eventsDatedAfter(all, backup), ...revoked])
       .filter(({ kind }) => kind !== 'renamed-entry')
-      .map((target) => `${action}, if the restore makes it usable: ${describeRevocation(target)}`),
-    ...rotatedNames(hub, restore).map((name) => `test ${visible(name)} against its provider`),
+      .map((target) => `${action} if the restore undoes it: ${describeRevocation(target)}`),
+    ...rotatedNames(hub, restore).map((name) => `test whether the restored value of ${visible(name)} still works`),
   ]
 }
 
@@ -191,7 +191,7 @@ async function replayRevocations(
 
 /**
  * Runs the steps. Returns the reason if a step fails, and null otherwise. It does not throw, so that the caller can
- * still block the remaining items.
+ * still reapply the remaining revocations.
  */
 async function failureOf({ signal }: Session, steps: readonly AccessStep[]): Promise<string | null> {
   try {

@@ -7,8 +7,8 @@ import type { Backup } from '../../core/backups/stored.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 
 /**
- * Warns if the last recorded backup is missing from `place`. `own` lists the backups in `place` that belong to the same
- * cluster as the record.
+ * Warns if the last backup recorded in Vault is missing from the destination `place`. `own` lists this cluster's
+ * backups at that destination.
  */
 export async function warnIfGone(
   place: Destination,
@@ -17,8 +17,8 @@ export async function warnIfGone(
   observer: Observer,
 ): Promise<void> {
   if (last === undefined || last.place.replace(/\/$/, '') !== place.address.replace(/\/$/, '')) return
-  // A backup that is newer than the last recorded one is acceptable too. A restore brings back an old record of
-  // backups. Retention may since have removed the last backup in that record.
+  // Also accept a backup that is newer than the last recorded one. After a restore, Vault's record is outdated and may
+  // name a backup that retention has since removed.
   if (own.some((one) => one.name === last.name || newestFirst(Date.now())(one, last) < 0)) return
   // An unreadable description file is reported by a separate warning.
   if ((await place.list(last.name)).has(`${last.name}.json`)) return

@@ -49,9 +49,11 @@ export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<
 }
 
 /**
- * Uploads the snapshot and waits until it is applied. `markedAt` is the time at which Vault's current record of backups
- * was written. The current token may also be valid in the snapshot. In that case, Plenum uses `markedAt` to detect when
- * the nodes have switched to the snapshot's data.
+ * Uploads the snapshot and waits until it is applied.
+ *
+ * The nodes usually reject the current token once they have switched to the snapshot's data, but the token may be valid
+ * in the snapshot too. `markedAt` covers that case. It is the time when Plenum last wrote its backup status to Vault,
+ * so a different time in Vault shows that the data has switched.
  */
 export async function install(
   cluster: FoundCluster,

@@ -1,5 +1,5 @@
 /**
- * Maintains the record of backups in Vault. If the record cannot be written, Plenum warns and continues, because a
+ * Records the latest backup and restore test in Vault. If that write fails, Plenum warns and continues, because a
  * backup matters most when Vault is rejecting writes.
  */
 import { VaultError } from '../../vault/index.ts'
@@ -21,9 +21,11 @@ type Outcome =
   | { readonly kind: 'failed'; readonly code: string }
 
 /**
- * Rewrites the record unchanged, and returns it with the server's timestamp for that write in `markedAt`. A snapshot
- * that contains this write also contains all earlier writes. If Vault rejects the write, `markedAt` is undefined, and
- * the `record` function reports the problem later. A dry run reads the record without rewriting it.
+ * Gets a timestamp from the server by rewriting Plenum's backup status in Vault, unchanged. Returns the status, with
+ * the time of the write in `markedAt`. A snapshot that contains this write also contains all earlier writes.
+ *
+ * If Vault rejects the write, `markedAt` is undefined, and `record()` reports the problem later. A dry run only reads
+ * the status.
  */
 export async function mark({
   client,

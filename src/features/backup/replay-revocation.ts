@@ -48,8 +48,8 @@ async function stepsOf(session: Session, event: Revocation): Promise<AccessStep[
 }
 
 /**
- * Returns the step that deletes an entry. The teams' copies of the entry are deleted before the original. If the run is
- * interrupted, a second run therefore still finds the original.
+ * Returns the step that deletes an entry. The teams' copies are deleted first and the entry itself last, so that a
+ * second run still finds the entry after an interruption.
  */
 async function entryRemoval(session: Session, name: string): Promise<AccessStep[]> {
   const entry = await entryNamed(session, name)
@@ -88,7 +88,7 @@ async function retirement(session: Session, role: string, accessor: string): Pro
     if ((await listSecretIds(client, AUTH_MOUNT, role, signal)).length === 0)
       warn(
         session.observer,
-        `${role.slice(namePrefix(hub).length)} has no secret ID left and cannot log in, because the restore also removed the secret IDs issued after the backup`,
+        `role ${role.slice(namePrefix(hub).length)} has no secret ID left and cannot log in, because the restore removed the secret IDs issued after the backup`,
         'issue a new secret ID with `plenum up` (`plenum cluster harden` on a cluster), copy it to its clients, and restart them',
         'credentials-ending',
       )

@@ -136,9 +136,9 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
 }
 
 /**
- * Unseals the nodes that still use their initial keys, and returns how many nodes received the snapshot in an earlier
- * run. If the leader crashed during a restore, it may be the only node with the snapshot. That node cannot communicate
- * with the other nodes until they receive the snapshot too.
+ * Returns how many nodes received the snapshot in an earlier run, and unseals the nodes that still use the keys from
+ * their initialisation. If the leader crashed during a restore, it may be the only node with the snapshot. It cannot
+ * communicate with the other nodes until they receive the snapshot too.
  */
 async function nodesWithSnapshot(
   cluster: FoundCluster,

@@ -4,8 +4,8 @@
  * Invariants:
  * - `max_versions` is raised first, so no current version is evicted.
  * - Each write uses check-and-set against the previous version.
- * - An existing entry keeps its marks, so apply, import and sync treat the value as a manual edit and do not overwrite
- *   it.
+ * - An existing entry keeps its custom metadata, so apply, import and sync treat the restored value as a manual edit
+ *   and do not overwrite it.
  */
 import { expiryWarning, inheritedSettings, saveRecords, syncCopies, writeHistory } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
@@ -54,7 +54,7 @@ async function restore(session: Session, fetched: Fetched, id: string, options: 
   const { old, saved, inBackup } = await withScratch(session, fetched, options, async (client) => {
     const found = await entryNamed({ ...session, client }, id)
     if (found === undefined || !isLive(found.stored))
-      throw new BackupError('backup-lacks-entry', `${name} has no value for ${visible(id)}`)
+      throw new BackupError('backup-lacks-entry', `backup ${name} has no value for ${visible(id)}`)
     return {
       old: found,
       saved: await digestedVersions({ ...session, client }, found, key),
@@ -69,7 +69,9 @@ async function restore(session: Session, fetched: Fetched, id: string, options: 
   const begin = async () => beginEntryRestore(session, await plan())
   const preview = async (steps: readonly string[]): Promise<Replaced> => {
     const { copies = [] } = await withStoredCopies(session, entry)
-    const synced = copies.map((path) => `update the copy at ${visible(path)} if it differs from the original`)
+    const synced = copies.map(
+      (path) => `update the team's copy at ${visible(path)} if it differs from the restored entry`,
+    )
     await options.approve([...steps, ...synced], session.endpoint.address)
     return { outcome: 'declined', name, notes: [], planned: await plan() }
   }
@@ -154,7 +156,9 @@ async function writeVersions(
 async function finishCopies(session: Session, entry: Entry): Promise<string[]> {
   const { client, hub } = session
   const left = await syncCopies(authoredMount(session, client), hub.name, await withStoredCopies(session, entry))
-  return left.map((path) => `the copy at ${visible(path)} was not updated, because someone else wrote it`)
+  return left.map(
+    (path) => `the team's copy at ${visible(path)} was not updated, because it was changed outside Plenum`,
+  )
 }
 
 function notesOn(session: Session, entry: Entry, old: Entry, saved: readonly Version[]): string[] {

@@ -28,9 +28,12 @@ export interface RestoreRun extends RestoreBackupOptions {
 export interface ShutOut {
   /** A description of the event, such as `role:ci was revoked`. */
   readonly what: string
-  /** `left open` means that the event was deliberately not repeated, because of `leaveOpen`. */
+  /**
+   * `shut out`: the revocation or removal was reapplied. `open`: it still needs to be reapplied. `left open`: it was
+   * skipped because of `leaveOpen`.
+   */
   readonly state: 'shut out' | 'open' | 'left open'
-  /** The reason why the state is `open`. */
+  /** Why the revocation or removal was not reapplied. Set if `state` is `open`. */
   readonly reason: string | null
 }
 
@@ -38,7 +41,7 @@ export interface AfterRestore {
   readonly revocationLog: Coverage
   /** The items that the restore reinstated although they were revoked, removed or retired after the backup. */
   readonly shutOut: readonly ShutOut[]
-  /** For each restored entry that has a rotate rule, the result of testing its value against its provider. */
+  /** For each restored entry that has a rotate rule, the result of testing whether its value still works. */
   readonly rotated: readonly LoginCheck[]
   /** Why the restore must be run again. Null if it is finished. */
   readonly unfinished: string | null
@@ -60,6 +63,9 @@ export interface BackupRestored extends Partial<AfterRestore> {
 /** The result of replacing a store, plus the digests that `finishRestore` merges into the restored Vault. */
 export interface Replaced extends BackupRestored {
   readonly digests?: RevokedRecords | undefined
-  /** The marker that the restore would write. Set only in a dry run that restores a single entry. */
+  /**
+   * The contents of the restore-in-progress marker file that a real run would write. Set only in a dry run that
+   * restores a single entry.
+   */
   readonly planned?: UnfinishedRestore
 }

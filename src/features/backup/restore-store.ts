@@ -32,7 +32,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   if (backup.server !== 'plenum')
     throw new BackupError(
       'backup-foreign',
-      `${backup.name} is a backup of a cluster, but ${hub.environment} uses the embedded server`,
+      `${backup.name} is a backup of a cluster, but environment ${hub.environment} uses the embedded server`,
     )
   requireStoreConsent(hub)
   await requireStopped(hub)
@@ -44,8 +44,8 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     options.replace !== true &&
     (earlier?.name !== backup.name || earlier.entries !== undefined)
   )
-    throw new CommandError('backup-target-in-use', `${hub.environment} already has a store`, {
-      hint: 'pass --overwrite to move the current store aside, or --entry ID to restore one entry',
+    throw new CommandError('backup-target-in-use', `environment ${hub.environment} already has an embedded store`, {
+      hint: 'pass --overwrite to replace the current store (it is kept under another name), or --entry ID to restore one entry',
     })
   const keyFile = hub.config.unsealKey(backup.origin)
   const { seal = keyFile } = options
@@ -89,17 +89,17 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     digests,
     notes: [
       port === undefined
-        ? `run \`${commandLineFor('up', hub)}\` to serve the restored store; the backup records no port, so add --port to reuse the previous one`
+        ? `run \`${commandLineFor('up', hub)}\` to serve the restored store; the backup does not record the server's port, so add --port to keep using the same port`
         : `run \`${commandLineFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
       `credentials that are not in the backup no longer work; run \`${commandLineFor('up', hub)}\` or \`${commandLineFor('credentials renew', hub)}\` to replace them`,
-      'if the adoption configured a git-ignored airflow.cfg, run `plenum adopt --yes`, because a newly created airflow.cfg does not use Vault',
+      'if your airflow.cfg is git-ignored and was configured by `plenum adopt`, run `plenum adopt --yes`: a newly created airflow.cfg lacks the Vault settings',
     ],
   }
 }
 
 async function requireStopped(hub: OpenHub): Promise<void> {
   if ((await findRunning(hub.run)) === undefined) return
-  throw new CommandError('backup-target-in-use', `the embedded server of ${hub.environment} is running`, {
+  throw new CommandError('backup-target-in-use', `the embedded server of environment ${hub.environment} is running`, {
     hint: `stop it with \`${commandLineFor('down', hub)}\`, or pass --entry ID to restore one entry while it runs`,
   })
 }

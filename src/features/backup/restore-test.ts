@@ -54,7 +54,7 @@ async function testStored(
     if (clusterId !== origin)
       throw new BackupError(
         'backup-foreign',
-        `${name} was taken from a different cluster than the one ${hub.environment} uses`,
+        `${name} was not taken from the cluster that environment ${hub.environment} uses`,
       )
     const fetched = await openBackup(hub, backup, options).catch(async (error: unknown) => {
       if (isFaultOfBackup(error)) await recordFailure(session, place, backup, error)

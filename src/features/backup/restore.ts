@@ -9,7 +9,7 @@ import { findBackup, openBackup } from './find.ts'
 import type { BackupRestored, Replaced, RestoreBackupOptions, RestoreRun } from './restore-options.ts'
 import { isEmbedded, requireExistingStore } from './running-vault.ts'
 
-const NEXT = 'next: `plenum login --admin`, `plenum cluster renew`, `plenum verify`, and a new backup'
+const NEXT = 'next, run `plenum login --admin`, `plenum cluster renew` and `plenum verify`, then take a new backup'
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
   const backup = await backupToRestore(hub, options)

@@ -29,7 +29,7 @@ export function isEmbedded({ target, env }: OpenHub): boolean {
 export function requireExistingStore(hub: OpenHub): void {
   if (!isEmbedded(hub) || existsSync(hub.run.vault)) return
   requireStoreConsent(hub)
-  throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
+  throw new CommandError('backup-unknown', `environment ${hub.environment} has no embedded store on this machine`, {
     hint: `restore the whole backup first: \`${commandLineFor('backup restore', hub)}\`, without --entry`,
   })
 }

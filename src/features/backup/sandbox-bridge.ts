@@ -1,7 +1,7 @@
 /**
  * The script that runs inside the sandbox, where Plenum's own files are not visible. It bridges the sandbox's two Unix
- * sockets to loopback ports and starts the server. The server cannot simply listen on a Unix socket, because the login
- * stored in a backup is accepted only from 127.0.0.1.
+ * sockets to loopback ports and starts the server. The server cannot simply listen on a Unix socket, because the
+ * credentials stored in a backup are accepted only from 127.0.0.1.
  */
 export const BRIDGE = `
 const net = require('node:net'), { pipeline } = require('node:stream')

@@ -1,9 +1,9 @@
 /**
- * The scratch server for a cluster snapshot: a single Vault or OpenBao node that has no peers and exits with this
- * process. Its folder contains the store, encrypted as in production.
+ * The temporary (scratch) server for a cluster snapshot: a single Vault or OpenBao node that has no peers and exits
+ * with this process. Its folder contains the store, encrypted as in production.
  *
- * Invariant: the server changes nothing outside that folder. It runs in a sandbox, unless the snapshot contains only
- * passive engines. With or without a sandbox, it gets a copy of the snapshot that omits the audit devices, the secret
+ * Invariant: the server changes nothing outside that folder. It may run without a sandbox only if no engine in the
+ * snapshot can act on other systems. It always gets a copy of the snapshot that omits the audit devices, the secret
  * leases and the leader's address.
  */
 import { join } from 'node:path'
@@ -120,7 +120,7 @@ async function scratchAt(session: Session, port: number, socketPath: string | un
 }
 
 /**
- * Logs in to the scratch server. Tries the login stored in the backup, then this run's credentials, and finally
+ * Logs in to the scratch server. Tries the credentials stored in the backup, then this run's credentials, and finally
  * generates a root token from the key shares.
  */
 async function logInToScratch(

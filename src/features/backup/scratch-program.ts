@@ -16,7 +16,7 @@ export interface ScratchProgram {
   readonly server: 'vault' | 'openbao'
   readonly path: string
   /**
-   * Builds the error to report if the server cannot open the snapshot. Set if a different server product took the
+   * Builds the error to report if the server cannot open the snapshot. Set if OpenBao is used for a HashiCorp Vault
    * snapshot, because a failure then does not mean that the backup is bad.
    */
   readonly mismatch?: (failure: string) => CommandError
@@ -74,7 +74,7 @@ export async function requirePassive(
   )
 }
 
-/** Returns the running Vault's secrets engines, or undefined if this login is not allowed to list them. */
+/** Returns the running Vault's secrets engines, or undefined if the token is not allowed to list them. */
 export async function enginesOf({ client, signal }: Session): Promise<Map<string, Engine> | undefined> {
   try {
     return await readEngines(client, signal)

@@ -1,4 +1,4 @@
-/** Creates a login for unattended backups on a Vault that `plenum cluster harden` did not set up. */
+/** Creates a role and credentials for unattended backups, on a Vault that `plenum cluster harden` did not set up. */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type AccountOptions, setUpTimerAccount, setUpTimerLogin } from '../../core/credentials/timer-login.ts'
@@ -18,7 +18,7 @@ export async function setUpBackup(
 ): Promise<{ role: string; folder: string }> {
   if (open.target.kind === 'embedded')
     throw usageError(
-      'backups of the embedded server need no login',
+      'backups of the embedded server do not need credentials, so there is nothing to set up',
       'use -e to select an environment on another server',
     )
   const role = backupTimerRole(open.hub)
@@ -26,9 +26,13 @@ export async function setUpBackup(
     const setUp = () => setUpTimerLogin(open, role, session)
     const folder = await (isConfined(open.target) ? unlessDenied(setUp) : setUp())
     if (folder !== 'hidden') return { role: role.name, folder }
-    throw new CommandError('administrator-needed', `a confined token cannot issue credentials for ${role.name}`, {
-      hint: "this role can read other teams' secrets: ask Vault's administrator to run this command with their token in VAULT_TOKEN",
-    })
+    throw new CommandError(
+      'administrator-needed',
+      `this token cannot issue credentials for role ${role.name}, because the environment has \`confined: true\``,
+      {
+        hint: "this role can read other teams' secrets: ask Vault's administrator to run this command with their token in VAULT_TOKEN",
+      },
+    )
   })
 }
 

@@ -1,7 +1,9 @@
 /**
- * Takes a snapshot, together with a login for reading the snapshot after a restore. Credentials issued later are not in
- * the snapshot, and credentials for the running Vault must not be stored in a backup. Plenum therefore creates a secret
- * ID just before the snapshot and destroys it right afterwards. That secret ID is then valid only inside the snapshot.
+ * Takes a snapshot, together with credentials for reading it after a restore.
+ *
+ * Those credentials must exist when the snapshot is taken. They are stored in the backup, so they must not work on the
+ * running Vault. Plenum therefore creates a secret ID just before the snapshot and destroys it right afterwards. The
+ * secret ID is then valid only inside the snapshot.
  */
 import { AUTH_MOUNT } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'

@@ -65,7 +65,7 @@ export interface BackupTaken {
   }
 }
 
-/** A new backup, and the decisions that follow from it. */
+/** A new backup, with what is needed to decide whether to test it and which old backups to remove. */
 interface NewBackup {
   readonly place: Destination
   readonly saved: Fetched
@@ -121,10 +121,10 @@ async function withNewBackup<T>(
   const place = placeOf(hub, options)
   if (isEmbedded(hub)) checkStore(hub, options.observer)
   if (isEmbedded(hub) && !existsSync(hub.run.vault))
-    throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
+    throw new CommandError('backup-unknown', `environment ${hub.environment} has no embedded store on this machine`, {
       hint: `select another environment with -e, or run \`${commandLineFor('up', hub)}\` to create the store`,
     })
-  // Check this before logging in, because a restored Vault may reject the login.
+  // Check for an unfinished restore before logging in, because a restored Vault may reject the current credentials.
   const isRestoringHere = hasUnfinishedRestore(hub)
   if (isRestoringHere) warnOfRestore(options)
   const listing = await listChecked(hub, options)
@@ -138,7 +138,12 @@ async function withNewBackup<T>(
     await warnIfGone(place, saved.state, older, options.observer)
     for (const { name, file } of older)
       if (file !== 'ok' && file !== 'unreadable')
-        warn(options.observer, `${name} is ${file}, and does not count as a backup`, undefined, 'backup-damaged')
+        warn(
+          options.observer,
+          `backup ${name} is ${file}, so it does not count towards --keep`,
+          undefined,
+          'backup-damaged',
+        )
     const wrong = misdated([backup, ...earlier], Date.now())
     const usable = older.flatMap((one) =>
       one.file !== 'ok' ? [] : wrong.has(one) ? { ...one, proof: undefined } : one,

@@ -108,7 +108,7 @@ function baseOf(open: OpenHub, options: BranchOptions): Revision | 'absent' | 'b
   // Only warn, because failing would block the pull request that fixes the errors.
   warn(
     options.observer,
-    'the hub on the target branch has errors',
+    'the Plenum configuration on the target branch has errors',
     'the plan therefore shows everything as new, and shows no deletions',
   )
   return 'broken'
@@ -145,6 +145,6 @@ function requireVariablesPassed(open: OpenHub, project: string | undefined): voi
   const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
   if (text === '' || lacking.length === 0) return
   throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply job`, {
-    hint: "rerun the command shown in the file's first line, or add each variable to the `env` of its last step",
+    hint: "rerun the command shown in the file's first line, or add each variable to the `env` of the apply job's last step",
   })
 }

@@ -93,7 +93,7 @@ export function requireNewest(open: OpenHub, branch: string): void {
       'make sure that the job can run `git ls-remote origin`',
     )
   if (listed.split('\n').includes(`${gitOutput(open, 'rev-parse', 'HEAD')}\t${ref}`)) return
-  throw new CommandError('pipeline-outdated', `${branch} has a newer commit, so nothing was applied`, {
+  throw new CommandError('pipeline-outdated', `branch ${branch} has a newer commit, so nothing was applied`, {
     hint: 'the pipeline run for the newest commit also applies this change',
   })
 }

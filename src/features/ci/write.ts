@@ -99,8 +99,8 @@ function requirePipelineSupported(open: OpenHub, { project, approle }: WritePipe
   const { hub, target, environment } = open
   if (target.kind === 'embedded')
     throw pipelineSetupError(
-      `CI runners cannot reach the embedded server of ${environment}`,
-      'select an environment that has an address, for example -e prod',
+      `CI runners cannot reach the embedded server of environment ${environment}`,
+      'select an environment that uses a remote Vault, for example -e prod',
     )
   if (approle === true && declaredPipeline(open, project) !== undefined)
     throw pipelineSetupError(
@@ -176,7 +176,7 @@ async function replacing(
   if (dryRun === true || (await mayReplace(shown(path)))) return files.set(`${path}.before`, old).set(path, text)
   throw pipelineSetupError(
     `${shown(path)} already exists with different content, so nothing was written`,
-    'pass --yes to replace it and save a copy',
+    'pass --yes to replace the file; a copy of the old file is saved',
   )
 }
 

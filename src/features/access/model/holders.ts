@@ -10,10 +10,10 @@ import {
 } from '../../../core/access/permissions.ts'
 
 export interface PolicyHolder {
-  /** `AppRole`, `person`, `group`, `jwt role`, … */
+  /** The type of policy holder, such as `AppRole`, `person`, `group` or `jwt role`. */
   readonly kind: string
   readonly name: string
-  /** The holder's path in Vault. */
+  /** The Vault path of the role, person or group. */
   readonly path: string
   readonly policies: readonly string[]
 }

@@ -1,8 +1,11 @@
 /**
- * Finds the grants that the requests in an audit log depend on. To find which rules govern a path, each rule is
- * compiled as a separate policy with every capability. The ACL's decision for the path then identifies those rules.
+ * Finds the grants that the requests in an audit log depend on.
+ *
+ * To find which rules govern a path, each rule is compiled as a separate policy with every capability. The policies
+ * that then allow the path correspond to the governing rules.
+ *
  * Invariant: when in doubt, a grant counts as used. Each request is evaluated twice: against the policies that its
- * token had at the time, and against the policies that the token's holder has now.
+ * token had at the time, and against the policies that the token's owner has now.
  */
 import type { AuditCaller, AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Acl } from '../../../server/policy/acl.ts'
@@ -12,7 +15,10 @@ import { aclOf, grantedBy } from '../../../core/access/permissions.ts'
 
 interface Caller {
   readonly acls: readonly Acl[]
-  /** One map for each holder that could have sent the request. Each map records when each policy was last used. */
+  /**
+   * One map for each role, person or group that could have sent the request. Each map records when each policy was last
+   * used.
+   */
   readonly uses: readonly Map<string, number>[]
 }
 
@@ -25,7 +31,10 @@ const WRITES = new Set(['create', 'update', 'patch'])
  */
 const useOf = (operation: string): string => (operation === 'create' ? 'update' : operation)
 
-/** The token metadata key that identifies each kind of holder. Audit logs do not identify other kinds. */
+/**
+ * For each kind of policy holder, the token metadata key that contains the holder's name. Kinds that are not listed
+ * cannot be identified in audit logs.
+ */
 const NAMED_BY: Readonly<Record<string, string>> = {
   AppRole: 'role_name',
   person: 'username',
@@ -114,7 +123,8 @@ export class Usage {
     const sets = new Map([who.policies, ...today].map((names) => [[...new Set(names)].sort().join('\n'), names]))
     const caller = {
       acls: [...sets.values()].map((names) => this.#compile(names)),
-      // A token that did not come from a login could be a child of any holder's token.
+      // A token that was created directly, without a login, could have been created by anyone. Count its requests for
+      // every policy holder.
       uses: (who.kind === 'token' ? holders : [...named, ...unnamed]).flatMap((one) => this.#ofHolder.get(one) ?? []),
     }
     if (this.#callers.size === MAX_CACHED_CALLERS) this.#callers.clear()

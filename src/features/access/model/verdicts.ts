@@ -1,6 +1,6 @@
 /**
- * Decides whether each grant can be removed. A grant is a policy attached to a holder. In policies that Plenum does not
- * manage, each capability of each rule also counts as a grant.
+ * Decides whether each grant can be removed. A grant is a policy attached to a role, person or group. In policies that
+ * Plenum does not manage, each capability of each rule also counts as a grant.
  */
 import { formatPattern } from '../../../server/policy/pattern.ts'
 import { type Granted, type PolicyHolder, widestAcl } from './holders.ts'

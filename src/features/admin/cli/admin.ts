@@ -33,8 +33,8 @@ export async function admin(options: AdminFlags, screen: Screen, format: 'vault'
   else if (postponed.length === 0) screen.say("the hub's policies and roles in Vault match plenum.yaml")
   if (postponed.length > 0)
     screen.warn(
-      `deletion postponed until the related entries are moved or deleted: ${abridged(postponed, 6)}`,
-      `${changes.length > 0 ? 'after these changes, ' : ''}run \`plenum apply\`, then run \`plenum admin\` again`,
+      `these policies and roles are kept until their entries have been moved or deleted: ${abridged(postponed, 6)}`,
+      `${changes.length > 0 ? 'after the administrator applies these changes, ' : ''}run \`plenum apply\`, then run \`plenum admin\` again`,
     )
   return 0
 }

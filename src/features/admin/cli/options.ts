@@ -7,7 +7,10 @@ export const ADMIN_OPTIONS = {
   '--with-rotate': 'add the role for scheduled rotation',
   '--with-monitor': 'add the role for `plenum monitor`',
   '--with-backup': "add the backup role, which can read other teams' secrets",
-  '--overwrite': { help: 'replace existing policies or roles whose names the hub needs', conflicts: ['offline'] },
+  '--overwrite': {
+    help: "replace existing policies or roles that have the same names as the hub's",
+    conflicts: ['offline'],
+  },
   '--at-once': { help: 'allow team isolation changes that interrupt running tasks', conflicts: ['offline'] },
   '--hand-over <id>': {
     help: 'transfer this entry from a team that has not released it',

@@ -13,7 +13,7 @@ function parseStep(text: string, earlier: readonly AdoptStep[] = []): readonly A
 
 export const ADOPT_OPTIONS = {
   '--dry-run': 'only show the diff; exit with status 3 if there are changes',
-  '-y, --yes': "skip all prompts, including before connecting to the project's servers or running its _cmd settings",
+  '-y, --yes': "skip all prompts; also allows connecting to the project's servers and running its _cmd settings",
   '--all': 'show the diff, and do not truncate long lists',
   '-f, --file <file>': {
     help: 'compose files or chart values files that start Airflow (default: auto-detect)',

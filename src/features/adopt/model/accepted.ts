@@ -1,4 +1,7 @@
-/** Finds what adopt must leave unchanged because a comment suppresses the `plenum doctor` finding for it. Pure. */
+/**
+ * Finds the code and settings whose `plenum doctor` findings are suppressed by a comment. `plenum adopt` leaves them
+ * unchanged. Pure.
+ */
 import { objectOfName, type Use } from '../../../sources/dags/index.ts'
 import type { DoctorFinding } from '../../doctor/index.ts'
 
@@ -6,8 +9,9 @@ const ON_READS = /^dag-(?:reads|replaces)-|^secret-read-from-environment$/
 
 export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): boolean {
   return silenced.some(({ code, at, id }) =>
-    // This finding has one location for all of a connection's fields, and its ID is the name of the password variable.
-    // Protecting that variable is enough, because adopt creates no connection without it.
+    // Match this finding by ID, because it reports a single location for all of a connection's fields. The ID is the
+    // name of the password variable. Leaving that variable unchanged is enough, because adopt never builds a connection
+    // without its password.
     code === 'connection-kept-as-loose-values'
       ? id === read.id
       : ON_READS.test(code) && at?.file === read.file && at.line === read.line,

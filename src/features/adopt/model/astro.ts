@@ -40,8 +40,8 @@ export function hideFromCompose(draft: Draft, override: string, base: string, se
   const names = new SharedYaml(draft.read(override) || '{}').keysAt(['services'])
   const others = names.filter((name) => !services.includes(name))
   if (others.length === 0) return draft.setVariable('COMPOSE_FILE', base)
-  // If the override file already lists an Astro service, docker compose already rejects that file, so adopt breaks
-  // nothing.
+  // Throw only if the override file has no Astro service yet. If it has one, docker compose already rejects the file,
+  // and adding more breaks nothing.
   if (others.length === names.length)
     throw new NotEditable(
       `docker compose merges ${override} into ${base} and would reject Astro's services. Rename ${base}`,

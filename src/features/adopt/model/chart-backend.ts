@@ -14,9 +14,8 @@ export interface BackendSetting {
 }
 
 /**
- * Returns the backend settings, except those that point to `plenum agent`. The setting that names the Vault backend's
- * class is normally omitted too. It is included if there is no other backend setting, because the backend then uses its
- * default paths.
+ * Returns the backend settings, except those that point to `plenum agent`. The setting that selects the VaultBackend
+ * class is returned only if it is the sole backend setting, which means that the backend uses its default paths.
  */
 export function backendSettings(values: Json): BackendSetting[] {
   const all = settingsBelow(values, []).filter(({ value }) => value !== '{}')

@@ -45,16 +45,20 @@ export interface Logins {
   readonly environment: string
   readonly release: Release
   readonly namespace: string
-  /** The login for Airflow's central role. Undefined if plenum.yaml does not define one yet. */
+  /**
+   * How Airflow's central role (the role that belongs to no team) logs in. Undefined if plenum.yaml does not specify
+   * that yet.
+   */
   readonly central: PlatformLogin | undefined
-  /** The teams that have workers. `isOpen` is true if a team has neither a login nor credentials yet. */
+  /** The teams that have workers. `isOpen` is true if a team has neither auth settings nor credentials yet. */
   readonly teams: readonly { readonly project: string; readonly queue: string; readonly isOpen: boolean }[]
 }
 
 const AUDIENCE = 'vault'
 
 /**
- * Adds the release's logins to the text of plenum.yaml. Never removes an account that an existing role allows.
+ * Adds the release's service accounts to the auth settings in plenum.yaml. Never removes an account that an existing
+ * role allows.
  * @throws {NotEditable}
  */
 export function withLogins(original: string, { environment, release, namespace, central, teams }: Logins): string {
@@ -92,8 +96,8 @@ export function withLogins(original: string, { environment, release, namespace, 
   else if (lacking.length > 0) add('service_accounts', lacking)
   for (const { project, queue } of teams.filter(({ isOpen }) => isOpen)) {
     const usual = teamAccount(queue, release)
-    // A service account must not match two roles. If the central role allows a pattern such as `airflow-*`, that
-    // pattern also matches the team's default account name.
+    // A service account must not match two roles. Choose another name if Airflow's central role already matches the
+    // team's default account name, for example through the pattern `airflow-*`.
     const isTaken = central !== undefined && admitsAccount(central, { namespace, name: usual })
     text = withBlock(text, [...keys, 'team_auth', project], login([isTaken ? `team-${setNameOf(queue, {})}` : usual]))
   }

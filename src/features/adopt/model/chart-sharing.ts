@@ -20,7 +20,7 @@ export interface Code {
 }
 
 export interface EntryConsumer {
-  /** Undefined for the central role. */
+  /** The team that needs the entry. Undefined for pods that belong to no team. */
   readonly team: string | undefined
   /** A phrase that describes the client. It follows the words "needed by" in messages. */
   readonly why: string

@@ -50,8 +50,8 @@ interface ComposeFile {
 const EDITED_KEYS = ['environment', 'volumes', 'extra_hosts', 'env_file', 'depends_on']
 
 /**
- * Returns the edited compose files. Each service is edited in the first file that has an effective definition of that
- * service. If no file has one, the service is edited in the first file of the list.
+ * Returns the edited compose files. Each service is edited in the first file that defines it, ignoring definitions that
+ * a later file discards. If no file defines the service, the first file is used.
  * @throws {NotEditable}
  */
 export function wireCompose(files: readonly ComposeFile[]): string[] {
@@ -120,9 +120,10 @@ function addServices(yaml: SharedYaml, { services, volumes }: ComposeWiring, net
 function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
   const at = (...keys: string[]): string[] => ['services', name, ...keys]
   if (yaml.at(at('network_mode')) !== undefined && Object.keys(wiring.services).length > 0)
-    throw new NotWirable(`${name} sets network_mode, so it could not reach a Vault compose service`, [
-      'plenum adopt --allow-dirty --vault embedded',
-    ])
+    throw new NotWirable(
+      `the service ${name} sets network_mode, so it would not be able to reach a Vault compose service`,
+      ['plenum adopt --allow-dirty --vault embedded'],
+    )
   for (const [setting, value] of wiring.settings) setEnvironment(yaml, name, setting, value)
   for (const mount of wiring.mounts)
     yaml.add(at('volumes'), { type: 'bind', ...mount, read_only: true, bind: { create_host_path: false } })

@@ -10,7 +10,7 @@ import { onlyValue } from './fixes.ts'
 import { formatOf, setSetting } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
 
-/** Returns the intended backend option if `name` differs from it by an S or an underscore. */
+/** Returns the correct name of a misspelt backend option, if `name` is off by only an `S` or an underscore. */
 export function intendedOption(name: string): string | undefined {
   const [all, kwargs] = /^AIRFLOW_+SECRETS?_+BACKENDS?(_*KWARGS?)?$/.exec(name) ?? []
   const meant = `AIRFLOW__SECRETS__BACKEND${kwargs === undefined ? '' : '_KWARGS'}`
@@ -33,8 +33,8 @@ export function respelt(text: string, line: number, name: string, meant: string)
 
 /**
  * Escapes `$` in a password so that it is not expanded.
- * @throws {NotEditable} if the `$` may be meant as a variable reference. Also throws if the password in use may be the
- * truncated one that the expansion produces.
+ * @throws {NotEditable} if the `$` may be an intentional variable reference, or if a service may already rely on the
+ * password as truncated by the expansion.
  */
 export function escapeDollar(
   draft: Draft,
@@ -52,8 +52,8 @@ export function escapeDollar(
   const isVariable = (word: string): boolean => /^\$[A-Z_][A-Z\d_]+$/.test(word) || draft.variable(word.slice(1)) !== ''
   if (hasBraces || /\$[{$]|(?:^|[:/@"=])\$/.test(value) || words.some(isVariable))
     throw new NotEditable(`a $ in ${id} may be an intentional variable reference`)
-  // A database keeps the password from its first start. If the unescaped `$` truncated the database's password in the
-  // same way as Airflow's, escaping the `$` would break Airflow's login.
+  // A database container keeps the password that it was first started with. If the unescaped `$` truncated that
+  // password too, escaping it now would stop Airflow from logging in.
   const sharing = linesOf(draft.read(file)).filter((line) => words.some((word) => line.includes(word)))
   const isShared = composeFiles.some((compose) => {
     const yaml = new SharedYaml(draft.read(compose))

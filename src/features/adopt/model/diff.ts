@@ -131,7 +131,7 @@ function hiddenPython(code: string, root: Node, names: readonly string[]): strin
   const isKnown = (word: string): boolean =>
     known.has(word) || /^(?:(?:var\.(?:value|json)|conn)\.[\w.]+|[a-z_]*conn_id)$/.test(word)
   const knownWords = (text: string): string => text.replaceAll(WORD, (word) => (isKnown(word) ? word : '…'))
-  // In a multi-line string, an edited name can appear only on a line with a Jinja template.
+  // In a multi-line string, only lines with a Jinja template can contain a name that Plenum edited.
   const hiddenLine = (line: string): string => (line.includes('{{') ? knownWords(line) : indentAlone(line))
   const hidden = (text: string): string =>
     text.includes('\n') ? text.split('\n').map(hiddenLine).join('\n') : knownWords(text)

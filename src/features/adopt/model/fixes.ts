@@ -19,7 +19,7 @@ export interface FixOptions {
   readonly compose: string | undefined
   /** Airflow's services. */
   readonly services: readonly string[]
-  /** Whether every Airflow service reads this airflow.cfg and uses `.env` as an env file. */
+  /** Whether a setting can move from this airflow.cfg to `.env`. True if every Airflow service reads both files. */
   readonly movesToDotenv: (cfg: string) => boolean
   /** Whether anything connects to published ports through the host, for example via `host.docker.internal`. */
   readonly usesHostPorts: boolean
@@ -45,8 +45,8 @@ type Fixer = (
 ) => void
 
 /**
- * The fixers, in the order they run. Fixers that rely on line numbers come first, before other fixers shift the lines.
- * They do not shift any lines themselves.
+ * The fixers, in the order they run. Fixers that rely on line numbers come first and never add or remove lines, so the
+ * line numbers stay valid.
  */
 const FIXERS: readonly (readonly [FindingCode, Fixer])[] = [
   ['database-open-with-default-password', closePort],
@@ -114,7 +114,7 @@ function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions
   setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: file,
-    text: `${id} moves to ${draft.dotenv}, so every Airflow that used this file must now read it from there. Replace the key, because it remains in git history`,
+    text: `${id} moves to ${draft.dotenv}, so every Airflow that used this file must now load ${draft.dotenv}. Rotate the key, because it remains in git history`,
   })
 }
 
@@ -133,7 +133,7 @@ function generateFernetKey(
     if (code !== 'cryptography-too-new-for-airflow-2' || severity === 'note' || at === undefined) continue
     if (!draft.read(at.file).includes('cryptography<51'))
       throw new NotEditable(
-        `once a Fernet key is set, Airflow 2 would fail to load any connection; first require cryptography<51 in ${where}`,
+        `once a Fernet key is set, Airflow 2 would fail to load any connection; add cryptography<51 to ${where} first`,
       )
   }
   storeKeyInDotenv(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)

@@ -22,8 +22,8 @@ type Environment = Facts['managed']['environments'][number]
 const WIRED = `${RERUN_ADOPT} --wired`
 
 /**
- * Returns the managed service's environment. Returns undefined if the deployment starts a second Airflow that is
- * separate from the managed one. The vendor's local runner and a plain airflow.cfg do not count as a second Airflow.
+ * Returns the managed Airflow environment, if it is the project's only Airflow. Returns undefined if the project also
+ * starts a separate Airflow. The vendor's local runner and a plain airflow.cfg do not count as a separate Airflow.
  */
 function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Environment | undefined {
   return managed.environments.find(
@@ -32,8 +32,8 @@ function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Envir
 }
 
 /**
- * Adds `-e` to a command. Managed services cannot reach the embedded server. If the current environment is embedded,
- * the value of `-e` is therefore a placeholder for another environment.
+ * Adds `-e` to a suggested command. If the current environment uses the embedded server, which managed services cannot
+ * reach, the value is a placeholder for the user to replace.
  */
 function inRemoteEnvironment(command: string, { early }: Surveyed): string {
   return early.target.kind === 'embedded' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)
@@ -43,8 +43,8 @@ const configCommand = (service: ManagedService, survey: Surveyed): string =>
   inRemoteEnvironment(`plenum airflow config ${service}`, survey)
 
 /**
- * Returns the commands that set up Vault and configure the managed service. `fill` comes first, because `plenum up`
- * fails while an entry has no value.
+ * Returns the commands that set up Vault and configure the managed service. The `fill` commands store the entries'
+ * values. They come first, because `plenum up` fails if an entry has no value.
  */
 function connectCommands(service: ManagedService, survey: Surveyed, ...fill: string[]): string[] {
   return [...fill, inRemoteEnvironment('plenum up', survey), configCommand(service, survey)]
@@ -138,7 +138,10 @@ export function withManagedSteps(
   return all
 }
 
-/** Rewrites the database step for a managed service, which has no shell for running the export commands. */
+/**
+ * Rewrites the instructions for exporting Airflow's database, because a managed service has no shell in which to run
+ * the export commands.
+ */
 function withoutShell(item: Item, service: ManagedService): Item {
   const [list, kind, text, ...commands] = item
   if (kind !== 'database' || !commands.some((one) => one.includes('airflow connections export'))) return item

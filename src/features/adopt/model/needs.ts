@@ -26,7 +26,7 @@ export class OldValues {
     }
   }
 
-  /** Returns the names that have exactly one value, unless that value is empty. */
+  /** Returns the names of the variables that have exactly one value. Omits empty values and non-numeric ports. */
   names(): Pick<EditOptions, 'environment' | 'variables'> {
     const usable = (from: ValueSource['from'], names: readonly string[]): Set<string> =>
       new Set(

@@ -53,7 +53,7 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
       requireProvider(draft, requirements, undefined)
     return
   }
-  // An empty base means that the build's Dockerfile is missing, which is reported separately as a defect.
+  // `base` is empty if the service's Dockerfile is missing. That problem is reported separately.
   if (base === '' || installed !== undefined) return requireProvider(draft, requirements, options.version)
   const lists = ['pyproject.toml', 'Pipfile'].map((file) => posix.join(context, file)).filter(options.exists)
   if ([text, ...lists.map((file) => draft.read(file))].some((one) => NAMES_PROVIDER.test(one))) return

@@ -64,7 +64,7 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Removes a value. If the value was overriding one in a merged mapping, that one is removed too. */
+  /** Removes a value. If it was overriding a value inherited through `<<`, removes the inherited value too. */
   remove(keys: Keys): void {
     while (this.at(keys) !== undefined) this.#become(setUnchecked(this.#parsed, this.#placeOf(keys), undefined))
   }
@@ -124,7 +124,7 @@ export class SharedYaml {
       this.#layersOf(map.get(key, true)).slice(0, 1),
     )
     if (own === undefined || hidden?.anchor === undefined)
-      throw new NotEditable(`it does not override an inherited ${key} that has a YAML anchor`)
+      throw new NotEditable(`found no YAML anchor for an inherited \`${key}\` to merge`)
     if (own.flow === true || this.#layersOf(own).length > 1) throw new NotEditable(LAYOUT)
     const at = startOf(own)
     const indent = ' '.repeat(this.#parsed.lines.linePos(at).col - 1)

@@ -20,7 +20,10 @@ export interface Step {
   readonly commands: readonly string[]
 }
 
-/** A step and its list. Steps in `left` block the adoption, while `notes` are informational. */
+/**
+ * A step, and the list to print it in. Steps in `left` must be done to finish the adoption, while `notes` are
+ * informational.
+ */
 export type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: string[]]
 
 /**

@@ -31,7 +31,9 @@ const NO_TEAM =
 const HAS_DAG = /\bDAG\(|^[ \t]*@(?:\w+\.)?dag\b|^\s*(?:dag_id|schedule(?:_interval)?):/m
 /** The project for entries that do not belong to a single team. */
 const SHARED = 'shared'
-/** Used instead of `SHARED` when teams are isolated, because `shared` is then a folder name. */
+/**
+ * Used instead of `SHARED` when teams are isolated, because `shared` is then reserved as the name of a folder in Vault.
+ */
 const COMMON = 'common'
 
 export function teamsOf({ hub, isApart = false, addsTeams = false, declared, code, ids }: Structure): Teams {

@@ -2,8 +2,8 @@
  * Connects a project's Airflow to the hub's Vault by editing the files that start Airflow. Also removes the old
  * backend's settings from all other files. Pure.
  *
- * Invariant: if Airflow uses another persistent secret store, it is left unchanged, because the secrets in that store
- * are not in the project.
+ * Invariant: if Airflow uses another persistent secret store, Airflow's settings are left unchanged. That store's
+ * secrets are not in the project's files, so Airflow would lose them.
  */
 import { posix } from 'node:path'
 import { BACKEND, shellQuote } from '../../../airflow/settings.ts'
@@ -71,7 +71,9 @@ function wireServices(draft: Draft, wiring: Wiring): void {
     setSetting(draft, draft.dotenv, OLD_FOLDER_VARIABLE, undefined)
   for (const name of wiring.devServers) {
     const stays = wired.some((text) => new SharedYaml(text).at(['services', name]) !== undefined)
-    const fate = stays ? 'is kept, because it is still in use or a comment suppresses its finding' : 'is removed'
+    const fate = stays
+      ? 'is kept, because it is still in use or a comment suppresses its `plenum doctor` finding'
+      : 'is removed'
     draft.remarks.push({
       where: files.join(', '),
       text: `the Vault dev server ${name} ${fate}. If it is running and has secrets for Airflow, import them before you stop it: \`${wiring.importVault}\``,

@@ -17,7 +17,7 @@ export const AGENT_COMMAND = defineCommand({
   options: {
     '--role <name>': 'role to log in as: airflow (default), airflow-shared, team-NAME or project-NAME',
     '--credentials <folder>': {
-      help: "use this role's credential folder; plenum.yaml is not required",
+      help: "folder with the role's credentials; plenum.yaml is then not required",
       env: 'PLENUM_CREDENTIALS',
       conflicts: ['role'],
     },

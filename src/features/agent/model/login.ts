@@ -51,8 +51,8 @@ class FolderLogin implements TokenProvider {
   }
 
   /**
-   * Reloads the credentials. Keeps the current login if the files are missing or empty, which happens briefly while
-   * they are being replaced.
+   * Reloads the credentials. Keeps the current ones if the files are missing or empty, which happens briefly while the
+   * files are being replaced.
    */
   #follow(): void {
     try {

@@ -81,8 +81,8 @@ async function readOnce(
     const { status, body } = await client.request('GET', path, { query, exactNumbers: true })
     return responseOf(status, body)
   } catch (error) {
-    // The platform token cannot be read. Treat that as a rejected login, because without a login the agent would not
-    // notice a revocation.
+    // The Kubernetes token or JWT cannot be read. Treat that as a rejected login, not as an outage: an agent that
+    // cannot log in would not notice if its access were revoked.
     if (error instanceof VaultUsageError && error.code === 'vault-setting')
       return { trouble: 'shut-out', why: error.message }
     if (!(error instanceof VaultError)) throw error

@@ -95,7 +95,7 @@ export async function setup(options: SetupFlags, screen: Screen): Promise<number
   const dryRun = startDryRun(options, screen)
   const done = await interruptible((signal) => setUpBackup(hub, { observer: screen, signal, preview: dryRun?.preview }))
   if (dryRun !== undefined) return dryRun.conclude(done)
-  screen.say(`backups log in as ${done.role}, with the credentials in ${shown(done.folder)}`)
+  screen.say(`backups log in as role ${done.role}, with the credentials in ${shown(done.folder)}`)
   screen.document(done)
   return 0
 }
@@ -114,7 +114,7 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
     const state = 'unknown' in origin ? origin : await readRecordOfBackups(hub, options)
     const own = described.filter((one) => one.origin === origin.value)
     if (!('unknown' in state)) await warnIfGone(placeOf(hub, options), state.value, own, screen)
-    else if (described.length === 0) screen.say(`Vault's record of backups was not checked: ${state.unknown}`)
+    else if (described.length === 0) screen.say(`could not check which backups are recorded in Vault: ${state.unknown}`)
     return { ...rest, backups: described, running: origin.value }
   })
   const hasSeveral = backups.some(({ origin }) => origin !== backups[0]?.origin)
@@ -208,7 +208,7 @@ function printAfterRestore(
   screen: Screen,
 ): void {
   for (const { what, state, reason } of shutOut)
-    if (state === 'shut out') screen.say(`blocked again: ${what}`)
+    if (state === 'shut out') screen.say(`reapplied after the restore: ${what}`)
     else
       screen.warn(
         `${state.toUpperCase()}: ${what} after the backup, but the restore made it usable again`,
@@ -217,12 +217,12 @@ function printAfterRestore(
   const knownUntil = revocationLog?.knownUntil ?? null
   if (shutOut.length === 0 && unfinished === null && knownUntil !== null)
     screen.say(
-      `nothing needs to be blocked again, according to the revocation log (complete up to ${isoMinute(knownUntil)})`,
+      `no revocations or removals need to be reapplied, according to the revocation log (complete up to ${isoMinute(knownUntil)})`,
     )
   for (const { kind, id, status, reason, fix, ...check } of rotated) {
     const title = `${kind} ${visible(id)}`
     const why = visible(reason ?? '')
-    if (status === 'works') screen.say(`${title} was tested against its provider and works`)
+    if (status === 'works') screen.say(`${title} was tested against the system that it logs in to, and works`)
     else if (status === 'stale') screen.warn(`${title} is stale: ${why}`, fix ?? undefined, 'rotation-stale')
     else if (status === 'expiring') screen.warn(`${title} works, but ${why}`, fix ?? undefined)
     else if (check.cause === 'no-provider')
@@ -266,6 +266,6 @@ function describeRestoreTest({ proof, declared }: Backup): string {
       : `; MISSING ${declared.missing} of ${declared.total} declared entries`
   if (proof === undefined) return `unverified${lacks}`
   const { at, entries, versions, changedSince } = proof
-  const since = changedSince === 0 ? '' : `, ${changedSince} since removed from Vault`
+  const since = changedSince === 0 ? '' : `, ${changedSince} no longer in Vault`
   return `verified ${isoMinute(at)}: ${entries} entries, ${versions} matching versions${since}${lacks}`
 }

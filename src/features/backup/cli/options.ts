@@ -71,7 +71,7 @@ export const RESTORE_OPTIONS = {
     conflicts: ['entry'],
   },
   '--recipient <key>': { help: 'public key to encrypt the backup that --overwrite takes', repeat: true },
-  '--leave-open': 'skip blocking what was revoked, removed or retired after the backup, so it WORKS AGAIN',
+  '--leave-open': 'do not reapply revocations and removals made after the backup: revoked access WORKS AGAIN',
   ...KEYS,
   ...YES,
   ...DRY_RUN,

@@ -21,7 +21,7 @@ export const BACKUP_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'setup',
-      summary: 'Create a login for unattended backups',
+      summary: 'Create credentials for unattended backups',
       description:
         "Creates the `backup` role and stores its credentials on this machine. The role can take snapshots of the whole Vault and read every value in the hub's mount. Needs an operator's token. `plenum cluster harden` does the same for a cluster.",
       options: DRY_RUN,
@@ -51,7 +51,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'restore',
       summary: 'Restore a whole backup, or one entry with its history',
       description:
-        "Restores everything into uninitialised nodes that use the original seal. Do not run `cluster init` first. To restore an embedded store on a new machine, pass its unseal key with --seal. With --entry, it only writes that entry's lost versions on top of the current ones. After a restore, it lists what was revoked, removed or retired since the backup, blocks it again once you confirm, and tests rotated entries against their providers.",
+        "Restores everything into uninitialised nodes that use the original seal. Do not run `cluster init` first. To restore an embedded store on a new machine, pass its unseal key with --seal. With --entry, only that entry's lost versions are written, as new versions. A restore brings back whatever was revoked, removed or retired after the backup. Plenum lists those changes and reapplies them once you confirm. It also tests whether the restored values of rotated entries still work.",
       arguments: NAME,
       options: RESTORE_OPTIONS,
       examples: [

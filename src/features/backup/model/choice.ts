@@ -10,19 +10,21 @@ export function originNoun({ server }: Pick<Backup, 'server'>): string {
 }
 
 /**
- * Returns a reason to suspect that the running store replaced a lost store. The user would then want a backup of the
- * lost store, not of the running one. `all` is sorted newest first. Plenum creates an embedded store without asking the
- * user, so any backup of an older store is a reason for suspicion.
+ * Returns a reason to suspect that the running store is a replacement for a lost store. The user would then want a
+ * backup of the lost store. `all` is sorted newest first.
+ *
+ * For the embedded server, any backup of an older store is such a reason, because Plenum creates a new store without
+ * asking.
  */
 export function ambiguityReason(
   running: string,
   all: readonly Pick<Backup, 'server' | 'origin' | 'declared'>[],
 ): string | undefined {
   const newest = all.find(({ origin }) => origin === running)
-  if (newest === undefined) return 'none of the backups is from the one now running'
-  if ((newest.declared?.missing ?? 0) > 0) return 'the newest backup of the one now running is missing declared entries'
+  if (newest === undefined) return 'none of the backups is from the running Vault'
+  if ((newest.declared?.missing ?? 0) > 0) return 'the newest backup of the running Vault is missing declared entries'
   if (newest.server === 'plenum' && all.at(-1)?.origin !== running)
-    return 'the one now running is not the oldest, so it may have replaced a lost store'
+    return 'the running store is not the oldest, so it may be a replacement for a lost store'
   return undefined
 }
 

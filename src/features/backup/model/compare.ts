@@ -22,7 +22,8 @@ export interface CompareMountsOptions {
   readonly running: VaultClient
   readonly mount: string
   /**
-   * The folder of Plenum's own records. Each backup writes a new version of a record, which evicts the oldest version.
+   * The Vault folder in which Plenum keeps its own state. Every backup writes a new version there, so old versions are
+   * expected to disappear.
    */
   readonly ownFolder: string
   /** A moment just before the snapshot, by the server's clock. */

@@ -4,12 +4,13 @@ import type { Engine } from '../../../vault/index.ts'
 const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`
 
 const OMITTED_KEYS = [
-  // Audit devices would write to the production logs. If they could not write, they would block every request.
+  // Omit audit devices: they would write to the production logs, or block every request if they could not write.
   /^core\/(?:local-)?audit(?:\/|$)/,
-  // With these keys, a standby would connect to the node that was the leader when the snapshot was taken.
+  // Omit the leader's address and lock, or a standby would connect to the node that was the leader when the snapshot
+  // was taken.
   /^core\/(?:leader\/|lock$)/,
-  // With these keys, the scratch server would revoke secret leases at their providers. Token leases are retained so
-  // that the tokens stay valid.
+  // Omit secret leases, or the temporary server would revoke real credentials in external systems. Token leases are
+  // kept so that the tokens stay valid.
   /^sys\/expire\/id\/(?!auth\/)/,
   // Auth methods keep their roles and users, but lose any configuration that points to an external provider.
   /^auth\/[^/]+\/(?!(?:role|role_id|secret_id|secret_id_local|accessor|accessor_local|user)\/|salt$)/,
@@ -36,9 +37,11 @@ export function serverOfSnapshot(keys: readonly string[]): 'vault' | 'openbao' {
 }
 
 /**
- * Describes each part of a snapshot that may act on other systems. `engines` lists the running Vault's engines by UUID.
- * That list also applies to the snapshot, because a mount never changes its type. An engine is included unless its type
- * or its keys show that it is passive.
+ * Describes each part of a snapshot that may act on other systems. An engine is included unless its type or its storage
+ * keys show that it cannot.
+ *
+ * `engines` lists the running Vault's engines by UUID. Their types also apply to the snapshot, because a mount never
+ * changes its type.
  */
 export function activeParts(keys: readonly string[], engines: ReadonlyMap<string, Engine>): string[] {
   const isPassive = new Map<string, boolean>()

@@ -22,7 +22,7 @@ export function claimMismatches(
     const wanted = bound.get(claim)
     const values = [found].flat().flatMap((one) => (typeof one === 'string' ? one : (JSON.stringify(one) ?? [])))
     if (wanted === undefined || values.some((one) => wanted.includes(one)))
-      return claim === refused ? `${has}, which plenum.yaml allows, but the role in Vault does not` : []
+      return claim === refused ? `${has}: plenum.yaml allows this, but the role in Vault does not` : []
     const isCase = values.some((one) => wanted.some((other) => other.toLowerCase() === one.toLowerCase()))
     const expected = wanted.map((one) => JSON.stringify(one)).join(' or ')
     return `${has}, expected ${expected}${isCase ? ' (only the letter case differs)' : ''}`

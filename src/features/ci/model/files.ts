@@ -117,8 +117,8 @@ function gitlab(one: PipelineDescription): object {
   const commands = commandsOf(one, '"$CI_MERGE_REQUEST_DIFF_BASE_SHA"')
   const identity = approle ? {} : { id_tokens: { PLENUM_ID_TOKEN: { aud: name } } }
   const request = `${MERGE_REQUEST} && $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == "${branch}"`
-  // Do not inherit any cache, artifact or script from the repository's other jobs. Those jobs could use them to read
-  // the secret values.
+  // Do not inherit any cache, artifact or script from the repository's other jobs. Otherwise those jobs could inject
+  // code that reads the secret values.
   const common = { image: 'node:24-bookworm', inherit: { default: ['tags'] }, dependencies: [], before_script: INSTALL }
   const review = { stage: 'test', ...common, variables: { GIT_DEPTH: '0' } }
   return {

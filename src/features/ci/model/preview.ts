@@ -1,9 +1,9 @@
 /**
  * Computes the plan for a branch without reading any secret values. Pure.
  *
- * It runs the normal planner with substitute inputs. Each field's reference is used in place of its value. The target
- * branch's declarations are used in place of Vault's data, policies and roles. Vault's metadata shows which entries
- * exist and who wrote them last.
+ * It runs the normal planner with substitute inputs. Each field's reference, such as the name of an environment
+ * variable, is used in place of its value. The target branch's declarations are used in place of Vault's data, policies
+ * and roles. Vault's metadata shows which entries exist and who wrote them last.
  */
 import {
   accessOf,
@@ -121,7 +121,7 @@ const UNPAINTED: Paint = { good: String, bad: String, warn: String, dim: String,
 
 export interface BranchPlan extends Plan {
   readonly review: Review
-  /** The references that the apply after the merge would reject. */
+  /** The `env`, `file` and `vault` references that `plenum ci apply` would reject after the merge. */
   readonly refused: readonly Blocked[]
 }
 

@@ -50,8 +50,8 @@ export type SharingChange = {
 }
 
 /**
- * A project's reference to a variable or file that another project uses on the target branch, but no longer uses on
- * this branch.
+ * A variable or file that passes from one project to another: this project refers to it, and the other project stops
+ * using it in this branch.
  */
 export type Takeover = Omit<ReferenceChange, 'before' | 'kind'> & { readonly from: string }
 
@@ -116,8 +116,8 @@ export function reviewOf({ base, head, project }: Revisions): Review {
 }
 
 /**
- * Finds references to a variable or file that another team has stopped using. Plenum no longer rejects such a
- * reference, although the variable or file may still contain the other team's value.
+ * Finds references to a variable or file that another team stops using in this branch. Such a reference is allowed, but
+ * it needs review because the variable or file may still contain the other team's value.
  */
 function takeoversOf(base: ResolveOptions, head: ResolveOptions): Takeover[] {
   const uses = unlistedUses(head.hub)
@@ -194,7 +194,7 @@ export function reviewText({ references, takeovers, claims, moves, sharing }: Re
       takeovers.map(({ project, address, field, reference, from }) => [
         project,
         named(address),
-        `${field}: ${reference}, which ${from} no longer uses`,
+        `${field}: ${reference}, which project ${from} no longer uses`,
       ]),
     ],
     ['New external entries', claims.map(({ project, address }) => [project, named(address)])],
