@@ -3,6 +3,7 @@
  * the serialized DAG.
  */
 import type { Rule } from '../rule.ts'
+import { describeLeakedSecret } from '../leak-description.ts'
 
 export const secretStoredInDagRecord: Rule = {
   code: 'secret-stored-in-dag-record',
@@ -10,7 +11,11 @@ export const secretStoredInDagRecord: Rule = {
   *check({ dags }) {
     for (const at of dags.leaks) {
       if (at.to === 'templated-argument' && at.atParseTime)
-        yield { at, id: at.through, text: `${at.secret} is passed to ${at.through}, which Airflow stores in plaintext` }
+        yield {
+          at,
+          id: at.through,
+          text: `${describeLeakedSecret(at)} is passed to ${at.through}, which Airflow stores in plaintext`,
+        }
     }
   },
 }

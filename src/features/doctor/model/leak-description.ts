@@ -1,0 +1,10 @@
+/**
+ * Describes a leaked secret for a finding's message. `Leak.secret` is stored in baselines as part of the finding's
+ * identity, so its wording cannot change.
+ */
+
+export function describeLeakedSecret({ secret }: { readonly secret: string }): string {
+  if (secret === 'the answer of a secret store') return "a secret store's response"
+  if (secret === 'the address of a connection with its password') return 'a connection URI with its password'
+  return secret.replace(/^(\S+) of the environment$/, 'the environment variable $1')
+}
