@@ -312,7 +312,7 @@ describe('connections as lines', () => {
 describe('variables', () => {
   it('from Airflow 2 are strings or JSON, which is stored as Airflow would import it', () => {
     const text =
-      '{"text": "monday", "number": 1e400, "big": 12345678901234567890, "no": false, "list": [1, {"é": []}], "none": {}}'
+      '{"text": "monday", "number": 1e400, "big": 12345678901234567890, "no": false, "list": [1, {"é\u007f": []}], "none": {}}'
     const { found, findings, facts } = read('variables.json', text)
     expect(findings).toEqual([])
     expect(facts).toEqual(['variables.json: 6 variables as JSON'])
@@ -321,7 +321,7 @@ describe('variables', () => {
       ['variable', 'number', '1e400'],
       ['variable', 'big', '12345678901234567890'],
       ['variable', 'no', 'false'],
-      ['variable', 'list', '[\n  1,\n  {\n    "\\u00e9": []\n  }\n]'],
+      ['variable', 'list', '[\n  1,\n  {\n    "\\u00e9\\u007f": []\n  }\n]'],
       ['variable', 'none', '{}'],
     ])
     expect(found.every((one) => notesOf(one, 'lossy').includes('Airflow 2 does not export descriptions'))).toBe(true)

@@ -24,10 +24,10 @@ export function pythonJson(node: YamlNode, plain: PlainReading, margin: string =
   }
 }
 
-/** Quotes a string and escapes non-ASCII characters, as Python does. Python does not escape DEL. */
+/** Quotes a string and escapes DEL and non-ASCII characters, as Python does. */
 function ascii(text: string): string {
   return JSON.stringify(text).replaceAll(
-    /[\u0080-\uffff]/g,
+    /[\u007f-\uffff]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )
 }
