@@ -123,10 +123,16 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
   if (!isMarkedPolicy(hub, text)) throw foreignResourceError(`policy ${name}`)
   if (grant.project === undefined) return
   const lacksShared = ['read', 'edit'].includes(grant.right) && sharedEntriesOf(hub) === undefined
-  if (singlePathsOf(hub, grant.project) !== undefined && !lacksShared) return
+  const uncovered = [
+    ...(singlePathsOf(hub, grant.project) === undefined
+      ? [`entries of project ${grant.project} that are outside its folders and lack its ID prefix`]
+      : []),
+    ...(lacksShared ? ['entries shared by other projects'] : []),
+  ]
+  if (uncovered.length === 0) return
   warn(
     observer,
-    `this role does not cover the entries of project ${grant.project} that are outside the project's folders and ID prefix, because there are too many of them`,
+    `this role gives no access to ${uncovered.join(' or to ')}: there are too many to list in a policy`,
     'grant the role with --all-projects, or set `teams: apart` to give each project its own folders',
     'people-project-too-large',
   )

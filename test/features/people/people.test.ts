@@ -205,3 +205,12 @@ it("warns when a project's policy cannot list all its entries", async () => {
   await changePerson(large.open(), 'analyst', EDIT, agreeing(warnings))
   expect(warnings).toEqual(['people-project-too-large'])
 })
+
+it('names shared entries as the cause when there are too many of them', async () => {
+  const large = await new TeamsHub().declare({ teams: 'together', projects: 'trading: { variables: { a: x } }' }).up()
+  const shared = Array.from({ length: 501 }, (_, index) => `v${index}: { value: x, shared_with: [trading] }`)
+  large.edit('trading:', `other: { variables: { ${shared.join(', ')} } }\ntrading:`)
+  const tell = vi.fn()
+  await changePerson(large.open(), 'analyst', EDIT, { ...agreeing(), observer: { tell } })
+  expect(JSON.stringify(tell.mock.calls)).toContain('no access to entries shared by other projects:')
+})
