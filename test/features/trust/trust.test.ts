@@ -16,6 +16,7 @@ import { createServer as createHttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { dirname, join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import * as COMMANDS from '../../../src/cli/commands.ts'
 import type { CommandSpec } from '../../../src/terminal/command.ts'
@@ -77,7 +78,7 @@ environments:
   dev: { vault: ${settings} }
   prod: { vault: { address: "${address()}", namespace: prod } }
 projects:
-  cranes: { variables: { shift: night } }
+  cranes: { variables: { shift: night }, secrets: { api: { key: { generate: {} } } } }
 `
 const remote = (more = ''): string => hubWith(`{ address: "${address()}", ${more} }`)
 const cfgWith = (login: string): string =>
@@ -89,6 +90,7 @@ function clone(files: Record<string, string> = {}): Place {
   write(place.hub, {
     'plenum.yaml': remote(),
     '.env': `AIRFLOW_VAR_ZONE=eu\nCI=true\nVAULT_ADDR=${address()}\n`,
+    'audit.log': '',
     'requirements.txt': 'apache-airflow==3.1.0\n',
     'dags/shift.py': 'from airflow import DAG\nfrom airflow.models import Variable\nVariable.get("shift")\n',
     ...files,
@@ -129,6 +131,9 @@ describe('a Vault in plenum.yaml', () => {
     'set shift',
     'sync --dsn sqlite:///airflow.db',
     'sync --undelete',
+    'access review --audit-log audit.log',
+    'backup --to backups --recipient age1nqfzpzgef0h2wreyvswr7slhhvwxyld5dq04qa6mzaf5rxtkkqqqwx7s4n',
+    'env --out service.env --format shell',
     'backup setup',
     'ci apply',
     'cluster harden',
@@ -148,15 +153,11 @@ describe('a Vault in plenum.yaml', () => {
 
   /** These dry runs do not need Vault in this project, or stop at a missing input before they connect. */
   const LOCAL_DRY_RUNS = [
-    'access review',
     'agent --schedule systemd',
     'airflow config helm --setup',
-    'backup --to backups',
-    'backup restore --from backups',
     'ci github --repository example/hub',
     'doctor --fix',
     'down',
-    'env --out service.env',
     'init',
     'server generate-root',
     'trust remove',
@@ -180,6 +181,21 @@ describe('a Vault in plenum.yaml', () => {
 
   it.each(LOCAL_DRY_RUNS)('receives nothing from %s --dry-run, which ends before connecting', async (line) => {
     expect(await sentBy(clone(), `${line} --dry-run`)).toEqual([])
+  })
+
+  it('receives nothing from a dry run of backup restore with a valid backup', async () => {
+    const identity = await generateIdentity()
+    const place = clone({ 'plenum.yaml': hubWith('embedded'), 'key.txt': identity })
+    const recipient = `--recipient ${await identityToRecipient(identity)}`
+    for (const line of ['up --detach --yes --port 0', `backup --to backups ${recipient}`, 'down'])
+      expect(await run(place, line)).toMatchObject({ status: 0 })
+    write(place.hub, { 'plenum.yaml': remote() })
+    const { status, stderr } = await run(
+      place,
+      'backup restore --from backups --identity key.txt --entry shift --dry-run',
+    )
+    expect(stderr).toContain(`did not connect to Vault at ${address()}`)
+    expect([status, received]).toEqual([1, []])
   })
 
   it('receives nothing from doctor, even with --trust', async () => {
