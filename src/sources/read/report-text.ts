@@ -25,6 +25,8 @@ export interface RenderReportOptions {
   readonly all: boolean
   /** The maximum number of rows per group, unless `all` is set. Default 40. */
   readonly most?: number | undefined
+  /** Shows only problems and skipped entries, because a clean-up imports nothing. */
+  readonly isCleanUp?: boolean | undefined
 }
 
 const MAX_ROWS = 40
@@ -34,12 +36,13 @@ const KIND_WIDTH = '  + connection'.length
 
 /** Returns the report as terminal text, without a trailing newline. */
 export function renderReport(report: ImportReport, options: RenderReportOptions): string {
-  const { paint, all, most = MAX_ROWS } = options
+  const { paint, all, most = MAX_ROWS, isCleanUp = false } = options
   const sources = report.sources.map(({ label, facts, found }) => {
     return `${paint.bold(visible(label))}: ${[...facts, `${digits(found)} found`].map(visible).join(', ')}`
   })
-  const groups = reportGroups(report).map((group) => groupText(group, all ? group.rows.length : most, paint))
-  return [...sources, ...groups, '', paint.bold(countsText(report.counts))].join('\n')
+  const listed = isCleanUp ? { ...report, entries: [], duplicates: [] } : report
+  const groups = reportGroups(listed).map((group) => groupText(group, all ? group.rows.length : most, paint))
+  return [...sources, ...groups, ...(isCleanUp ? [] : ['', paint.bold(countsText(report.counts))])].join('\n')
 }
 
 function groupText({ sign, tone, title, rows }: ReportGroup, most: number, paint: ReportPaint): string {

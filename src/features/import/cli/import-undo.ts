@@ -84,7 +84,7 @@ export async function undoCommand(
   for (const { where, text } of outcome.left) screen.sayAlways(`x ${where}: ${text}`)
   if (outcome.left.length > 0)
     screen.sayAlways(
-      'The undo record was kept. Revert the later edits at these locations and run the command again, or print a value with `plenum show ID --reveal FIELD`.',
+      'The undo record was kept, because these locations were edited after the clean-up. Revert those edits and run the command again. To print a value instead, run `plenum show ID --reveal FIELD`.',
     )
   screen.document(withAliases(outcome, { left: MESSAGE }))
   return outcome.left.length === 0 ? 0 : 1

@@ -21,7 +21,7 @@ const SELECTION = withAll(
   {
     ...OTHER_PROJECT_RULES,
     '--with-defaults': "also import Airflow's unmodified default connections",
-    '--open-teams': "do not warn that one team's Airflow entries become readable by all teams",
+    '--open-teams': "do not warn when the import makes a team's entries readable by all teams",
     '--names <how>': {
       help: 'how to import environment variables other than AIRFLOW_CONN_* and AIRFLOW_VAR_*',
       choices: ['secrets', 'variables', 'none'],
@@ -32,7 +32,7 @@ const SELECTION = withAll(
       repeat: true,
     },
     '--spelling <case>': {
-      help: 'case for ids from environment variables, unless a source, DAG or plenum.yaml shows it',
+      help: 'letter case for ids derived from environment variable names, if the spelling is unknown',
       choices: ['lower', 'upper'],
       default: 'lower',
     },
@@ -61,7 +61,7 @@ const OTHER = withAll(
   { group: 'Other options' },
   {
     ...KUBECTL,
-    '--kubectl': "read back as Airflow's service accounts, with tokens from kubectl's current context",
+    '--kubectl': "verify the import using Airflow's service accounts (uses kubectl's current context)",
     '--report <file>': 'also write the report to a .json, .md or .txt file',
     ...PORT,
     '--all': 'do not truncate long lists',
@@ -71,7 +71,10 @@ const OTHER = withAll(
 export const CHECK_OPTIONS = { ...FILTERS, ...SELECTION, ...OTHER } as const
 
 const MOVED = {
-  '--moved <name>': { help: 'also remove a variable whose program now reads Vault (supports * and ?)', repeat: true },
+  '--moved <name>': {
+    help: 'also remove this variable; use once its program reads from Vault (supports * and ?)',
+    repeat: true,
+  },
 } as const
 
 export const FINISH_OPTIONS = {
@@ -79,9 +82,10 @@ export const FINISH_OPTIONS = {
   '--remove': 'delete lines and rows, instead of leaving a comment or an empty row',
   ...MOVED,
   ...CHECK_OPTIONS,
+  '--report <file>': { help: 'has no effect on a clean-up', hidden: true },
 } as const
 
-const RESTORED = { '--restored': 'confirm that this is the same database, after a move or restore' } as const
+const RESTORED = { '--restored': 'confirm that the database was moved or restored since the clean-up' } as const
 
 export const FORGET_OPTIONS = { ...PREVIEW, ...PORT } as const
 

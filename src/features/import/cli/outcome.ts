@@ -1,6 +1,6 @@
 /**
- * Formats the result of verifying an import. Verification reads each imported entry back with the role of the entry's
- * client. Pure.
+ * Formats the result of verifying an import. Each imported entry is verified by reading it from Vault with the role
+ * that will use it. Pure.
  */
 import type { Paint } from '../../../core/plan/index.ts'
 import type { ArrivalFinding, ArrivalOutcome } from '../../../core/verify/index.ts'
@@ -30,7 +30,7 @@ export function translationWarning(proof: readonly ArrivalFinding[]): string | u
   if (ids.length === 0) return undefined
   const more = ids.length > MAX_NAMED ? [`${ids.length - MAX_NAMED} more`] : []
   const named = [...ids.slice(0, MAX_NAMED), ...more].join(', ')
-  return `Airflow changes the connection type of ${named} when reading from Vault ("-" becomes "_", and postgresql becomes postgres), so a hook registered under the original type will not be found`
+  return `when reading from Vault, Airflow changes the connection type of ${named}: "-" becomes "_", and postgresql becomes postgres. A hook registered under the original type will not be found`
 }
 
 export function readBackLines(proof: readonly ArrivalFinding[], paint: Paint): string[] {
@@ -63,9 +63,9 @@ const OUTCOME_TEXTS: {
     hint: 'import it again',
   }),
   denied: () => ({
-    text: "its client's role is not allowed to read it",
+    text: 'the role that needs this entry is not allowed to read it',
     hint: 'run `plenum plan` to see the expected policy and role',
   }),
-  lost: ({ reason }) => ({ text: `Airflow would not get it: ${reason}`, hint: undefined }),
+  lost: ({ reason }) => ({ text: `Airflow's lookup would fail: ${reason}`, hint: undefined }),
   failed: ({ text }) => ({ text, hint: undefined }),
 }

@@ -17,11 +17,12 @@ import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 /** Prints the report. With `import check`, which imports nothing, prints only the errors from reading the source. */
 export function reportSelection(
   { readings, selection }: OpenedImport,
-  { all = false, check = false }: ImportOptions,
+  { all = false, check = false, finish }: ImportOptions,
   screen: Screen,
 ): ImportReport {
   const report = importReport(readings, selection)
-  if (!check) screen.say(`${renderReport(report, { paint: screen.stderrPaint, all })}\n`)
+  if (!check)
+    screen.say(`${renderReport(report, { paint: screen.stderrPaint, all, isCleanUp: finish !== undefined })}\n`)
   const news = check
     ? report.findings.filter(({ severity }) => severity === 'error')
     : screen.quiet
