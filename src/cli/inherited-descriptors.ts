@@ -1,9 +1,11 @@
 /**
- * The file descriptors above 2 that this process inherited. `plenum exec` passes them on to its child. Linux only.
+ * Finds the file descriptors above 2 that this process inherited, so that `plenum exec` can pass them to its child.
+ * Linux only.
  *
- * Node marks inherited descriptors close-on-exec and opens its own descriptors among them, so the inherited ones are
- * found by ruling out Node's. `main.ts` imports this file first. At that point Node has opened only the descriptors of
- * its event loops, which are anonymous inodes and pipes with both ends in this process.
+ * Node marks every descriptor close-on-exec, so that flag does not identify the inherited ones. Instead, this file
+ * lists all open descriptors and excludes those that Node opened. `main.ts` imports this file first, when Node has
+ * opened only its event loops. An event loop consists of anonymous inodes and of pipes that have both ends in this
+ * process.
  */
 import { existsSync, readdirSync, readlinkSync } from 'node:fs'
 

@@ -5,10 +5,9 @@ import type { Parameter, ParameterTable } from '../terminal/parameters.ts'
 export function optionsOf(table: ParameterTable = {}): Option[] {
   return entriesOf(table).flatMap(([flags, parameter]) => {
     const option = optionOf(flags, parameter)
-    if (parameter.formerly === undefined) return [option]
-    // Commander has no option aliases, so an option's former name is added as a separate option that sets the same
-    // value.
-    const alias = optionOf(parameter.formerly, { ...parameter, hidden: true })
+    if (parameter.alias === undefined) return [option]
+    // Commander has no option aliases, so the alias is added as a separate option that sets the same value.
+    const alias = optionOf(parameter.alias, { ...parameter, hidden: true })
     return [option, Object.assign(alias, { attributeName: () => option.attributeName() })]
   })
 }

@@ -2,7 +2,7 @@
  * Builds the CLI program from the commands in `commands.ts`, and adds global options, help, error messages and exit
  * status handling.
  */
-import { Command, Help, Option } from 'commander'
+import { Command, Help } from 'commander'
 import * as COMMANDS from './commands.ts'
 import type { CommandSpec } from '../terminal/command.ts'
 import { describeFailure, usageError } from '../base/findings/failure.ts'
@@ -40,7 +40,7 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
   program.exitOverride((error) => throwUsageError(error, program))
   // Add the global options to the program so that `plenum --hub DIR plan` works. They are also added to each command,
   // for shell completion.
-  for (const option of globalOptions()) program.addOption(option)
+  for (const option of optionsOf(GLOBAL_OPTIONS)) program.addOption(option)
   for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
   program.helpCommand(true)
   addCompletion(program, io)
@@ -58,7 +58,7 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
 export function rejectStrayFlags(program: Command, args: readonly string[]): void {
   const probe = new Command().option('-V, --version').option('-h, --help')
   probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => throwUsageError(error, program))
-  for (const option of globalOptions()) probe.addOption(option)
+  for (const option of optionsOf(GLOBAL_OPTIONS)) probe.addOption(option)
   const { operands, unknown } = probe.parseOptions([...args])
   const { version = false, help = false } = probe.opts<{ version?: boolean; help?: boolean }>()
   const isHelpCommand = operands[0] === 'help'
@@ -109,21 +109,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
       processEnv: invocation.io.env,
       commandName: words.replace(/^plenum /, ''),
     }
-    const warnAndRun: typeof run = (given, screen, values) => {
-      for (const flag of unused) screen.warn(`${flag} has no effect on \`${words}\``)
-      return run(given, screen, values)
-    }
-    invocation.finish(await runReported(warnAndRun, words, options, args, invocation))
+    invocation.finish(await runReported(run, { words, options, args, unused }, invocation))
   })
-}
-
-/**
- * Returns the global options. Commander has no option aliases, so `--env` is a separate option that sets the same value
- * as `--environment`.
- */
-function globalOptions(): Option[] {
-  const alias = Object.assign(new Option('--env <name>').hideHelp(), { attributeName: () => 'environment' })
-  return [...optionsOf(GLOBAL_OPTIONS), alias]
 }
 
 /**
@@ -131,7 +118,7 @@ function globalOptions(): Option[] {
  * hidden, because shell completion skips hidden options.
  */
 function addGlobalOptions(command: Command): void {
-  const options = globalOptions()
+  const options = optionsOf(GLOBAL_OPTIONS)
   for (const option of options) command.addOption(option)
   command
     .configureHelp({
@@ -143,21 +130,29 @@ function addGlobalOptions(command: Command): void {
     .addHelpText('after', '\nSee `plenum --help` for global options such as --hub, -e and --json.')
 }
 
+interface ParsedCommand {
+  /** The full name of the command, such as `plenum sync status`. */
+  readonly words: string
+  readonly options: GlobalOptions
+  readonly args: object
+  /** Flags that the user passed, but that apply only to a parent command. */
+  readonly unused: readonly string[]
+}
+
 /**
  * Runs a command and reports any failure on the command's own `Screen`, which tracks `--json` and what has already been
  * printed.
  */
 async function runReported(
   run: NonNullable<CommandSpec['run']>,
-  words: string,
-  options: GlobalOptions,
-  args: object,
+  { words, options, args, unused }: ParsedCommand,
   { argv, io }: Invocation,
 ): Promise<number> {
   const screen = createScreen({ ...options, argv, io, calls: createHubFlagInserter(options) })
   const [, command = ''] = words.split(' ')
   const { createConsent } = await import('../terminal/consent.ts')
   const consent = createConsent({ ...options, command }, screen)
+  for (const flag of unused) screen.warn(`${flag} has no effect on \`${words}\``)
   try {
     return await run({ ...options, consent }, screen, args)
   } catch (error) {

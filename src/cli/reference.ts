@@ -38,7 +38,7 @@ function section(spec: CommandSpec, parents: readonly string[], listed: readonly
   const shared = sharedRows(sources)
   const args = argumentsOf(spec.arguments).map((one) => row(one.name(), help.argumentDescription(one)))
   const usage = [...words, ...(spec.run === undefined ? ['<command>'] : Object.keys(spec.arguments ?? {}))]
-  // `import check` and `import finish` take the same sources as `import`, which documents each of them.
+  // `import check` and `import finish` accept the same sources as `import`, so the sources are documented only once.
   const repeatsSources = sources.length > 0 && parents.length > 1
   return [
     `${'#'.repeat(words.length)} ${words.join(' ')}`,

@@ -88,9 +88,8 @@ const OPTION_SYNONYMS: Synonyms = [
 ]
 
 /**
- * Returns the command lines that the user may have meant, without the leading `plenum`. `above` is the recognized part
- * of the command line, and `commands` lists the subcommands that are valid after it. `words` is the rest of the command
- * line, starting with the unknown word.
+ * Returns the command lines that the user may have meant, without the leading `plenum`. For `plenum backup lst --json`,
+ * `above` is `['backup']`, `commands` lists the subcommands of `backup`, and `words` starts with `lst`.
  */
 export function suggestCommands(
   above: readonly string[],

@@ -23,8 +23,8 @@ export interface Parameter {
   readonly needs?: string
   readonly implies?: Readonly<Record<string, true>>
   readonly hidden?: true
-  /** The option's previous name, which still works but is hidden from help. */
-  readonly formerly?: string
+  /** Another name for the option, such as its name in an earlier release. It is hidden from help. */
+  readonly alias?: string
   /** The heading that help lists the option under. Defaults to `Options`. */
   readonly group?: string
 }

@@ -50,7 +50,7 @@ export function scheduleOptions(usual: Period = 'day') {
 /** The option for commands whose CronJob can log in with its service account. */
 export const REPLACE_ROLE = {
   '--overwrite-role': {
-    formerly: '--replace-role',
+    alias: '--replace-role',
     help: 'for a CronJob: bind its Vault role to this namespace or audience instead; LOCKS OUT the job that is already installed',
     needs: 'namespace',
   },

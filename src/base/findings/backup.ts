@@ -32,7 +32,7 @@ export const BACKUP = {
   'backup-unknown': {
     happened:
       'no matching backup of this hub and environment was found in the backup location, or Vault has nothing to back up yet',
-    hint: 'run `plenum backup list --from PLACE` to see the available backups, and use -e to select the environment',
+    hint: 'run `plenum backup list --from LOCATION` to see the available backups, and use -e to select the environment',
   },
   'backup-ambiguous': {
     happened:

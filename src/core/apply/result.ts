@@ -14,7 +14,7 @@ export interface Done {
 
 /** A change that was not applied. */
 export interface NotDone extends Done {
-  /** `skipped` means that the change was not attempted because a dependency failed. */
+  /** `skipped` means that the change was not attempted, for example because a dependency failed. */
   readonly status: 'drifted' | 'failed' | 'skipped'
   readonly text: string
   readonly hint: string | undefined

@@ -71,7 +71,7 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
       stored.filter(({ external }) => !external),
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
-    `to restore a backup, run \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --overwrite\` (requires ${config.unsealKey(storeId)})`,
+    `to restore a backup, run \`plenum down\`, then \`plenum backup restore --from LOCATION --identity KEY_FILE --overwrite\` (requires ${config.unsealKey(storeId)})`,
     `if you are asked to choose a backup, specify the newest one with store ID ${storeId.slice(0, 8)}`,
     ...(isError ? [startOver] : []),
   ]

@@ -79,7 +79,7 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
       '  a restore needs this key and your private key: keep copies of both off this machine, separate from the backups',
     )
     screen.say(
-      '  to restore on a new machine: `plenum backup restore --from PLACE --identity PRIVATE_KEY --seal UNSEAL_KEY`',
+      '  to restore on a new machine: `plenum backup restore --from LOCATION --identity PRIVATE_KEY --seal UNSEAL_KEY`',
     )
     if (environments.length > 0)
       screen.say(

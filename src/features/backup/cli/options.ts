@@ -10,11 +10,11 @@ function parseNumber(text: string): number {
   throw new InvalidArgumentError('Expected a whole number.')
 }
 
-const PLACE = 'a folder, or s3://BUCKET/FOLDER'
+const LOCATION = 'a folder, or s3://BUCKET/FOLDER'
 const ENDPOINT = {
   '--s3-endpoint <url>': 'URL of an S3-compatible server (default: AWS_ENDPOINT_URL, or Amazon S3)',
 } as const
-const FROM = { '--from <place>': { help: PLACE, required: true }, ...ENDPOINT } as const
+const FROM = { '--from <location>': { help: LOCATION, required: true }, ...ENDPOINT } as const
 const ENCRYPTION = {
   '--s3-sse <method>': "server-side encryption of uploads: AES256, aws:kms or aws:kms:dsse (default: the bucket's)",
   '--s3-sse-kms-key-id <key>': 'the ID, ARN or alias of the KMS key; implies aws:kms',
@@ -34,7 +34,7 @@ const KEYS = {
 } as const
 
 export const BACKUP_OPTIONS = {
-  '--to <place>': PLACE,
+  '--to <location>': LOCATION,
   '--recipient <key>': { help: 'public key to encrypt for: age1…, or a file of age or PGP keys', repeat: true },
   ...ENDPOINT,
   ...ENCRYPTION,
@@ -67,7 +67,7 @@ export const RESTORE_OPTIONS = {
   '--entry <id>': 'restore only this connection, variable or secret into the running Vault',
   '--overwrite': {
     help: 'save, then overwrite, all data in an initialised Vault',
-    formerly: '--replace',
+    alias: '--replace',
     conflicts: ['entry'],
   },
   '--recipient <key>': { help: 'public key to encrypt the backup that --overwrite takes', repeat: true },

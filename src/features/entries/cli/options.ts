@@ -2,11 +2,11 @@
 import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 export const CHANGE_OPTIONS = {
   ...YES,
-  '--dry-run': 'only show what would change',
+  ...DRY_RUN,
 } as const
 export type ChangeFlags = Flags<typeof CHANGE_OPTIONS>
 

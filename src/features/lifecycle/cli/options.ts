@@ -87,7 +87,7 @@ export const AIRFLOW_CONFIG_OPTIONS = {
   '--setup': "for helm and patch: enable and configure Vault's auth method if it is not configured yet",
   '--overwrite': {
     help: "with --setup: overwrite the auth method's configuration to repair it",
-    formerly: '--reconfigure',
+    alias: '--reconfigure',
   },
   ...YES,
   ...DRY_RUN,

@@ -7,13 +7,13 @@ import { CHECKS } from '../model/checks.ts'
 
 export const MONITOR_OPTIONS = {
   '--once': 'check once and print the alerts; exit with status 1 if any fire',
-  '--listen <place>': {
+  '--listen <address>': {
     help: 'serve /healthz and /metrics at HOST:PORT, or none to disable',
     default: '127.0.0.1:9466',
     parse: parseHostAndPort,
   },
   ...AUDIT_LOG,
-  '--sync <place>': { help: 'also monitor the `plenum sync` listening at HOST:PORT', parse: parseHostAndPort },
+  '--sync <address>': { help: 'also monitor the `plenum sync` listening at HOST:PORT', parse: parseHostAndPort },
   '--skip <check...>': { help: 'checks to skip', choices: CHECKS },
   '--interval <duration>': {
     help: 'how often to check seal status, sync and the audit logs',
@@ -37,13 +37,13 @@ export type MonitorFlags = Flags<typeof MONITOR_OPTIONS>
 
 export const CONFIG_OPTIONS = {
   '--mail-to <address>': 'email address that receives all alerts (required)',
-  '--smtp <place>': { help: 'HOST:PORT of the mail server', default: 'localhost:25' },
+  '--smtp <address>': { help: 'HOST:PORT of the mail server', default: 'localhost:25' },
   '--runbook <url>': {
     help: "URL where your team can read Plenum's alerts documentation",
     default: 'docs/reference/alerts.md',
   },
   '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',
-  '--overwrite': { help: 'overwrite existing files that differ, saving each as FILE.old first', formerly: '--force' },
+  '--overwrite': { help: 'overwrite existing files that differ, saving each as FILE.old first', alias: '--force' },
   ...DRY_RUN,
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>

@@ -3,16 +3,16 @@ import { parseDuration, parseMoment, parseHostAndPort, parsePort } from '../../.
 import type { Flags } from '../../../terminal/globals.ts'
 import { withAll } from '../../../terminal/parameters.ts'
 import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
-import { DATABASE, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
+import { DATABASE, DRY_RUN, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
 
 const LISTEN = { default: '127.0.0.1:9464', parse: parseHostAndPort } as const
 
-export const STATUS_OPTIONS = { '--listen <place>': { ...LISTEN, help: 'HOST:PORT of the running sync' } } as const
+export const STATUS_OPTIONS = { '--listen <address>': { ...LISTEN, help: 'HOST:PORT of the running sync' } } as const
 export type StatusFlags = Flags<typeof STATUS_OPTIONS>
 
 export const UNDELETE_OPTIONS = {
   '--since <time>': { help: 'restore entries deleted since this time (2h, 3d, 2026-01-31T12:00Z)', parse: parseMoment },
-  '--dry-run': 'show what would be restored without changing anything',
+  ...DRY_RUN,
   ...YES,
   '--port <port>': { help: 'port of the embedded server, if it must be started', parse: parsePort },
 } as const
@@ -39,7 +39,7 @@ export const SYNC_OPTIONS = {
     help: 'how often to run a full comparison with Vault (default: 10m; 1m with --both-ways)',
     parse: parseDuration,
   },
-  '--listen <place>': { ...LISTEN, help: 'HOST:PORT to serve /healthz and /metrics on, or none' },
+  '--listen <address>': { ...LISTEN, help: 'HOST:PORT to serve /healthz and /metrics on, or none' },
   // The choices are repeated here instead of imported. Importing `CONFLICT_RULES` would make every command load the
   // code for sync, the hub and both clients at startup.
   '--on-conflict <rule>': {

@@ -100,7 +100,7 @@ export class RowsGoneError extends Error {
     answer: BulkDeletionChoice | undefined,
   ) {
     super(
-      `${database}: ${gone.length} of ${followed} synced entries have disappeared from the database; nothing was written to Vault`,
+      `${database}: ${gone.length} of ${followed} synced entries have disappeared from the database; no values in Vault were changed`,
     )
     this.set = set
     this.hint = [

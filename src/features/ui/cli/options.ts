@@ -20,7 +20,7 @@ export const UI_OPTIONS = {
     help: 'print a single-use sign-in link (valid for a minute) instead of opening a browser',
     conflicts: ['url'],
   },
-  '--listen <place>': { help: 'HOST:PORT to listen on; non-loopback hosts need TLS', parse: parseListen },
+  '--listen <address>': { help: 'HOST:PORT to listen on; non-loopback hosts need TLS', parse: parseListen },
   '--tls-cert <file>': 'PEM certificate, with its chain',
   '--tls-key <file>': 'PEM private key for the certificate',
   '--url <address>': 'public HTTPS URL at which other users reach the web UI',

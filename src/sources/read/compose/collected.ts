@@ -12,6 +12,7 @@ import { placeOfLines } from '../text-files.ts'
 import { emptyVariableFinding, NO_TRACE, passedThrough, type TraceOf, withTrace } from '../variable-trace.ts'
 import { IS_UNSET, SET_VARIABLE_HINT } from './scope.ts'
 import { type Setting, whereIs } from './setting.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 const AIRFLOW_SETTING = /^AIRFLOW__[^_].*?__/
 
@@ -93,7 +94,7 @@ export class ComposeCollector {
 
   get facts(): readonly string[] {
     const { size } = this.#settings
-    return size === 0 ? [] : [`${size} Airflow settings skipped`]
+    return size === 0 ? [] : [`${plural(size, 'Airflow setting')} skipped`]
   }
 
   #isNew(key: string): boolean {

@@ -16,6 +16,7 @@ import { decodeText, type FileContent, placeOfLines, readEach, type TextFile } f
 import { emptyVariableFinding, mergeTraces, NO_TRACE, type Trace, withTrace } from '../variable-trace.ts'
 import { dialectNotes } from './dialects.ts'
 import { sopsDifference } from './sops-dotenv.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export interface EnvFileOptions {
   /** The process environment, where `${NAME}` is looked up. */
@@ -107,7 +108,7 @@ function notesOf({ shown }: TextFile, { earlier, references }: DotenvValue, writ
   if (earlier.length > 0) {
     notes.push({
       kind: 'dialect',
-      text: `also set in ${shown} on line ${earlier.join(', ')}; the last definition wins`,
+      text: `also set in ${shown} on ${earlier.length === 1 ? 'line' : 'lines'} ${earlier.join(', ')}; the last definition wins`,
     })
   }
   const taken = references.filter(({ from }) => from === 'environment').map(({ name }) => name)
@@ -125,7 +126,7 @@ const UNSET_REFERENCE_NOTE =
 
 function factsOf({ shown }: TextFile, settings: number, isCrlf: boolean): string[] {
   return [
-    ...(settings === 0 ? [] : [`${settings} Airflow settings skipped`]),
+    ...(settings === 0 ? [] : [`${plural(settings, 'Airflow setting')} skipped`]),
     ...(isCrlf ? [`${shown} has CRLF line endings, so a shell would add a carriage return to each value`] : []),
   ]
 }

@@ -27,6 +27,7 @@ import { type ChartVariable, collectChartVariables } from './container-variables
 import { mergeValues, type MergedMap, NO_VALUES, type LocatedNode } from './merge.ts'
 import { listedEntries } from './listed-objects.ts'
 import { ownSettings } from './own-settings.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export function readHelm(files: readonly TextFile[]): Reading {
   const findings: Finding[] = []
@@ -73,7 +74,7 @@ export function readHelm(files: readonly TextFile[]): Reading {
   return {
     source: 'helm',
     label: files.map(({ shown }) => shown).join(', '),
-    facts: [...(settings === 0 ? [] : [`${settings} Airflow settings skipped`]), ...rest.facts],
+    facts: [...(settings === 0 ? [] : [`${plural(settings, 'Airflow setting')} skipped`]), ...rest.facts],
     versions,
     environment,
     backendArguments: kwargs,
