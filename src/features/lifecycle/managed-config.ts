@@ -1,7 +1,8 @@
 /**
  * The `plenum airflow config` formats for Astro, Amazon MWAA and Cloud Composer.
  *
- * Invariant: the secret ID is written only to the private file. It never appears in the result or in a printed command.
+ * Invariant: the secret ID is written only to the settings file, which other users cannot read. The secret ID never
+ * appears in the result or in a printed command.
  */
 import { join } from 'node:path'
 import {
@@ -102,7 +103,10 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
       'give each team its own hub and deployment, or remove `teams: apart` from plenum.yaml',
     )
   if ((project ?? process) !== undefined)
-    throw usageError(`${title} gives all processes the same settings`, 'omit --project and --for')
+    throw usageError(
+      `cannot use --project or --for: ${title} gives all processes the same settings`,
+      'omit --project and --for',
+    )
   const role = roleOf(accessOf(hub, target), { kind: 'airflow' })
   if (role.login !== undefined)
     throw usageError(
@@ -131,7 +135,7 @@ function requireReachable(hub: OpenHub, title: string, endpoint: Endpoint): void
     )
   if (endpoint.connection.clientCert !== undefined)
     throw usageError(
-      `this environment uses a client certificate, but ${title} cannot store its key in a private file`,
+      `this environment uses a client certificate, but ${title} cannot store the certificate's key in a private file`,
       'declare an environment whose address does not require a client certificate',
     )
 }
@@ -145,13 +149,13 @@ function* warningsFor(
   if (!`${installed}.`.startsWith(`${airflow.provider}.`))
     yield {
       text: `MWAA's constraints for Airflow ${airflow.version} pin provider ${installed}, but plenum.yaml specifies ${airflow.provider}. The settings were generated for ${installed}`,
-      hint: `set airflow.provider to "${installed}", so that \`plenum verify\` reads entries as that provider does`,
+      hint: `set airflow.provider to "${installed}", so that \`plenum verify\` checks entries against that provider version`,
     }
   for (const text of [...versionWarnings(airflow.version, installed), ...transportWarnings(address)]) yield { text }
   for (const option of airflow.options.keys())
     if (SERVICE_OPTIONS.has(option))
       yield {
-        text: `${SERVICE_TITLES[service]} sets ${option} itself, so the option is omitted from the settings and the value in Vault is not used`,
+        text: `${SERVICE_TITLES[service]} sets option ${option} itself, so the value in Vault is not used. The generated settings omit this option`,
         hint: 'remove the option from airflow.options, unless another Airflow deployment of this hub needs it',
       }
 }
@@ -159,8 +163,9 @@ function* warningsFor(
 const word = (path: string): string => shellQuote(shown(path))
 
 /**
- * A jq filter that merges the new options into the current ones. The filter fails if `get-environment` printed nothing.
- * It also fails if a value is masked, because the mask would overwrite the real value.
+ * A jq filter that merges the new Airflow options into MWAA's current options. The filter fails if `get-environment`
+ * printed nothing. It also fails if a value is masked as `***`, because the update would save `***` over the real
+ * value.
  */
 const MERGE = `input as $current | $current + input | if any(.[]; . == "***") then error("an option is hidden: use the console") else . end`
 
@@ -189,7 +194,7 @@ const STEPS: Readonly<Record<ManagedService, (files: ManagedFiles, pin: string, 
       ...(hasCa
         ? [
             {
-              text: `Add the contents of ${shown(ca)} to the startup script, which then writes Vault's CA certificate.`,
+              text: `Add the contents of ${shown(ca)} to MWAA's startup script. These lines write Vault's CA certificate to a file.`,
               commands: [],
             },
           ]

@@ -1,6 +1,6 @@
 /**
- * The steps of `plenum up` once the hub's Vault (embedded or external) is running: apply, issue credentials, write
- * Airflow's files and verify.
+ * The steps that `plenum up` runs after Vault (embedded or external) has started. They apply plenum.yaml, issue
+ * credentials, write Airflow's files and verify the entries.
  */
 import { dirname } from 'node:path'
 import { renderSettings, versionWarnings } from '../../airflow/index.ts'

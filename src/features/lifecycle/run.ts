@@ -31,8 +31,8 @@ import { withClient } from '../../vault/with-client.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
   /**
-   * With `teams: apart`, the team whose tasks the command runs. Defaults to the hub's only project, or the only project
-   * that the user can access.
+   * With `teams: apart`, the command runs the tasks of this project. Can be omitted if the hub has only one project, or
+   * if the user can access only one.
    */
   readonly project?: string | undefined
   /** Called just before the command starts. From then on signals are passed to the command. */
@@ -44,7 +44,7 @@ export interface Ready {
   readonly login: AirflowLogin
   /** With `teams: apart`, the team whose entries Airflow reads. */
   readonly project: string | undefined
-  /** The result of applying plenum.yaml before the start. Set only when the embedded server is used. */
+  /** The result of applying plenum.yaml before the command starts. Set only when the embedded server is used. */
   readonly report: UpReport | undefined
 }
 
@@ -133,7 +133,7 @@ async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<s
   const [only, ...others] = new Set(usable.map((grant) => grant.project))
   if (only !== undefined && others.length === 0) return only
   throw usageError(
-    'missing --project: each team of this hub reads only its own entries',
+    "missing --project: this hub isolates teams, so the command must run with one team's access",
     `available projects: ${names.join(', ')}`,
   )
 }
@@ -160,9 +160,8 @@ async function ownGrants(hub: OpenHub, signal: AbortSignal): Promise<readonly Gr
 }
 
 /**
- * Returns the Airflow installation of the Python interpreter that runs `program`, or undefined if there is none. Fails
- * if Airflow is installed without the provider.
- * @throws {CommandError}
+ * Finds the Python interpreter that runs `program`, and returns its Airflow installation, if any.
+ * @throws {CommandError} if Airflow is installed without the HashiCorp provider
  */
 async function checkAirflow(
   { hub, env }: OpenHub,

@@ -26,7 +26,7 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 
 /** The Vault that `plenum up` will use. */
 export type UpPlace =
-  /** A Vault that is already running. `running` is set if it is an embedded server in another process. */
+  /** A Vault that is already running. If that Vault is an embedded server, `running` describes the server's process. */
   | { readonly kind: 'there'; readonly endpoint: Endpoint; readonly running: RunningServer | undefined }
   /** An embedded server that must be started on this port. */
   | { readonly kind: 'here'; readonly port: number }
@@ -47,7 +47,7 @@ export async function placeToBringUp(
   if (hub.env.get('VAULT_ADDR'))
     warn(
       observer,
-      'VAULT_ADDR is set: `up` starts its own server anyway, but other commands use VAULT_ADDR',
+      'VAULT_ADDR is set: `plenum up` ignores it and uses the embedded server, but other commands will connect to VAULT_ADDR',
       'unset VAULT_ADDR to use the embedded server everywhere',
     )
   const running = await findRunning(hub.run)
@@ -65,13 +65,13 @@ export async function placeToBringUp(
   if (listen !== undefined && !listen.startsWith('127.'))
     warn(
       observer,
-      `the server also listens on ${listen}: anyone who can reach that address can connect, not only your containers`,
-      'the server uses TLS and requires credentials, but you should still block the port for other machines in your firewall',
+      `the server also listens on ${listen} for your containers, but anyone else who can reach that address can connect too`,
+      'configure your firewall to block this port for other machines, even though the server uses TLS and requires credentials',
     )
   else if (listen !== undefined && hub.target.listen === undefined && process.platform === 'linux')
     warn(
       observer,
-      `Docker's bridge was not found, so the server listens for containers on ${listen}, which only Docker Desktop can reach`,
+      `Docker's bridge network was not found, so the server listens on ${listen}. Containers can reach that address only under Docker Desktop`,
       'start Docker and restart the server, or set `listen` in plenum.yaml to an address that containers can reach',
     )
   return { kind: 'here', port: settled }
@@ -136,7 +136,7 @@ export async function bringUpHere(
 ): Promise<StartedHub> {
   // Resolve references first, so that a broken reference fails before anything is started.
   const resolved: readonly ResolvedEntry[] = resolveIncluded(hub)
-  // Imported lazily, because a process that only launches a detached server needs neither the server code nor the store
+  // Imported lazily. When `plenum up` launches the server in the background, the parent process does not need this
   // code.
   const { startEmbedded } = await import('../../core/runtime/embedded.ts')
   // The port for containers is derived from the server's port, so the server's port must be determined first.

@@ -1,6 +1,6 @@
 /**
- * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Their problems are only
- * warnings, so that someone without access to the repository cannot break its CI pipeline from the web UI.
+ * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Problems with these entries
+ * are only warnings. Otherwise, a web UI user could break the CI pipeline of a repository that they cannot access.
  */
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -70,7 +70,8 @@ async function problemsWhenDeclared(
   const access = accessOf(open.hub, open.target)
   const hub = { ...open, hub: { ...open.hub, entries } }
   const report = await verifyWithCredentials(hub, { ...options, access, observer: silent })
-  // Ignore the other isolation findings, because the roles were already checked together with the declared entries.
+  // Keep only the findings where a read or a login should have succeeded. The rest of team isolation was already
+  // checked when the declared entries were verified.
   const isolation = report.isolation.filter(({ expected }) => expected === 'found' || expected === 'login')
   return problemsOf({ ...report, isolation }).map(({ kind, name, text }) => `${kind} ${name}: ${text}`)
 }

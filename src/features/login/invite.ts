@@ -22,8 +22,8 @@ export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<st
   const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
     throw usageError('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
-  // Reject a link for another environment only if that environment uses a remote Vault. Otherwise the link may be for
-  // another user's embedded server, which this plenum.yaml can list under a different environment name.
+  // The link names a different environment. Reject it only if that environment uses a remote Vault. A link to another
+  // user's embedded server is allowed, because this plenum.yaml may use a different name for that environment.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
     throw usageError(
       `this invite is for environment ${environment}, not ${hub.environment}`,
@@ -67,15 +67,19 @@ export async function acceptInvite(
     const login = await tryPassword(at, user, sensitive(data.at('password').string()))
     if (typeof login === 'string')
       throw new CommandError('invite-unusable', `hub ${hub.hub.name} does not accept this invite for ${user.name}`, {
-        hint: `the link was replaced by a newer one, the link is for another hub, or the user is locked out for 15 minutes. Use the newest link, or ${newLink}`,
+        hint: `the link may have been replaced or may belong to another hub, or the account may be locked for 15 minutes. Use the newest link, or ${newLink}`,
       })
     await withClient(openClient(endpoint, staticToken(login.token)), (client) => setOwnPassword(client, user, password))
     return sessionOf({ kind: 'password', ...user }, login)
   } catch (cause) {
     if (!(cause instanceof VaultError)) throw cause
-    throw new CommandError('invite-unusable', `the link was used, but setting the password failed: ${cause.message}`, {
-      hint: newLink,
-      cause,
-    })
+    throw new CommandError(
+      'invite-unusable',
+      `setting the password failed, and the invite link cannot be used again: ${cause.message}`,
+      {
+        hint: newLink,
+        cause,
+      },
+    )
   }
 }

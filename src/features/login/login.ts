@@ -1,8 +1,8 @@
 /**
- * Logs a user in to and out of an environment.
+ * Implements login and logout.
  *
- * Invariant: a password, token or invite is sent only to the environment's own address, or to VAULT_ADDR for an
- * embedded environment. A failed login leaves the previous session unchanged.
+ * Invariant: a password, token or invite is sent only to the environment's Vault address. For an environment that uses
+ * the embedded server, VAULT_ADDR is also allowed. A failed login leaves the previous session unchanged.
  */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -28,7 +28,10 @@ import { withClient } from '../../vault/with-client.ts'
 export interface LoginOptions extends OperationOptions {
   /** Obtains a token. `previous` is the method of the user's last login to this Vault. */
   readonly authenticate: (at: LoginTarget, previous: LoginMethod | undefined) => Promise<SavedSession>
-  /** Whether the caller prints the token. The next login must not revoke a printed token. */
+  /**
+   * Whether the caller prints the token. Another tool may be using a printed token, so the next login must not revoke
+   * it.
+   */
   readonly isPrinted?: boolean | undefined
 }
 
@@ -135,7 +138,7 @@ function readOrDamaged(hub: OpenHub, place: SessionLocation): SavedSession | 'da
   }
 }
 
-/** Whether Plenum created the token, and nothing else is known to use it. */
+/** Whether the session's token is used only by Plenum: Plenum created it and never printed it. */
 function isOnlyOurs({ method, isPrinted }: SavedSession): boolean {
   return method !== undefined && method.kind !== 'token' && isPrinted !== true
 }

@@ -49,9 +49,13 @@ export function oidcSession(
     // Accept only http(s) URLs, because the program that opens the browser would also launch other URL schemes.
     const state = /^https?:\/\//.test(url) ? URL.parse(url)?.searchParams.get('state') : undefined
     if (typeof state !== 'string')
-      throw new CommandError('login-refused', `Vault has no OIDC role ${method.role} that allows ${CLI_CALLBACK}`, {
-        hint: 'create the role with `plenum people add GROUP --group`, or select another role with --oidc-role. If the role exists, Vault may be unable to reach the identity provider',
-      })
+      throw new CommandError(
+        'login-refused',
+        `OIDC role ${method.role} is missing from Vault or does not allow the redirect URI ${CLI_CALLBACK}`,
+        {
+          hint: 'create the role with `plenum people add GROUP --group`, or select another role with --oidc-role. If the role exists, Vault may be unable to reach the identity provider',
+        },
+      )
     const answer = await receiveRedirect(state, signal, () => open(url))
     const code = answer.get('code')
     if (code === null)

@@ -1,4 +1,4 @@
-/** Follows the audit logs across log rotations. The check fails if the logs may be missing some lookups. */
+/** The monitor's audit log check. It follows the logs across log rotations, and fails if the logs may be incomplete. */
 import { statSync } from 'node:fs'
 import {
   type AuditPosition,
@@ -22,8 +22,8 @@ interface AuditCheckOptions {
   readonly auditLog: readonly string[] | undefined
   readonly windowMs: number
   /**
-   * The longest expected time between records. The monitor sends its own requests, so a longer silence means that the
-   * log is not being written.
+   * The longest expected time between audit records. The monitor's regular requests are logged too, so a longer gap
+   * means that the log is not being written.
    */
   readonly silenceMs: number
 }
@@ -75,8 +75,8 @@ export function auditCheck({
     tally.absorb(pass)
     from = Object.fromEntries(readings.flatMap(({ position }) => Object.entries(position)))
     newest = last ?? newest
-    // Do not report missing rotated files. Their dates are unknown, and they are most likely older than the time window
-    // that the monitor reports on.
+    // Ignore old log files that are missing after log rotation. Their dates are unknown, but they most likely predate
+    // the monitor's time window.
     if (damaged.length > 0) damage = { at: now, gaps: lossesOf([], damaged) }
     const gaps = damage.at >= since ? [...damage.gaps] : []
     if (writers.isActiveOnly) gaps.push(...timeline.gaps(writers, since).map(({ text }) => text))

@@ -36,9 +36,9 @@ export function byProject(
 export interface CheckedCredentials extends Checked {
   /** The roles whose secret IDs the monitor's token is not allowed to list. */
   readonly hidden: readonly string[]
-  /** Whether Vault or this machine has any secret ID or certificate. */
+  /** Whether at least one secret ID or certificate exists, either in Vault or on this machine. */
   readonly hasAny: boolean
-  /** Problems with the credential files on this machine that Airflow and the services use to log in. */
+  /** Problems with this machine's credential files. Airflow and the services log in with these files. */
   readonly files: readonly { readonly text: string; readonly hint: string }[]
 }
 
@@ -115,8 +115,8 @@ export async function checkBackup(session: Session): Promise<Checked> {
 }
 
 /**
- * Returns a backup's age as a metric sample. The age is infinite if the backup is lost or dated in the future, as if
- * there were no backup.
+ * Returns a backup's age as a metric sample. A backup that is lost or dated in the future is treated as missing, and
+ * gets an infinite age.
  */
 function backupAge(metric: MetricName, backup: Dated | undefined, lost: string | undefined): Sample {
   const isMisdated = backup !== undefined && isInFuture(backup, Date.now())

@@ -33,8 +33,8 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
     return copy === undefined ? [] : [copy]
   })
   const entries = read.flat()
-  // Check only what Plenum writes. Plenum does not write an `external` entry itself, but it does write the copies of
-  // that entry that are shared with other teams.
+  // Check only the entries that Plenum writes. For an `external` entry, Plenum writes only the copies that are shared
+  // with other teams.
   const own = entries.filter(
     ({ path, declared, stored }) => (declared?.external === false || declared?.path !== path) && isLive(stored),
   )
@@ -49,7 +49,7 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
   }
 }
 
-/** Plans only the mounts, policies and roles, which requires no entry values. */
+/** Plans the changes to mounts, policies and roles only. No entry values are needed for this plan. */
 export function planSettings(session: Session): Promise<Plan> {
   const access = accessOf(session.hub, session.target)
   return compareWithVault(session, { ...session, access, resolved: [], overwrite: false, partial: true })

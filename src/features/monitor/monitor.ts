@@ -1,9 +1,9 @@
 /**
- * Runs the monitor's checks, once or until stopped. The checks run in three concurrent loops, so that a slow
- * verification or a large log does not delay a seal alert. Each round locates Vault and reads the credentials again.
+ * Runs the monitor's checks, once or until stopped. The checks run in three concurrent loops, so that a slow check does
+ * not delay the alert for a sealed Vault. Vault's address and the credentials are looked up again in each round.
  *
- * Invariant: a check that fails, hangs or has not run yet reports `plenum_check_ok` 0. Its previous samples are
- * retained, so that an outage does not resolve any alert.
+ * Invariant: `plenum_check_ok` is 0 for a check that fails, hangs or has not run yet. The check's previous samples are
+ * kept, so that firing alerts stay active during an outage.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Firing, firingOf } from './model/alerts.ts'
@@ -27,7 +27,7 @@ import { withClient } from '../../vault/with-client.ts'
 export interface MonitorOptions {
   /** The interval between checks of seal status, sync and the audit logs. */
   readonly interval: number
-  /** How often to run the checks that `interval` does not cover. */
+  /** The interval for all checks other than seal status, sync and the audit logs. */
   readonly fullEvery: number
   /** How long a failed lookup counts as recent. */
   readonly window: number

@@ -1,6 +1,6 @@
 /**
- * Checks for rotations that are overdue or stopped halfway, and for rotated entries whose current value was rejected or
- * is untested. Reads no secrets.
+ * The monitor's rotation check. Reports rotations that are overdue or stopped halfway. Also reports rotated credentials
+ * that are untested, or that their database or service rejected. Reads no secrets.
  */
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { expiringFix, orphanFix, type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'

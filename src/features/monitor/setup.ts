@@ -59,7 +59,8 @@ export function writeMonitoringFiles({ hub, environment }: OpenHub, options: Mon
   const { preview } = options
   if (preview === undefined) {
     mkdirSync(out, { recursive: true })
-    // Make the `.old` copies private, because a user may have added the mail server's password to a file.
+    // Keep the `.old` backups unreadable to other users. Someone may have added the mail server's password to one of
+    // the generated files.
     for (const { path, old } of differing) writePublicFile(`${path}.old`, old, 0o600)
     for (const { path, text } of files) writePublicFile(path, text)
   } else {

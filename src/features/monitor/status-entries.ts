@@ -23,13 +23,14 @@ import { type EntryStates, planSettings } from './drift.ts'
 import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
 
-const OVERWRITE = 'run `plenum plan` to see the difference, or `plenum apply --overwrite` to undo it'
+const OVERWRITE = 'run `plenum plan` to see the change, or `plenum apply --overwrite` to undo it'
 
 const NONE_DECLARED = note('none declared')
 
 /**
- * Returns the `entries` section when the embedded server has no data on this machine. Every declared entry is then
- * missing. The values of `external` entries can exist only in another Vault or in a backup.
+ * Returns the `entries` status section when the embedded server has no data on this machine, so every declared entry is
+ * missing. plenum.yaml has no values for `external` entries. Those values can exist only in another Vault or in a
+ * backup.
  */
 export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSection {
   if (hub.entries.length === 0) return section('entries', null, [NONE_DECLARED])
@@ -79,8 +80,8 @@ export async function entriesSection(
 }
 
 /**
- * Returns the `drift` section for a user who is not allowed to apply. That user's `.env` may differ from the
- * operator's, so entry versions are compared instead of values.
+ * Returns the `drift` section for a user who is not allowed to run `plenum apply`. Compares version numbers only.
+ * Comparing values could report false drift, because this user's `.env` may differ from the one that was applied.
  */
 export function driftOfVersions({ changed }: EntryStates): StatusSection {
   return section('drift', null, [

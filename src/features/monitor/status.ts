@@ -1,6 +1,6 @@
 /**
- * `plenum status`: runs the monitor's checks once as the current user and groups the results into sections. It skips
- * the checks that log in as other roles or read audit logs, and changes nothing.
+ * `plenum status`: runs the monitor's checks once as the current user and groups the results into sections. The command
+ * is read-only. It skips the checks that log in as other roles or read audit logs.
  */
 import { describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { plural } from '../../base/text/plural.ts'
@@ -40,7 +40,9 @@ import { checkRotations } from './rotations.ts'
 import { driftOfVersions, driftSection, entriesSection, entriesWithoutStore } from './status-entries.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 
-/** The reason shown for skipping the remaining sections, keyed by the section that failed. */
+/**
+ * When a section fails, the remaining sections are skipped. This maps the failed section to the reason that is shown.
+ */
 const AFTER_FAILURE = {
   server: 'Vault is unavailable',
   login: 'not logged in',
@@ -81,8 +83,9 @@ export async function readStatus(
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
-    // Choose the section that reports a failure below. Reading a stopped embedded server needs no login, so the failure
-    // belongs under `server`. A web UI user always authenticates with a token, so their failure belongs under `login`.
+    // If connecting fails below, the error normally goes in the `login` section. The CLI reads a stopped embedded
+    // server without logging in, so in that case the error goes in the `server` section. The web UI always logs in,
+    // with `onlyToken`.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
     if (hasLogin) step = 'login'
     await withVault({
@@ -114,8 +117,8 @@ export async function readStatus(
 }
 
 /**
- * Returns the credentials, rotations and backup sections. They require the `operator` role and make no per-entry
- * requests. Does not check this machine's files.
+ * Returns the credentials, rotations and backup sections of the status. Requires the `operator` role. Does not request
+ * individual entries or check files on this machine.
  */
 export function readHubSections(session: Session): Promise<StatusSection[]> {
   return Promise.all([
@@ -199,7 +202,7 @@ function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: read
 function stoppedFinding(hub: OpenHub): StatusFinding {
   if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
   return problem(
-    'embedded, stopped; unless started with `plenum run`, Airflow falls back to its environment variables and database',
+    'embedded, stopped; Airflow falls back to its environment variables and database unless you start it with `plenum run`',
     `run \`${commandLineFor('up --detach', hub)}\``,
   )
 }
@@ -261,8 +264,8 @@ async function credentialsSection(
 async function rotationsSection(session: Session): Promise<StatusSection> {
   const { samples = [] } = await checkRotations(session)
   const found = findingsOf(session, samples)
-  // If an entry's `rotate` rule is removed mid-rotation, only a listing of the rotation records in Vault reveals the
-  // unfinished rotation. If the token cannot list them, say that the check is incomplete.
+  // An entry's `rotate` rule may have been removed in the middle of a rotation. The only way to find such a rotation is
+  // to list the rotation records in Vault. If the token cannot list them, report the check as incomplete.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
   if ((await capabilitiesOn(session.client, [records], session.signal))(records, 'list') === false)
     found.push(notChecked(DENIED))

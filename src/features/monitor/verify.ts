@@ -1,10 +1,10 @@
 /**
  * Verifies the hub on a schedule, using the clients' own credentials. It differs from `plenum verify` in two ways:
  *
- * - Each request is marked as a probe, so that it is not mistaken for a client's use of a grant, a secret ID or a new
- *   password.
- * - It logs in only with a secret ID that Vault has just confirmed, because five failed logins lock the role, including
- *   for Airflow.
+ * - Each request is flagged as a probe in the audit log. Otherwise it would look as if a real client had used a
+ *   permission, a secret ID or a new password.
+ * - Before logging in, it asks Vault whether the secret ID is still valid. Five failed logins would lock the role, and
+ *   Airflow could then not log in either.
  */
 import { PROBE } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'

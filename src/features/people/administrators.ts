@@ -1,9 +1,9 @@
 /**
- * Revokes the access of a cluster administrator. This reads the audit log, so it is not available in the web UI.
+ * Revokes the access of a cluster administrator. This needs the audit log, which the web UI cannot read.
  *
- * All administrators share one policy, so a deny rule in that policy would lock out all of them. Instead, the revoked
- * user loses the shared policy and gets a per-user policy, which stores the revocation. Other users of the auth mount
- * are not affected.
+ * All administrators share one policy, so a deny rule in that policy would lock out all of them. Instead, the shared
+ * policy is detached from the revoked user. A separate policy for that user records the revocation. Other users of the
+ * auth mount are not affected.
  */
 import { randomBytes } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -82,14 +82,14 @@ export async function planAdministratorRevocation(
     gaps: [
       ...(findAuditLogs(at, auditLogs).logs.length === 0
         ? [
-            `an audit log is needed to find the orphan tokens and invite links that ${name} created. Run \`plenum revoke ${name} --audit-log FILE\` first: it will not work after \`plenum people remove ${name}\``,
+            `an audit log is needed to find the orphan tokens and invite links that ${name} created. Run \`plenum revoke ${name} --audit-log FILE\`. You must do this before running \`plenum people remove ${name}\``,
           ]
         : []),
       ...orphans
         .filter((one) => !ended.includes(one))
         .map(
           (one) =>
-            `${describeToken(one)} was not revoked, because no available audit log shows that ${name} created it. If ${name} may have this token, run \`vault token revoke -accessor ${one.accessor}\``,
+            `${describeToken(one)} was not revoked, because the available audit logs do not link it to ${name}. If you suspect that ${name} has this token, run \`vault token revoke -accessor ${one.accessor}\``,
         ),
       `administrators can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for anything that ${name} created`,
     ],
@@ -148,8 +148,8 @@ async function revokeAdministrator(
 }
 
 /**
- * Whether the token is an orphan created through `auth/token`. Login tokens are also orphans, but Vault knows who owns
- * them.
+ * Whether the token is an orphan created through `auth/token`. Tokens issued at login are orphans too, but are excluded
+ * because Vault knows their owner.
  */
 function isCreatedOrphan({ isOrphan, path }: StoredToken): boolean {
   return isOrphan && path.startsWith('auth/token/')

@@ -1,9 +1,9 @@
 /**
- * Finds the invite links that a revoked person or role created, and invalidates the unused ones.
+ * Finds the invite links that a revoked person or role created, and invalidates the unused links.
  *
- * A link outlives its creator's session, and Vault does not store who created it. However, creating a link sets the
- * invited user's password, and the audit log shows who made that write. Replacing the password invalidates the link. If
- * the log does not show who invited a user, that user is listed in a warning.
+ * A link stays valid after its creator's session ends, and Vault does not record the creator. However, creating a link
+ * sets the invited user's password, and the audit log shows who made that write. Replacing the password invalidates the
+ * link. If the log does not show who invited a user, that user is listed in a warning.
  */
 import { randomBytes } from 'node:crypto'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
@@ -77,7 +77,7 @@ export async function planLinkRemoval(
       ...gap(
         unknown,
         (names) =>
-          `no available audit log shows whether ${maker.name} created an invite link for ${names}. An unused link still works, and anyone who used a link knows the password`,
+          `the available audit logs do not show whether ${maker.name} created an invite link for ${names}. If such a link is unused, it still works. If someone used it, they know the password`,
       ),
       ...(users === 'hidden'
         ? [`could not check for invite links: this token is not allowed to list auth/${mount}`]
@@ -98,11 +98,12 @@ export async function planLinkRemoval(
 type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
 
 /**
- * Classifies a user's invite link from the password writes in the audit log.
+ * Determines the state of a user's invite link from the audit log. Both creating and redeeming a link write the user's
+ * password.
  *
- * Any link by `maker` that was followed by another password write counts as `used`. This includes a replaced link,
- * which restoring a backup may have made valid again. A link created by a token or a role is `unknown`, because `maker`
- * may control that token or role.
+ * If `maker` created a link and the password was written again later, the link counts as `used`. This applies even if
+ * the link was only replaced, because restoring a backup can make it valid again. If a token or a role created the
+ * link, the state is `unknown`, because `maker` may control that token or role.
  */
 function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkCreator, isComplete: boolean): LinkState {
   const isBy = ({ who }: AuditRecord, one: LinkCreator): boolean =>

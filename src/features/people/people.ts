@@ -1,6 +1,6 @@
 /**
- * Runs the steps of `core/people` for a hub on this machine, adding the steps that need local files (the audit log and
- * the backups).
+ * Manages people's access from a local checkout of the hub. Extends `core/people` with the steps that need local files:
+ * the audit log and the backups.
  */
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { listHubSecretIds } from '../../core/credentials/secret-ids.ts'

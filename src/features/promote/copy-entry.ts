@@ -40,9 +40,13 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
   const { unsaved } = await writeDue(kv, planned, from, to)
   const left = await syncCopies(kv, hub.name, await withStoredCopies(to, target))
   if (left.length > 0)
-    throw new CommandError('promotion-unfinished', `someone else wrote to this entry's copy at ${left.join(', ')}`, {
-      hint: `run \`plenum plan -e ${to.environment}\` for details`,
-    })
+    throw new CommandError(
+      'promotion-unfinished',
+      `this entry is shared with other teams, and someone else changed the copy at ${left.join(', ')}`,
+      {
+        hint: `run \`plenum plan -e ${to.environment}\` for details`,
+      },
+    )
   const newest = await readBack(kv, planned, to)
   await writeMarks(kv, { ...newest, unsaved }, (present) =>
     promotedMarks({ hub, from, source, target }, present, newest.version),
@@ -77,8 +81,8 @@ async function writeDue(
   const record =
     first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
   const kept = Math.min(1, seen.version)
-  // If `writeHistory` reports that some history was lost, that can be ignored here. `readBack` verifies every version,
-  // and `onDenied` aborts if a required setting cannot be written.
+  // `writeHistory` also reports lost history, which is safe to ignore here. `readBack` verifies every version
+  // afterwards, and `onDenied` aborts if a required setting cannot be written.
   const { written } = await writeHistory(kv, seen, {
     current: first && (await newestData(to, target)),
     versions: due.map(({ data }) => data),
@@ -110,9 +114,9 @@ async function readBack(kv: KvMount, { target, due }: PlannedEntry, to: Side): P
   if (wrong === undefined) return newest
   throw new CommandError(
     'promotion-unfinished',
-    `version ${wrong.version} from the source did not match when it was read back from the target`,
+    `source version ${wrong.version} was copied to the target, but reading it back did not return the expected data`,
     {
-      hint: "check max_versions in the mount's configuration: it may retain too few versions",
+      hint: 'check max_versions on the target mount, which may keep too few versions',
     },
   )
 }

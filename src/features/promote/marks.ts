@@ -35,8 +35,8 @@ export function promotedMarks(
   present: CustomMetadata,
   version: number,
 ): CustomMetadata {
-  // Do not copy the metadata keys that track past changes and `plenum sync`, because they apply only to the source
-  // Vault.
+  // Some metadata keys hold the change history or the state of `plenum sync`. Omit them, because they apply only to the
+  // source Vault.
   const carried = Object.entries(withoutRecords(source?.stored?.customMetadata ?? {})).filter(
     ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN, PENDING_SET].includes(key),
   )
@@ -46,7 +46,7 @@ export function promotedMarks(
   const marks = { ...own, ...Object.fromEntries(carried), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
-  // Do not set `WRITTEN_VERSION` for a value that a person wrote, because this metadata key allows an import or sync to
-  // overwrite the value.
+  // The `WRITTEN_VERSION` metadata key allows an import or sync to overwrite the value. Omit the key if a person wrote
+  // the value.
   return isInSync(source?.stored) ? { ...marks, [WRITTEN_VERSION]: String(version) } : marks
 }

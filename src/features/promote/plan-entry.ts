@@ -45,13 +45,16 @@ export interface PromotionStep {
   /** The source versions that are skipped because they are deleted or destroyed. */
   readonly gone: readonly number[]
   /**
-   * Whether older source versions are skipped. This happens if the target's current value did not come from this
-   * source, or if an older version contains a value that the target has already replaced.
+   * Whether the promotion skips the older source versions. They are skipped if the target's current value was not
+   * promoted from this source. They are also skipped if one of them would bring back a value that the target has
+   * replaced.
    */
   readonly leavesHistory: boolean
   /** The fields that will change in the target's existing value. */
   readonly fields: readonly string[]
-  /** The fields whose values come from the target's declaration instead of the source. */
+  /**
+   * The fields that are not copied from the source, because plenum.yaml sets their values for the target environment.
+   */
   readonly own: readonly string[]
   /** The fields that would revert to an earlier value. This is a conflict unless `--overwrite` is passed. */
   readonly returns?: readonly RevertedField[]
@@ -89,12 +92,12 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
     return idle(
       target,
       'blocked',
-      `its path in ${to.environment} is taken by a shared copy of another entry, or by another hub's entry`,
+      `its path in ${to.environment} is already in use, either by another hub or by a copy of a shared entry`,
     )
   const misplaced = notMoved(to.hub, target, to.byAddress.get(addressOfEntry(target)) ?? [])
   if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${NOT_MOVED_HINT}`)
-  // Even if there is nothing to copy from the source, create an entry that plenum.yaml fully defines for the target,
-  // so that a new environment ends up complete.
+  // plenum.yaml may define an entry's whole value for the target. Create such an entry even if the source has nothing
+  // to copy, so that a new environment gets all of its entries.
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
   const carried = stays === undefined ? source : undefined
@@ -124,9 +127,10 @@ function promotionSkipReason(
   }
   if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`
   if (!isLive(source.stored)) return `deleted in ${from.environment}`
-  // Never promote the copy that sharing an entry puts in another team's folder. The sharing team can write to that
-  // copy, and could disguise it as an entry of the receiving team.
-  if (from.copies.has(source.path)) return `in ${from.environment}, this is only a shared copy of another entry`
+  // Sharing an entry puts a copy in another team's folder. Never promote that copy. The entry's owner can write to the
+  // copy, and could pass it off as one of the other team's entries.
+  if (from.copies.has(source.path))
+    return `in ${from.environment}, this is only a copy of an entry that another team shares`
   if (isOfOtherHub(source, from)) return 'belongs to another hub'
   return target.declared === undefined && needsDeclaration(from.hub, source) ? 'no longer declared' : undefined
 }
@@ -136,9 +140,8 @@ function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
 }
 
 /**
- * Whether an earlier promotion of the entry was interrupted. Usually the entry's metadata then shows a promotion in
- * progress. A new entry with a single version gets its metadata last, so missing metadata also indicates an
- * interruption.
+ * Whether an earlier promotion of the entry was interrupted. Usually the entry's metadata says so. A new entry with a
+ * single version is a special case: its metadata is written last, so an interruption leaves it with no metadata.
  */
 function isUnfinished(target: Entry, from: string): boolean {
   const marks = target.stored?.customMetadata ?? {}
@@ -234,7 +237,10 @@ async function shapeFor(
   return shape(versions, { to, declared, inSource: from.entries.get(path)?.declared, present, coming })
 }
 
-/** Whether an apply would make the same change without `--overwrite`. */
+/**
+ * Whether the target is merely out of date with plenum.yaml, so that `plenum apply` would change these fields without
+ * needing `--overwrite`.
+ */
 function isOnlyBehindFiles({ declared, stored }: Entry, fields: readonly string[]): boolean {
   const isKept = (field: string): boolean => ['generate', 'prompt'].includes(declared?.fields.get(field)?.kind ?? '')
   return declared?.external === false && isLive(stored) && isInSync(stored) && !fields.some(isKept)

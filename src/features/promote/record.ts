@@ -2,7 +2,8 @@
  * The promotion record, which is stored in the target entry's custom_metadata. Pure.
  *
  * - `plenum-promoted: 1 dev 7 3`: format 1; version 7 in dev became version 3 in the target.
- * - `plenum-promoted: 1 dev 7 3 open`: the versions after 7 in dev are being written after version 3 in the target.
+ * - `plenum-promoted: 1 dev 7 3 open`: a promotion is in progress. It copies dev's versions from 8 onward, and writes
+ *   them to the target starting at version 4.
  */
 import { type CustomMetadata, PROMOTED } from '../../hub/index.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Checks the versions that a promotion would write for secrets that revert to an earlier value or come from sample
- * files.
+ * Checks the versions that a promotion would write. Detects secrets that would revert to an earlier value, and secrets
+ * that come from a sample file such as `.env.example`.
  */
 import { fieldsOf, valueSource } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
@@ -27,11 +27,11 @@ interface VersionCheckContext {
 }
 
 interface Checked extends Hold {
-  /** The values that come from a sample file, such as `.env.example`, but may be written anyway. */
+  /** Values from a sample file, such as `.env.example`, that the promotion is allowed to write. */
   readonly written: Hold['samples']
   /**
-   * The versions to write. If an older version would revert a secret to an earlier value, this list contains only the
-   * latest version. Writing the older version would let tasks briefly read the earlier value.
+   * The versions to write. Tasks can read each version as it is written. So if an older version would bring back a
+   * replaced secret, only the latest version is listed.
    */
   readonly due: readonly Version[]
 }

@@ -1,9 +1,9 @@
 /**
- * Adapts an entry's versions to match its declaration for the target environment.
+ * Adapts an entry's versions to what plenum.yaml declares for the target environment.
  *
- * Invariant: after the promotion, `plenum apply` in the target would not change the latest version. To ensure this, a
- * field gets the target's value in every version if either environment overrides it, or if the target's files give it a
- * different value.
+ * Invariant: running `plenum apply` in the target right after a promotion does not change the entry's value.
+ * Environment-specific fields therefore get the target's value in every copied version. A field is environment-specific
+ * if either environment overrides it, or if the target's configuration gives it a different value.
  */
 import { randomBytes } from 'node:crypto'
 import { entryData, entryFoldersOf, sourceField } from '../../core/apply/index.ts'
@@ -28,7 +28,7 @@ interface Shaping {
   readonly inSource: DeclaredEntry | undefined
   /** The entry's current data in the target. */
   readonly present: SecretData | undefined
-  /** Returns the latest data that this promotion will write to another path. */
+  /** Returns the latest data that this promotion will write to `path`. Used to resolve references to other entries. */
   readonly coming: (path: string) => SecretData | undefined
 }
 
@@ -61,8 +61,8 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   ])
   if (own.size === 0 && declared.override === undefined && inSource?.override === undefined)
     return { versions, own: [] }
-  // Never copy a connection URI or `extra` that is an unparsed string. It could contain any field, including an
-  // overridden one.
+  // Never copy a connection URI, or an `extra` stored as an unparsed string. Either could contain a field that the
+  // environment overrides.
   const isCopied = (field: string): boolean =>
     !own.has(field) &&
     !isOverriddenField(field) &&

@@ -19,26 +19,24 @@ export interface Side extends Session {
   /** All entries that the token can see, by path. */
   readonly entries: ReadonlyMap<string, Entry>
   /**
-   * The visible entries by `kind:id`. One id can have several entries if an entry has not yet been moved to the path
-   * that plenum.yaml declares.
+   * The entries that the token can see, keyed by `kind:id`. A key maps to several entries if the path has changed in
+   * plenum.yaml but the entry has not been moved in Vault yet.
    */
   readonly byAddress: ReadonlyMap<Address, readonly Entry[]>
-  /** The paths at which entries are copied to share them with other teams. */
+  /** The paths in other teams' folders that hold copies of shared entries. */
   readonly copies: ReadonlySet<string>
   /** The declared entries that the token is not allowed to see. */
   readonly hidden: readonly Entry[]
 }
 
 export interface SideOptions extends EntryOptions {
-  /**
-   * The process environment that provides the `VAULT_*` variables. Defaults to the process environment that the hub was
-   * opened with.
-   */
+  /** Where to read the `VAULT_*` variables from. Defaults to the environment variables that the hub was opened with. */
   readonly env?: NodeJS.ProcessEnv
 }
 
 /**
- * Connects to the environment of `hub`, which must be one of `all`, and runs `work` with its entries.
+ * Connects to the Vault of `hub` and runs `work` with that Vault's entries. `all` lists every environment that the
+ * command uses, including `hub`.
  * @throws {CommandError | VaultError}
  */
 export function withSide<T>(
@@ -95,7 +93,7 @@ async function entriesIn(session: Session): Promise<Entry[]> {
 }
 
 /**
- * Fails if a wanted entry is hidden from the token, so that it is not mistaken for a missing entry.
+ * Fails if the token is not allowed to see a requested entry. Otherwise the entry would be reported as missing.
  * @throws {CommandError}
  */
 export async function requireSeen(side: Side, isWanted: (entry: Entry) => boolean): Promise<void> {

@@ -1,9 +1,10 @@
 /**
- * Decides which of several environments may use the `VAULT_*` variables and `~/.vault-token`. Pure.
+ * When a command uses several environments, decides which of them gets the `VAULT_*` variables and `~/.vault-token`.
+ * Pure.
  *
  * Invariant: the variables never change an environment's Vault address. Credentials from the variables or from
- * `~/.vault-token` go to at most one server: the one that VAULT_ADDR names. Without VAULT_ADDR, they are sent only if
- * there is exactly one non-embedded server.
+ * `~/.vault-token` are sent only to the server at VAULT_ADDR. If VAULT_ADDR is unset, they are sent only if the command
+ * uses exactly one remote server.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readVaultEnvironment } from '../../vault/index.ts'
@@ -14,9 +15,9 @@ type Known = Pick<OpenHub, 'environment' | 'target'>
 type Remote = Extract<Known['target'], { kind: 'remote' }>
 
 /**
- * Returns the environment variables that apply to `one`, which is a member of `all`. `session` looks up the token saved
- * by `plenum login`.
- * @throws {CommandError} if the environment needs a token and no token is known to belong to it
+ * Returns the environment variables to use when connecting to the environment `one`. `all` lists every environment that
+ * the command uses. `session` looks up the token saved by `plenum login`.
+ * @throws {CommandError} if `one` needs a token, but the available token may be for another server
  */
 export function variablesFor(
   one: Known,
@@ -45,7 +46,7 @@ export function variablesFor(
   const own = session?.(target)
   if (own !== undefined) return { ...tuning, VAULT_TOKEN: own.reveal() }
   const why =
-    given === undefined ? 'it is unclear which server they belong to' : 'VAULT_ADDR points to a different server'
+    given === undefined ? 'it is unclear which server the token is for' : 'VAULT_ADDR points to a different server'
   throw new CommandError(
     'environment-token-unclear',
     `refusing to send VAULT_TOKEN or ~/.vault-token to ${environment}: ${why}`,

@@ -1,10 +1,11 @@
 /**
  * Decides which versions of an entry a promotion writes. Pure.
  *
- * - If the target has no version, it gets all versions.
- * - If the target's latest version came from a promotion, even an interrupted one, it gets the newer source versions.
- * - If the target's latest version was set directly or is deleted, it gets only the latest source version, if that
- *   differs.
+ * - If the entry is new to the target, all source versions are written.
+ * - If the target's latest version came from a promotion, even an interrupted one, the newer source versions are
+ *   written.
+ * - If the target's latest version was set directly or is deleted, only the latest source version is written. Nothing
+ *   is written if the two values already match.
  *
  * Old versions are never written over a value that was set directly in the target, because the target's tasks would
  * briefly read them.
@@ -47,8 +48,8 @@ function notYetWritten(source: readonly Version[], { version, data, record }: Pr
   const later = source.filter((one) => one.version > record.source)
   if (version === record.target) return later
   if (!record.isOpen) return undefined
-  // Match versions by value, because only the value distinguishes a promoted version from a version that someone else
-  // wrote. The source may have dropped some of its versions since the promotion.
+  // Find where the interrupted promotion stopped by comparing values. Counting versions is not enough: someone else may
+  // have written to the target, or the source may have dropped old versions since then.
   const last = later.slice(0, version - record.target).findLastIndex((one) => isSame(one.data, data))
   return last === -1 ? undefined : later.slice(last + 1)
 }

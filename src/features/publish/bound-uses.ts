@@ -1,6 +1,6 @@
 /**
- * Limits how many uses in DAG code the web UI's index lists per entry. Without a limit, a single helper module could
- * link every DAG to every entry. Pure.
+ * For each entry, the web UI's index lists the DAG code that uses the entry. This module limits the size of those
+ * lists. Without a limit, a single helper module could link every DAG to every entry. Pure.
  */
 import type { ComputedUses, EntryIndex, IndexedEntry, IndexedNeed, IndexedUse } from '../../hub/entry-index.ts'
 
@@ -8,14 +8,15 @@ type BoundedUses = Pick<IndexedEntry, 'uses' | 'useTotals'>
 
 const CERTAIN = { places: 50, names: 200 }
 /**
- * The limits for uses whose id is built at run time. They are low, because one such id can match thousands of entries.
+ * The limits for DAG code that builds an entry's id at run time. They are low, because one such lookup can match
+ * thousands of entries.
  */
 const POSSIBLE = { places: 3, names: 10 }
 
 const COMPUTED = { places: 20, names: 100 }
 /**
- * The limits for ids that DAGs use but that do not exist. When a large index is split into parts, every part repeats
- * this list.
+ * The limits for the list of ids that DAGs look up but that do not exist. When a large index is split into parts, every
+ * part repeats this list.
  */
 const MISSING = { ids: 100, places: 3, names: 3, idLength: 250 }
 
@@ -53,8 +54,8 @@ function limited(uses: readonly IndexedUse[], { places, names }: typeof CERTAIN)
   const kept: IndexedUse[] = []
   let left = names
   for (const use of uses.slice(0, places)) {
-    // Stop when no more DAG names fit. A use with an empty `dags` list would wrongly suggest that no DAG includes the
-    // file.
+    // Stop once the limit on DAG names is reached. Any further file would be listed with an empty `dags` array, as if
+    // no DAG used it.
     if (left <= 0) break
     kept.push({ ...use, dags: use.dags.slice(0, left) })
     left -= use.dags.length

@@ -1,10 +1,10 @@
 /**
- * After an apply, writes an index of each project's entries to Vault, for the web UI and for Plenum's page in Airflow.
- * Like the hub's catalog, the index does not appear in `plenum plan`.
+ * After an apply, writes an index of each project's entries to Vault. The web UI and Plenum's page in Airflow read
+ * these indexes. Like the hub's catalog, they do not appear in `plenum plan`.
  *
- * Invariant: a row without `newest` means that Vault has no value. An entry that the token cannot see gets no row at
- * all, so that it does not look empty. If the token cannot list a project's folders, the project keeps its previous
- * index.
+ * Invariant: a row lacks the `newest` field only if the entry has no value in Vault. An entry that is hidden from the
+ * token is therefore left out of the index. If the token cannot list a project's folders, the project keeps its
+ * previous index.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -78,8 +78,8 @@ async function publish(session: Session, project: string | undefined, planned: P
 }
 
 /**
- * Reads the indexes to update, each with its list of recently changed entries. These lists are read before the entries
- * themselves, so that clients refetch any entry that changes between the two reads.
+ * Reads the indexes to update, each with its list of recently changed entries. Call this before reading the entries. If
+ * an entry changes in between, clients then know to refetch it.
  */
 async function readTargets(session: Session, project: string | undefined) {
   const { hub, client } = session
@@ -118,7 +118,7 @@ function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
   }
 }
 
-/** Builds the index rows. If no DAG code is available, each row keeps its previous uses. */
+/** Builds the index rows. If no DAG code is available, each row keeps the DAG usage from the previous index. */
 function rowsOf(
   session: Session,
   survey: Survey,

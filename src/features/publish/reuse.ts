@@ -1,6 +1,6 @@
 /**
- * Finds the entries that can be indexed without another request, by combining the plan's reads with the previous index.
- * On HashiCorp Vault, an apply would otherwise request every entry twice. Pure.
+ * Avoids reading entries again to build the index after an apply. It combines the data that was read for the plan with
+ * the previous index. On HashiCorp Vault, an apply would otherwise request every entry twice. Pure.
  */
 import { type Actual, type ActualEntry, isEntry, type Plan } from '../../core/plan/index.ts'
 import { type ChangeList, type EntryIndex, type IndexedEntry, MAX_CHANGES } from '../../hub/entry-index.ts'
@@ -38,8 +38,8 @@ export function reusableReads(
   { plan, actual }: Planned,
   earlier: readonly Earlier[],
 ): Map<string, SecretVersions> {
-  // Do not reuse the read of an entry that changed while the plan awaited approval. Such an entry is either listed in
-  // `changed`, or has an index row that differs from what the plan read.
+  // An entry may have changed while the plan was waiting for approval, and must then be read again. Such an entry is
+  // either listed in `changed`, or its index row differs from the data read for the plan.
   const news = earlier.map(({ index, changed }) => changed.filter(({ since }) => since > (index?.changesSeen ?? 0)))
   if (news.some(({ length }) => length >= MAX_CHANGES)) return new Map()
   // A shared entry has a row in several indexes. The row in the owning project's index takes precedence over the rows
@@ -50,7 +50,8 @@ export function reusableReads(
       .map(({ path, newest }) => [path, newest]),
   )
   const written = new Set([...plan.changes, ...(plan.arrivals ?? [])].map(({ address }) => address))
-  // Exclude entries with a rotation rule, because their due date also depends on the oldest version.
+  // Entries with a rotation rule must be read again. Their due date also depends on their oldest version, and the
+  // reused data has only the latest.
   const rotated = hub.entries.filter(({ rotate }) => rotate !== undefined)
   const excluded = new Set([...news.flat(), ...rotated].map(({ path }) => path))
   const reuse = ({ address, path, version, liveSince, metadata, expiresAt }: ActualEntry) => {

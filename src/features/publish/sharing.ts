@@ -15,10 +15,11 @@ import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
 
 /**
- * Returns the paths of the entry's outdated shared copies, or undefined if the token cannot check a copy.
+ * Sharing an entry copies it to other teams' folders. Returns the paths of the outdated copies, or undefined if the
+ * token cannot check a copy.
  *
- * A copy that is older than the entry may still be up to date, because an apply does not rewrite a copy that already
- * has the right value. The values are therefore compared whenever the metadata is inconclusive.
+ * A copy that is older than the entry may still be up to date, because `plenum apply` skips copies that already have
+ * the right value. The values are therefore compared whenever the metadata is inconclusive.
  * @throws {VaultError}
  */
 export async function staleCopiesOf(
@@ -73,8 +74,8 @@ export async function sharedRowsOf(
     const sharedBy = entry.project ?? ''
     if (row && !survey.stored.has(path)) return { ...row, sharedBy }
     const stored = survey.stored.get(path)
-    // The path meant for the shared copy may hold an entry that belongs to `project`. Do not report that entry as
-    // shared.
+    // `project` may already have its own entry at the path where the shared entry would be copied. Do not report the
+    // project's own entry as shared.
     const isShared = stored !== undefined && (path === declared?.path || isCopy(stored.customMetadata))
     const newest = isShared ? await newestOf(session, { ...entry, stored }, row?.newest) : undefined
     return { kind, id, path, sharedBy, newest, checkedAt: at }

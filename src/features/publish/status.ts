@@ -1,6 +1,6 @@
 /**
- * Saves to Vault the sections of `plenum status` that require the `operator` role, so that a company-wide web UI can
- * show them.
+ * Some sections of `plenum status` require the `operator` role. This module saves their results to Vault, so that a
+ * company-wide web UI can show them.
  */
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { Session } from '../../core/entries/find.ts'

@@ -32,8 +32,8 @@ export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Surve
   const facts = await gatherFacts({ ...files, paths })
   const { dags } = facts
   if (dags.files.length + dags.uses.length === 0) return undefined
-  // Ignore the definitions in plenum.yaml and Vault. `joinUses` then reports an id as `missing` if nothing else defines
-  // it, and those ids are compared with Vault below.
+  // Leave out the entries defined in plenum.yaml and Vault. `joinUses` then reports every id that has no other
+  // definition as `missing`. The code below checks which of those ids exist in Vault.
   const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
     ({ store }) => store !== 'hub' && store !== 'vault',
   )

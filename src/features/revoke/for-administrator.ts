@@ -17,7 +17,10 @@ import { denialsIn, pendingRevocationsPath, withDenial, withoutDenials } from '.
 import type { Policies } from './policies.ts'
 import type { PolicyDenial, Scope } from './scope.ts'
 
-/** Whether the policy already contains this denial and the administrator's script ran to completion. */
+/**
+ * Whether the Vault administrator has already run the revocation script to completion for this policy, so that the
+ * policy has all the deny rules.
+ */
 export function isInPlace({ of, policies }: Scope, { policy, patterns }: PolicyDenial): boolean {
   const text = policies.get(policy) ?? ''
   const earlier = denialsIn(text).find((one) => one.of === of)
@@ -31,8 +34,8 @@ export interface RevocationStart {
 }
 
 /**
- * Returns shell code that exits unless Vault still lists the revocation as pending. Checking the policy instead would
- * not detect an outdated script: after a revocation is lifted, the policy is the same as before the revocation.
+ * Returns shell code that stops an outdated script, by checking that Vault still lists the revocation as pending.
+ * Checking the policy is not enough, because lifting a revocation restores the policy's earlier text.
  */
 function requirePending({ hub }: OpenHub, id: string): string {
   const path = `${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`
@@ -48,8 +51,8 @@ const HALFWAY =
   'trap \'[ $? = 0 ] || echo "STOPPED HALFWAY: the revocation is not complete. Ask the operator to run plenum revoke again immediately, then run the new script." >&2\' EXIT'
 
 /**
- * Printed instead of a script when the command fails. If the user has redirected the output to a file, running that
- * file then fails too.
+ * Printed in place of the administrator's script when `plenum revoke` fails. A user who redirected the output to a file
+ * then gets a script that fails, instead of an empty script that succeeds.
  */
 export const NO_SCRIPT = "echo 'This is not a script: plenum revoke failed, and printed the reason.' >&2; exit 1"
 
@@ -60,8 +63,9 @@ export const NO_SCRIPT = "echo 'This is not a script: plenum revoke failed, and 
 const SAFE_AT = -1
 
 /**
- * Returns a script that performs the steps of `close` in the same order. `lingersMs` is counted from when the script
- * runs, because a stolen token can issue secret IDs until then.
+ * Returns a script that performs the same steps as `blockAccess`, in the same order. `lingersMs` is how long batch
+ * tokens can remain valid. That period starts when the script runs, because a stolen token can keep issuing secret IDs
+ * until then.
  */
 export function revocationScript(
   open: OpenHub,

@@ -1,6 +1,7 @@
 /**
- * Lists and lifts revocations. A policy change immediately affects every token with that policy, including stolen
- * tokens. A denial must therefore stay in place until every stolen token has expired or been revoked.
+ * Lists and lifts revocations. Lifting removes the deny rules from the policies, which immediately restores access for
+ * existing tokens, including stolen ones. The deny rules must therefore stay until every stolen token has expired or
+ * been revoked.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { isConfined, withoutDenials } from '../../hub/index.ts'
@@ -33,28 +34,28 @@ export interface Revocation {
   readonly safeAt: number | undefined
   readonly policies: readonly string[]
   /**
-   * Set while a revocation is waiting for a Vault administrator's script, or for the `plenum revoke` that must follow
-   * the script. This happens only with `confined: true`, where the operator cannot write policies.
+   * Set until a Vault administrator has run the revocation script and `plenum revoke` has been run again. Applies only
+   * with `confined: true`, where the operator cannot write policies.
    */
   readonly isPending?: true
 }
 
 export interface LiftOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
-  /** Lifts the revocation even if stolen tokens may still be valid, which makes them work again. Default false. */
+  /** Lifts the revocation immediately. Any stolen tokens that have not expired will work again. Default false. */
   readonly atOnce?: boolean | undefined
 }
 
 export interface Lifted extends AccessChanged {
   /**
-   * Set if the revocation was still waiting for a Vault administrator, so no policy denied anything yet. Lifting then
-   * only removed it from the list of pending revocations.
+   * Set if the revocation was canceled before a Vault administrator added its deny rules. In that case, it was only
+   * removed from the list of pending revocations.
    */
   readonly isWithdrawn?: true
   /** The commands that issue new credentials. */
   readonly next: readonly string[]
   /**
-   * The script that a Vault administrator must run if the operator cannot write policies (`confined: true`). The
-   * revocation stays in force until then.
+   * The script that a Vault administrator must run if the operator cannot write policies (`confined: true`). Access
+   * stays blocked until the script runs.
    */
   readonly commands?: string
 }
@@ -153,7 +154,8 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
           ({ name, mount }) =>
             `give role ${name} access through auth/${mount} again (first revoke any stolen identity on the platform that issued it)`,
         ),
-        // Revoke these roles' tokens, because the roles could still log in while the revocation was in force.
+        // Roles that use a platform identity, such as a Kubernetes service account, can still log in while revoked.
+        // Revoke those tokens before access is restored.
         take: async () =>
           void (await revokeTokensWithPolicies(
             session,
@@ -190,7 +192,10 @@ async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
 async function riskOf(session: Session, { of, safeAt }: Revocation, logins: readonly Login[]) {
   const again = `run \`plenum revoke ${shellQuote(of)}\` again`
   if (safeAt === undefined)
-    return { text: `some credentials of ${of} were not revoked and would work again`, fix: again }
+    return {
+      text: `some credentials of ${of} have not been revoked yet, and will work again if you lift the revocation`,
+      fix: again,
+    }
   for (const login of logins)
     if ((await revokeLoginCredentials(session, login, true)).secretIds > 0)
       return { text: `a new secret ID was issued for role ${login.name} after the role was revoked`, fix: again }

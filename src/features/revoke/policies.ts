@@ -1,6 +1,6 @@
 /**
- * Reads the hub's current policies from Vault, to determine which revocations the policies contain and what the
- * policies allowed before those revocations.
+ * Reads the hub's current policies from Vault. The policies show which revocations are active, and what access was
+ * allowed before.
  */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'

@@ -1,4 +1,7 @@
-/** Uses the audit logs to find who has read a set of entries, in any version and through any copy. */
+/**
+ * Uses the audit logs to find who has read a set of entries. Includes reads of older versions, and of copies shared
+ * with other teams.
+ */
 import { isOfNamespace } from '../../core/audit-log/index.ts'
 import { readHubLogs, STALE_LOG_MS } from '../../core/audit-log/find.ts'
 import type { Entry } from '../../core/entries/entry.ts'
@@ -17,9 +20,7 @@ export interface EntryReads {
 }
 
 export interface ReadsFound {
-  /**
-   * The reads that were found. Undefined if no audit log could be read, which does not mean that there were no reads.
-   */
+  /** The reads that were found. Undefined means unknown: no audit log could be read. */
   readonly readers: readonly EntryReads[] | undefined
   /** Reasons why the list of reads may be incomplete. Each one is also reported as a warning. */
   readonly logGaps: readonly string[]

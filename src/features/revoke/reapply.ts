@@ -1,6 +1,7 @@
 /**
- * Reapplies a revocation in a restored Vault. It rotates nothing, for two reasons. The passwords in the databases and
- * services have changed since the backup, and a restore into a test cluster must not change production passwords.
+ * Reapplies a revocation after Vault was restored from a backup. Secrets are not rotated, for two reasons. First, the
+ * passwords in the databases and services have changed since the backup. Second, the restored Vault may be a test
+ * cluster, which must not change production passwords.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -27,7 +28,7 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
     warn(
       observer,
       `${of} was revoked and has no value in this backup`,
-      'do not write the leaked value to Vault again with `plenum apply`',
+      'make sure that `plenum apply` does not write the leaked value back to Vault',
     )
   if (scope.denials.length + scope.reach.length === 0) return []
   const take = async (): Promise<void> => {
@@ -47,7 +48,7 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
     if (scope.reach.length > 0)
       warn(
         observer,
-        `the restore brought back values from before ${of} was revoked: ${abridged(scope.reach.map(titleOf), 8)}`,
+        `restoring the backup reverted these entries to their values from before ${of} was revoked: ${abridged(scope.reach.map(titleOf), 8)}`,
         'replace these values before you lift the revocation; `plenum revoke NAME` lists them all and rotates the ones that have a rotation rule',
       )
   }

@@ -11,7 +11,7 @@ export interface Replacement {
   /** The outcome. With `--drill`, an entry that would have been rotated is reported as `has-rule`. */
   readonly state: 'rotated' | 'failed' | 'by-hand' | 'has-rule'
   readonly text: string
-  /** The variables and files that still contain the old value after Vault has a new one. */
+  /** The environment variables and files that the user must update, because they still contain the old value. */
   readonly sources: readonly string[]
 }
 
@@ -24,7 +24,9 @@ export function rotatesAutomatically({ declared }: Entry): boolean {
   return declared?.rotate !== undefined && declared.rotate.by !== 'hand'
 }
 
-/** Rotates the entries sequentially, because one entry may be the admin connection used to rotate the next. */
+/**
+ * Rotates the entries one at a time, because rotating one entry may need the database admin password stored in another.
+ */
 export async function replaceValues(
   hub: OpenHub,
   entries: readonly Entry[],
@@ -54,7 +56,7 @@ async function replace(
   const failed = (why: readonly string[]) =>
     ({
       state: 'failed',
-      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}, or change the value in the database or service now and store it with \`plenum set ${nameOf(hub, entry)}\``,
+      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}. Alternatively, change the value in the database or service now, then store it with \`plenum set ${nameOf(hub, entry)}\``,
     }) as const
   const { rotateEntry } = await import('../rotate/index.ts')
   try {

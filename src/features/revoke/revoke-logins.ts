@@ -1,4 +1,4 @@
-/** Revokes the login credentials of a role or person, and the tokens that Vault stores. */
+/** Revokes the login credentials and service tokens of a role or person. */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -56,8 +56,8 @@ export async function revokeLoginCredentials(
   const role = await readRole(client, mount, name, signal)
   const lingersMs = role?.['token_type'] === 'batch' ? (Number(role['token_max_ttl']) || DEFAULT_MAX_TTL) * 1000 : 0
   if (role === undefined || kind === 'platform') return { secretIds: 0, lingersMs }
-  // Replace the role ID, because Vault's lockout applies to a role ID. Otherwise an attacker or a forgotten process
-  // could keep locking the role with failed logins.
+  // Replace the role ID too. Vault locks out a role ID after repeated failed logins, so an attacker or a forgotten
+  // process could use the old role ID to keep the role locked.
   if (!isDrill && !keepsRoleId) await writeRoleId(client, mount, name, randomUUID(), signal)
   const secretIds = await listSecretIds(client, mount, name, signal)
   if (!isDrill)

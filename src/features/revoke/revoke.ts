@@ -1,8 +1,9 @@
 /**
- * `plenum revoke`: denies access, revokes credentials, rotates secrets and reports. The denial comes first, because it
- * is fast and also stops batch tokens. Every step is idempotent, so repeating the command finishes an interrupted run.
+ * `plenum revoke`: adds deny rules to the policies, revokes credentials, rotates secrets and prints a report. The deny
+ * rules come first, because they are quick to write and also block batch tokens. Every step is idempotent, so repeating
+ * the command finishes an interrupted run.
  *
- * A drill follows the same code path but skips every write.
+ * `--drill` follows the same code path but skips every write.
  */
 import { abridged } from '../../base/text/plural.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -42,11 +43,13 @@ interface BlockResult {
   readonly tokens: number
   /** When the last batch token expires, in Unix ms by Vault's clock. Undefined if there are no batch tokens. */
   readonly batchTokensEndAt: number | undefined
-  /** The credentials that this token was not allowed to revoke. The policy denial still applies. */
+  /**
+   * The credentials that this token was not allowed to revoke. The deny rules in the policies still block their access.
+   */
   readonly notEnded: readonly string[]
   /**
-   * The script that a Vault administrator must run if the operator cannot write policies (`confined: true`). No access
-   * is denied until then.
+   * The script that a Vault administrator must run if the operator cannot write policies (`confined: true`). Existing
+   * tokens keep their access until the script runs.
    */
   readonly commands?: string
 }
@@ -61,19 +64,19 @@ export interface Revoked extends BlockResult, ReadsFound {
   /** The time taken to revoke the credentials and tokens. In a drill, this is an estimate. */
   readonly milliseconds: number
   readonly reach: readonly Replacement[]
-  /** The secret IDs that a revoked person may have copied. They remain valid. Empty unless a person was revoked. */
+  /** When a person is revoked, lists the secret IDs that they may have copied. These secret IDs remain valid. */
   readonly issued: readonly SuspectSecretId[]
   readonly since: number
 }
 
 export const VALUES_NOT_RECORDED =
-  "this token is not allowed to record which values were revoked. `plenum apply` will refuse to write them again only while they remain in the entry's version history"
+  "this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, `plenum apply` could write it to Vault again"
 const LEFT_TO_ADMINISTRATOR =
   'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
 const WEEK_MS = 7 * 86_400_000
 /**
- * Multiplies the duration of `--drill`, which only reads, to estimate a real run. A real run adds about one write for
- * each read, and a write takes about twice as long as a read.
+ * A real revocation takes about this many times as long as `--drill`, which only reads. A real run adds about one write
+ * for each read, and a write takes about twice as long as a read.
  */
 const DRILL_FACTOR = 3
 /** Extra time added to the batch token expiry, to allow for logins in progress and for clock skew between nodes. */
@@ -98,9 +101,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     const steps = [...(isLeft ? [LEFT_TO_ADMINISTRATOR] : []), ...changes]
     if (preview !== undefined) {
       if (isLeft)
-        preview(
-          'destroy the secret IDs, and print a script that your Vault administrator must run before the other steps take effect',
-        )
+        preview('destroy the secret IDs, and print a script of the remaining steps for your Vault administrator to run')
       for (const change of changes) preview(change)
     }
     for (const gap of scope.gaps) warn(observer, gap)
@@ -141,8 +142,9 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
 }
 
 /**
- * Writes the denials and revokes the credentials in `scope`. `pendingId` comes from `addPending`. If `pendingId` is
- * omitted, the returned `commands` must not be run: they merely indicate that an administrator is needed.
+ * Adds the deny rules and revokes the credentials in `scope`. If the token cannot write policies, the result has a
+ * script for a Vault administrator in `commands`. The script is usable only if you pass a `pendingId` from
+ * `addPending`. Without that id, treat `commands` only as a sign that an administrator is needed.
  */
 export async function blockAccess(
   session: Session,
@@ -216,7 +218,7 @@ export function blockingStepsOf({ hub }: Session, { denials, logins, administrat
   const ending = ({ kind, name, mount }: Login): string | readonly string[] =>
     ({
       approle: `permanently revoke the role ID, secret IDs and service tokens of ${short(name)}`,
-      platform: `revoke the service tokens of ${short(name)}; you must revoke its credential for auth/${mount} yourself, on the platform that issued it`,
+      platform: `revoke the service tokens of ${short(name)}; this role logs in through auth/${mount} with an external credential, which you must revoke yourself on the issuing platform`,
       person: `permanently revoke the password and sessions of ${name}`,
       administrator: administrator?.says ?? [],
     })[kind]

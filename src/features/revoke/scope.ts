@@ -42,7 +42,7 @@ export interface PolicyDenial {
 
 export interface Scope {
   readonly of: string
-  /** The hub's policies at the time the scope was read. */
+  /** The hub's policies, as they were when the revocation was planned. */
   readonly policies: Policies
   /** Whether a Vault administrator must add the deny rules, because this token cannot write policies. */
   readonly needsAdministrator: boolean
@@ -51,8 +51,8 @@ export interface Scope {
   /** The step that revokes an administrator's access. Undefined unless an administrator is being revoked. */
   readonly administrator: AccessStep | undefined
   /**
-   * The step that invalidates the unused invite links created by the revoked person or role. Undefined if they could
-   * not create links.
+   * The step that invalidates unused invite links from the revoked person or role. Undefined if that person or role had
+   * no permission to create links.
    */
   readonly links: AccessStep | undefined
   /** Whether the revoked person or role could issue secret IDs for other roles. */
@@ -125,7 +125,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   )
   if (cut.length === 0)
     for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
-      gaps.push(`${titleOf(entry)} copies a value from the revoked entry, and must be revoked too`)
+      gaps.push(`${titleOf(entry)} gets a value from the revoked entry, so it must be revoked too`)
   const denials = [
     ...[...permissions].map(
       ([policy, { patterns }]): PolicyDenial => ({
@@ -156,8 +156,8 @@ export async function readScope(session: Session, name: string, auditLogs?: read
 }
 
 /**
- * Returns the combined permissions of a policy and of every other policy attached to the same tokens. Vault applies the
- * most specific rule, so a rule in another policy could override a deny rule in this one.
+ * Returns the combined permissions of `policy` and the other policies of the same users and roles. The other policies
+ * matter because Vault applies the most specific rule, which could override a deny rule in `policy`.
  */
 async function combinedRightsOf(
   { client, signal }: Session,
@@ -171,8 +171,8 @@ async function combinedRightsOf(
       ? await readUserPolicies(client, login, signal)
       : policiesOfRole((await readRole(client, login.mount, login.name, signal)) ?? {})
     for (const name of held ?? []) if (name !== 'default') names.add(name)
-    // Always include the administrators' policy. The first run removes that policy from the user, and a second run must
-    // still report the same exposed entries.
+    // Include the administrators' policy even if the user no longer has it. `plenum revoke` removes that policy from
+    // the user, but rerunning the command must still report the same exposed entries.
     if (login.kind === 'administrator') names.add(ADMINISTRATORS.policy)
   }
   const texts = []
@@ -188,8 +188,8 @@ async function combinedRightsOf(
 }
 
 /**
- * Finds the other paths at which Vault stores an entry with the same id, and adds them to the entry's `copies`. The
- * declared paths are not enough, because the local plenum.yaml may be older or newer than the one that was applied.
+ * Searches Vault for other paths that hold an entry with the same id, and adds those paths to the entry's `copies`. The
+ * local plenum.yaml may miss some paths, because it can differ from the version that was last applied.
  */
 function withStoredPaths(
   { hub, client, mount, signal }: Session,
@@ -199,7 +199,8 @@ function withStoredPaths(
   const folders = [undefined, ...[...policies.keys()].flatMap((name) => folderOfPolicy(hub, name) ?? [])]
   return mapBounded(owned, client.pace, async (entry) => {
     const { kind, id, path, copies = [], declared } = entry
-    // Match only managed entries, because several teams may each have an unmanaged entry with the same id.
+    // Match only entries that Plenum manages. Unmanaged entries of different teams can have the same id and still be
+    // unrelated.
     const isOurs = (stored: Entry['stored']): boolean =>
       declared !== undefined || isMarkedFor(stored?.customMetadata ?? {}, hub.name)
     if (kind === 'secret' || !isOurs(entry.stored)) return entry
@@ -215,8 +216,8 @@ function withStoredPaths(
 }
 
 /**
- * Returns the denials that stop Airflow and the services from reading the revoked entries. Roles that manage the
- * entries keep their access, because they must replace the values.
+ * Returns the deny rules that stop Airflow and the services from reading the revoked entries. Roles that manage the
+ * entries keep their access, so that they can replace the values.
  */
 function entryDenials(
   session: Session,
@@ -229,7 +230,7 @@ function entryDenials(
   for (const entry of owned)
     if (!isLiteral(entry))
       gaps.push(
-        `access to ${titleOf(entry)} cannot be denied, because a policy cannot match its path exactly: remove the entry`,
+        `cannot block access to ${titleOf(entry)}, because no policy rule can match its path exactly: remove the entry instead`,
       )
   const { hub, target } = session
   const declared = accessOf(hub, target).roles.flatMap(({ name, purpose }) =>
@@ -262,9 +263,9 @@ async function refuseOwnPolicy(session: Session, denials: readonly PolicyDenial[
 }
 
 /**
- * Whether a Vault administrator must write the policies because this token cannot. That is expected only with
- * `confined: true`.
- * @throws {CommandError} if the token cannot write the policies and `confined` is not set
+ * Returns true if this token cannot write the policies, so a Vault administrator must write them. That is expected only
+ * if plenum.yaml sets `confined: true`.
+ * @throws {CommandError} if the token cannot write the policies in any other environment
  */
 export async function needsAdministrator(session: Session, policies: readonly string[]): Promise<boolean> {
   const [closed] = await notWritable(

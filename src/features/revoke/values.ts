@@ -13,7 +13,8 @@ import { readSecret } from '../../vault/index.ts'
 import type { Scope } from './scope.ts'
 
 /**
- * Records the values of the revoked entries. Returns false if the token is not allowed to.
+ * Records which values were revoked, so that `plenum apply` refuses to write them again. Returns false if the token
+ * lacks permission.
  * @throws {CommandError | VaultError}
  */
 export async function rememberValues(session: Session, { of, owned }: Pick<Scope, 'of' | 'owned'>): Promise<boolean> {
@@ -25,7 +26,10 @@ export async function rememberValues(session: Session, { of, owned }: Pick<Scope
   return (await unlessDenied(() => recordRevoked(session, versioned))) !== 'hidden'
 }
 
-/** Lists the variables and files that still contain the old value after Vault has a new one. */
+/**
+ * Lists the environment variables and files that the entry's fields come from. They still contain the old value after
+ * it is replaced in Vault.
+ */
 export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
   return [...(entry.declared?.fields ?? [])].flatMap(([field, one]) => {
     if (one.kind === 'env')

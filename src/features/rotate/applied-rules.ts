@@ -1,6 +1,6 @@
 /**
- * Compares a CronJob's rotation rules with the rules that the last apply published to Vault. They can differ because
- * the CronJob has its own copy of plenum.yaml.
+ * The Kubernetes CronJob for rotations has its own copy of plenum.yaml, which can become outdated. This module compares
+ * the job's rotation rules with the rules that `plenum apply` last published to Vault.
  */
 import type { Problem } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -12,7 +12,7 @@ import { listSecrets } from '../../vault/index.ts'
 type Ruled = Pick<CatalogEntry, 'kind' | 'id' | 'rotate'>
 
 const SCHEDULE =
-  'run `plenum rotate --due` with `--schedule kubernetes` again and apply its manifests, or update the plenum-hub volume claim'
+  'rerun `plenum rotate --due` with `--schedule kubernetes` and apply the generated manifests, or update the plenum-hub volume claim'
 
 /**
  * Returns a problem if the job's rules differ from the applied rules or cannot be compared. Returns undefined if they
@@ -37,14 +37,14 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
   if (differing.length === 0) return undefined
   return {
     code: 'job-outdated',
-    message: `this job's rotation rules differ from the applied rules for ${visible(differing.join(', '))}`,
+    message: `the rotation rules for ${visible(differing.join(', '))} differ between this job and the last \`plenum apply\``,
     hint: `${SCHEDULE}. If the job has the newer rules, run \`plenum apply\` instead`,
   }
 }
 
 /**
- * Serializes each entry's rule for comparison. Omits the rule's command, because the command may contain a path that is
- * specific to the machine that ran the apply.
+ * Serializes each entry's rotation rule for comparison. Omits the rule's command, which may contain a machine-specific
+ * path.
  */
 function rulesOf(entries: readonly Ruled[]): Map<string, string> {
   return new Map(

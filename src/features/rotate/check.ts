@@ -54,7 +54,7 @@ export async function checkRotatedEntries(
     })
     checks.push({ kind, id, project, by: rule.by, ...result })
   }
-  // Do not update the web UI's index during a scheduled run, which updates it for all entries at the end.
+  // Skip updating the web UI's index during a scheduled run. A scheduled run updates the index once, at the end.
   if (how.isRoutine !== true)
     await publishRotations(
       session,
@@ -64,8 +64,8 @@ export async function checkRotatedEntries(
 }
 
 /**
- * Marks entries as untested without contacting their database or service. The monitor reports them until a check
- * passes.
+ * Marks entries as untested, without contacting their database or service. `plenum monitor` reports these entries until
+ * they pass a test.
  */
 export async function markUntested(session: Session, names?: readonly string[]): Promise<void> {
   const entries = (await selectRotatedEntries(session, names)).map(({ declared }) => declared)
@@ -129,8 +129,8 @@ async function checkOne(
     await recordLogin(session, entry, result.status)
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    // With `by: hand`, recording the result is the only thing that a check does. A failure to record the result is
-    // therefore an error.
+    // A `by: hand` entry is tested by the user, and this command only records the result. So for such an entry, failing
+    // to record the result is an error rather than a warning.
     if (by === 'hand' || !problem?.code.endsWith('-denied')) throw error
     warn(session.observer, `the result for ${name} was not recorded: ${problem.message}`)
   }
@@ -159,8 +159,9 @@ export function expiringFix(name: string): string {
 }
 
 /**
- * Returns instructions for an entry whose current value was rejected. Rotating is not always possible: a database user
- * needs its current password to set a new one. After a restore from backup, Vault may not have that password.
+ * Returns the hint for an entry whose current value was rejected by its database or service. The hint does not always
+ * suggest rotating. A database user needs its current password to set a new one, and a restored Vault may not have that
+ * password.
  */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
   const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``
@@ -168,7 +169,7 @@ export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 
   if (by !== 'postgres' && by !== 'mysql') return `run \`plenum rotate ${name}\`, or ${store}, then ${check}`
   const fix =
     admin === undefined
-      ? `${store}. If no one knows the password, set a new one in the database and store it`
+      ? `${store}. If no one knows the password, set a new one in the database and store it in Vault`
       : `run \`plenum rotate ${name}\`, or ${store}`
   const block = by === 'postgres' ? 'If VALID UNTIL has passed, extend it' : 'If the account is locked, unlock it'
   return `${fix}. ${block} first. Then ${check}`

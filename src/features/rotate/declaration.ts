@@ -1,8 +1,8 @@
 /**
- * Suggests the lines of plenum.yaml that make an entry rotatable. Pure.
+ * Suggests the lines to add to plenum.yaml so that an entry can be rotated. Pure.
  *
- * Invariant: the lines contain no stored value except `conn_type` and `port`, which cannot be declared as `prompt`.
- * Every other field is declared as `prompt`, which preserves the value that Vault has in each environment.
+ * Invariant: only the values of `conn_type` and `port` appear in the lines, because those two fields do not support
+ * `prompt`. Every other field is declared as `prompt`, which keeps each environment's current value in Vault.
  */
 import { isSecretField } from '../../airflow/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'

@@ -1,10 +1,10 @@
 /**
- * Stores a rotation's progress (the rotation record) and its old and new values in a Vault folder that only the
- * `operator` role can read.
+ * Stores a rotation's progress (the rotation record) in Vault, along with the old and new values. Only the `operator`
+ * role can read their folder.
  *
  * Invariant: only one process works on a rotation at a time. At every stage, that process writes its identity into the
- * record with check-and-set. Another process can take over if the first one has exited, or has been silent for longer
- * than a stage can take.
+ * record with check-and-set. A second process can take over if the first has exited, or has not updated the record
+ * within a stage's time limit.
  */
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
@@ -53,7 +53,7 @@ export class Journal {
   }
 
   /**
-   * Reads an entry's rotation record. Returns undefined if the token cannot read it or if it is damaged.
+   * Reads an entry's rotation record. Returns undefined if the record is damaged or access is denied.
    * @throws {VaultError}
    */
   static async peek(session: Session, entry: Named): Promise<RotationRecord | undefined> {
@@ -87,7 +87,7 @@ export class Journal {
 
   /**
    * Fails if the entry has an unfinished rotation. A rotation's progress is stored under the entry's id, so the id must
-   * not change until the rotation finishes. Does not fail if the token cannot read the progress.
+   * not change until the rotation finishes. The check is skipped if the token cannot read the progress.
    * @throws {CommandError | VaultError}
    */
   static async requireFinished(session: Session, entry: Named): Promise<void> {
@@ -107,7 +107,10 @@ export class Journal {
     if (holder !== null && isHolderActive(holder)) throw this.#busy(`process ${holder.pid} on ${visible(holder.host)}`)
   }
 
-  /** Runs `work` while holding the rotation's lock. Fails if the record has changed since it was read. */
+  /**
+   * Runs `work` while holding the rotation's lock. Fails if the rotation's progress in Vault has changed since it was
+   * read.
+   */
   async holding<T>(work: () => Promise<T>): Promise<T> {
     this.requireUnlocked()
     running.add(this.#run)

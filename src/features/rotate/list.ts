@@ -63,8 +63,8 @@ export function orphanFix(name: string): string {
 }
 
 /**
- * Returns an entry's rotation state. If the entry was never rotated, the value's age is counted from the entry's first
- * version, because later versions may have changed only other fields.
+ * Returns an entry's rotation state. For an entry that was never rotated, the secret's age is counted from version 1.
+ * Later versions may have left the secret unchanged and edited only other fields.
  */
 export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRecord): Rotation {
   const { kind, id, project = '', stored } = entry
@@ -92,9 +92,9 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
 }
 
 /**
- * Whether the entry or its rule changed after the rotation wrote the new value. Any later version counts as a change,
- * because metadata alone cannot rule out that the old value was restored. The next `plenum rotate` reads the value to
- * find out.
+ * Whether the entry or its rule changed after the rotation wrote the new value. This function sees only metadata, so it
+ * must assume that any later version could have restored the old value. The next `plenum rotate` reads the actual
+ * value.
  */
 function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): boolean {
   const [written] = open?.written ?? []
@@ -104,13 +104,15 @@ function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): 
 }
 
 /**
- * How long a rotation may wait before it counts as stopped: one day more than the `--after 7d` suggested in the docs.
+ * A rotation that waits longer than this is reported as stalled. The docs suggest `--after 7d`, and this limit adds one
+ * day.
  */
 const MAX_WAIT_MS = 8 * 86_400_000
 
 /**
- * Whether an unfinished rotation has stalled. Outside the `wait` stage, this includes a rotation locked by a process on
- * another machine. That process may have crashed, leaving tasks unable to log in.
+ * Whether an unfinished rotation has stalled. A process on another machine may have crashed while holding the lock,
+ * leaving tasks unable to log in. A rotation locked by such a process therefore counts as stalled, except in the `wait`
+ * stage.
  */
 function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
   if (open === null) return false

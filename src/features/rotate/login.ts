@@ -1,6 +1,6 @@
 /**
- * Reads and records whether an entry's value is known to be accepted by its database or service. Does not read the
- * value.
+ * Reads and writes the result of an entry's last test: whether the database or service accepted the entry's value. The
+ * value itself is not read.
  */
 import { type LoginState, loginMark, readLoginMark, type RotationRule } from '../../hub/index.ts'
 import { type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
@@ -18,14 +18,14 @@ export function loginStateOf(entry: Entry, { by }: RotationRule, rotatedAt: numb
   const mark = readLoginMark(stored.customMetadata)
   if (mark !== undefined) return mark.version === versionOf(entry) ? mark.state : 'untested'
   if (rotatedAt === null) return null
-  // Earlier releases did not store the test result in the entry's metadata. Infer it from whether the rotation wrote
-  // the latest version.
+  // Earlier Plenum releases did not store the test result in the entry's metadata. Infer the result by checking whether
+  // the last rotation wrote the entry's latest version.
   return stored.versions.at(-1)?.createdAt === rotatedAt ? 'works' : 'untested'
 }
 
 /**
- * Whether retrying the login could lock the account. MySQL and MariaDB can count failed logins, so a timer must not
- * repeat them.
+ * Whether retrying the login could lock the account. MySQL and MariaDB can lock an account after several failed logins,
+ * so scheduled runs must not retry a rejected password.
  */
 export function mayLockAccount({ by, login }: { by: RotationRule['by']; login: LoginState | null }): boolean {
   return by === 'mysql' && login === 'stale'

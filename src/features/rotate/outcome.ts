@@ -19,8 +19,8 @@ export interface Rotation {
   /** The next stage of an unfinished rotation. */
   readonly stage: Stage | null
   /**
-   * Whether the rotation has stalled: it is unfinished, no process is known to be working on it, and there is no known
-   * reason to wait.
+   * Whether the rotation has stalled. A stalled rotation is unfinished, but appears to be neither running nor waiting
+   * for anything.
    */
   readonly isStopped: boolean
   /**
@@ -51,13 +51,13 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
    */
   readonly afterMs?: number | undefined
   /**
-   * `due` starts a rotation only if one is due. `anew` completes any unfinished rotation and then starts another,
-   * because the unfinished rotation's new value may have leaked too.
+   * `due` starts a rotation only if one is due. `anew` is for leaks: it completes any unfinished rotation and then
+   * rotates again, because the value from the unfinished rotation may have leaked too.
    */
   readonly begin?: 'due' | 'anew' | undefined
   /**
-   * With `teams: apart`, the project that was revoked. Sharing a database user normally blocks a rotation, but this
-   * project's entries cannot block the rotations of other projects.
+   * The project that was revoked, with `teams: apart`. A rotation is normally blocked if another entry uses the same
+   * database user. The revoked project's entries are ignored in that check when rotating other projects' entries.
    */
   readonly revokedProject?: string | undefined
   /** Waits until the old value can be retired. */

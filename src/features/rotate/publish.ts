@@ -32,8 +32,8 @@ export async function indexedRotation(
 }
 
 /**
- * Derives the rotation state from the previous index, if the state in that index is still reliable. Used when the token
- * cannot read the rotation record, as in a team's pipeline.
+ * Derives the rotation state from the previous index, if that state is still reliable. This is the fallback for tokens
+ * that cannot read the rotation records in Vault, such as a team's CI token.
  */
 function carriedState(entry: Entry, rule: RotationRule, before: IndexedEntry | undefined): RotationState | undefined {
   const { by, field, state } = before?.rotation ?? {}
@@ -51,8 +51,8 @@ function stateOf(entry: Entry, rule: RotationRule, record: RotationRecord, check
 }
 
 /**
- * Updates the index rows of the given entries that have a rotation rule. Only existing indexes that the token can write
- * are updated. Never throws.
+ * Updates the web UI's index for those of the given entries that have a rotation rule. Skips an index if it does not
+ * exist or the token cannot write it. Never throws.
  */
 export async function publishRotations(
   session: Session & PreviewOptions,
@@ -74,8 +74,8 @@ export async function publishRotations(
 }
 
 /**
- * Returns the index with updated rotation data. Never adds a row, because a row without `uses` would mean that no DAG
- * uses the entry.
+ * Returns the index with updated rotation data. Only existing rows are updated. A new row would lack the `uses` field,
+ * so the entry would appear unused by any DAG.
  */
 async function withRotations(
   session: Session,

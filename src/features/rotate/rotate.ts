@@ -83,10 +83,7 @@ export interface RotatedDue {
    * changed outside a rotation.
    */
   readonly checks: readonly LoginCheck[]
-  /**
-   * Whether a rotation failed, needs manual action, or has been waiting so long that the entry's next rotation is
-   * already due.
-   */
+  /** Whether any rotation failed, needs manual action, or is still waiting when the next rotation is due. */
   readonly needsAttention: boolean
 }
 
@@ -103,8 +100,9 @@ const REVOKED =
   "the timer's role has lost its access, possibly through `plenum revoke rotate`: run `plenum revoke` to list the revocations, and undo one with --lift"
 
 /**
- * Returns the hint for a timer that was denied access. Even an outdated policy allows the timer to read the rotation
- * records. If the timer cannot read a record, its role has probably been revoked.
+ * Returns the hint for a scheduled rotation that Vault denied. The cause is either an outdated policy or a revoked
+ * role. An outdated policy still allows reading the rotation records, so if that read fails too, the role was probably
+ * revoked.
  */
 async function deniedTimerHint(session: Session, entry: Pick<Rotation, 'kind' | 'id'>): Promise<string> {
   return (await Journal.peek(session, entry)) === undefined ? REVOKED : OUTDATED_POLICY
@@ -124,8 +122,8 @@ async function rotateDueIn(session: Session & PreviewOptions, options: RotateOpt
     } catch (error) {
       const { problems, status } = describeFailure(error)
       if (options.signal.aborted || status === 2) throw error
-      // Whatever made the database or service refuse the rotation may also have broken the current value. Test that
-      // value, so that the monitor sees the result.
+      // If the database or service refused the rotation, the current value may have stopped working too. Test the
+      // current value, so that `plenum monitor` can report the result.
       const isRefused = problems.some(({ code }) => code === 'rotation-provider')
       if (isRefused && (await Journal.peek(session, { kind, id }))?.open === null) toTest.push(`${kind}:${id}`)
       for (const one of problems)
@@ -229,7 +227,7 @@ async function withRotation(
       if (stage !== undefined && stage !== stageBefore)
         warn(
           session.observer,
-          `the rotation of ${titleOf(entry)} stopped at stage ${stage}, so its ${visible(rule.field)} may already have changed`,
+          `the rotation of ${titleOf(entry)} stopped at stage ${stage}, so the ${visible(rule.field)} field may already have changed`,
           `fix the error, then continue with \`plenum rotate ${nameOf(session, entry)}\``,
         )
       throw error

@@ -1,6 +1,6 @@
 /**
- * Prevents a rotation from changing a database user's password if another entry or setting in the hub logs in as the
- * same user.
+ * Blocks a rotation if another entry or an Airflow setting uses the same database user. Changing that user's password
+ * would break the other entry or setting.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -23,10 +23,10 @@ interface Other {
 }
 
 /**
- * Fails if another entry or Airflow setting logs in as the same database user. Otherwise returns notes to display.
+ * Fails if another entry or an Airflow setting uses the database user being rotated. Otherwise returns any warnings.
  *
- * The entries of `revokedProject` cannot block another team's rotation. If they could, a revoked team could keep a
- * password valid by copying it into one of its entries.
+ * When another team's entry is rotated, the entries of `revokedProject` are ignored. Without this exception, a revoked
+ * team could block the rotation by copying the password into its own entry.
  * @throws {ProviderError | CommandError | VaultError}
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {
@@ -46,7 +46,7 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
     found.flatMap(({ title, verdicts }) => (verdicts.includes(verdict) ? title : [])).join(', ')
   if (titles('same') !== '')
     throw new ProviderError(
-      `changing the password would also lock out ${titles('same')} (same host and user). Give each its own database user`,
+      `changing the password would also lock out ${titles('same')} (same host and user). Give each entry or setting a separate database user`,
     )
   return [
     ...(titles('maybe') === ''
@@ -56,13 +56,14 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
         ]),
     ...(unread === 0
       ? []
-      : [
-          `could not check ${plural(unread, 'other value')} for use of the same database user, because this token does not have read access`,
-        ]),
+      : [`this token cannot read ${plural(unread, 'other value')}, which may use the same database user`]),
   ]
 }
 
-/** Reads the hub's other entries. Fails if an unreadable entry probably contains database credentials. */
+/**
+ * Reads all entries except the one being rotated. Fails if the token cannot read an entry that probably contains
+ * database credentials.
+ */
 async function readOthers(
   session: Session,
   { entry: own }: Subject,
@@ -91,7 +92,7 @@ async function readOthers(
       'entry-denied',
       `this token is not allowed to read ${titleOf(needed)}, which may use the same database user as ${titleOf(own)}`,
       {
-        hint: "use the `operator` role; to update the rotation timer's policy, run `plenum apply` as the operator",
+        hint: "run this command with the `operator` role. If this was a scheduled rotation, run `plenum apply` as the operator to update the timer's policy",
       },
     )
   return { others: others.flat(), unread: hidden.length }

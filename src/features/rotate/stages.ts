@@ -1,8 +1,8 @@
 /**
- * Advances one rotation as far as currently possible through its stages: make > set > test > write > wait > retire.
+ * Runs a rotation until it finishes or has to wait. The stages are: make > set > test > write > wait > retire.
  *
  * Invariant: the new value is stored in Vault before it is sent to the database or service. The old value is retired
- * only while the entry contains the new value.
+ * only if the entry still contains the new value.
  */
 import { randomBytes } from 'node:crypto'
 import { generateValue } from '../../core/apply/index.ts'
@@ -43,7 +43,7 @@ export class Stages {
   readonly #subject: Subject
   readonly #journal: Journal
   readonly #options: RotateOptions
-  /** Warnings from this run's checks that do not block the rotation. */
+  /** Non-blocking warnings collected during this run. */
   readonly #caveats = new Set<string>()
 
   constructor(session: Session, subject: Subject, journal: Journal, options: RotateOptions) {
@@ -72,7 +72,7 @@ export class Stages {
         report(`generate a new ${field}, set it${user} (by: ${rule.by}), test it and write it to Vault`)
         report(
           isInPlace({ old, next: { ...old, login } })
-            ? `invalidate the old ${field} immediately, so a task that has just read it would fail to log in`
+            ? `invalidate the old ${field} immediately, so a task that has just read the old value would fail to log in`
             : `retire the old ${field} ${this.#options.afterMs === undefined ? 'once no client uses it' : 'no later than --after allows, even if it is still in use'}`,
         )
       }
@@ -124,9 +124,9 @@ export class Stages {
   }
 
   /**
-   * Chooses the database user that gets the new password. If the rule lists two `users`, this is the one not currently
-   * in use. If that user cannot take over during an emergency rotation, the current user's leaked password is changed
-   * instead.
+   * Chooses the database user that gets the new password. If the rule lists two `users`, the rotation switches to the
+   * idle user. If switching is impossible during an emergency rotation (`plenum revoke`), the current user's password
+   * is changed instead.
    */
   async #check(subject: Subject, rotator: Rotator): Promise<Partial<Preflight> & { login: string }> {
     const { current: old, rule } = subject
@@ -137,8 +137,8 @@ export class Stages {
     try {
       return await check(idle ?? old.login)
     } catch (error) {
-      // Mark the entry's value as rejected only if the rule has no `admin`. With `admin`, it was the admin connection
-      // that failed to log in.
+      // Without `admin` in the rule, the check logs in with the entry's own password, so a rejection is recorded on the
+      // entry. With `admin`, a rejection concerns the admin's password instead.
       if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
@@ -169,7 +169,8 @@ export class Stages {
 
   /**
    * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored, because stopping midway could
-   * lock out tasks: with a single database user, they cannot log in between the password change and the end of `write`.
+   * lock out tasks. With a single database user, tasks cannot log in after the password changes until the new password
+   * is written to the entry.
    */
   async #work(): Promise<void> {
     await withStep(this.#session.observer, 'rotate', async (onProgress) => {
@@ -188,8 +189,8 @@ export class Stages {
     const { subject, change } = await this.#readState(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
-      // Record "untested" in the entry's metadata. Unlike the rotation record, the metadata follows the entry if it is
-      // renamed before the rotation finishes.
+      // Record "untested" in the entry's own metadata, so that the state survives if the entry is renamed mid-rotation.
+      // The rotation's progress is stored separately and would stay under the old id.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
       return this.#advanceTo(open, 'test')
@@ -214,8 +215,8 @@ export class Stages {
   }
 
   /**
-   * Sets the new value in the database or service. A rejected value is discarded, because it might be rejected again on
-   * every retry.
+   * Sets the new value in the database or service. If the new value is rejected, it is discarded, so that a retry
+   * starts with a different value.
    */
   async #set(session: Session, { entry }: Subject, rotator: Rotator, change: Change): Promise<void> {
     try {
@@ -230,8 +231,8 @@ export class Stages {
   }
 
   /**
-   * Rethrows an error from logging in with the entry's current value. If the value was rejected, first marks the entry
-   * as `stale`.
+   * Rethrows a login error. If the database or service rejected the entry's current value, first records the test
+   * result `stale` in the entry's metadata.
    */
   async #failStale(session: Session, { entry }: Subject, error: unknown): Promise<never> {
     if (error instanceof RejectedError && this.#options.preview === undefined)
@@ -256,7 +257,8 @@ export class Stages {
   }
 
   /**
-   * Rereads the entry and the rotation's values. Fails if the rule or the value has been changed since the last stage.
+   * Rereads the entry, and the old and new credentials saved for this rotation. Fails if someone has changed the
+   * entry's value or rotation rule since the last stage.
    */
   async #readState(open: OpenRotation, session: Session): Promise<{ subject: Subject; change: Change }> {
     const subject = await this.#readAgain(session)

@@ -1,4 +1,7 @@
-/** Reports why the old value cannot be retired yet. Missing information also counts as a reason. */
+/**
+ * Reports why a rotation cannot retire the old value yet. The rotation also waits if Plenum cannot tell whether the old
+ * value is still in use.
+ */
 import { type AuditRecord, lossesOf, readAuditLogs, Timeline } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'

@@ -64,7 +64,8 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
 }
 
 /**
- * Tests the entry's credential without using the admin connection, which the caller may not be allowed to read.
+ * Tests the entry's credential against its database or service. Does not use the admin connection, because the caller
+ * may not be allowed to read that connection.
  * @throws {ProviderError}
  */
 export async function testAtProvider(
@@ -89,7 +90,7 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
       PLENUM_ROTATE_ENV: session.environment,
     })
   const adminEntry = admin === undefined ? undefined : await findEntry(session, `connection:${admin}`)
-  // Require a declared admin connection, because any project could claim an undeclared entry.
+  // The admin connection must be declared in plenum.yaml, because any project could claim to own an undeclared entry.
   if (adminEntry !== undefined && adminEntry.declared === undefined)
     throw new ProviderError('the admin connection is not declared in plenum.yaml')
   const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
@@ -107,7 +108,8 @@ export function changedMeanwhile(session: Session, entry: Entry, what: 'value' |
 }
 
 /**
- * Writes the new value to the entry and its copies. Skips every path that already has the new value.
+ * Writes the new value to the entry and to the copies shared with other teams. Skips every path that already has the
+ * new value.
  * @throws {CommandError | VaultError}
  */
 export async function writeNew(session: Session, subject: Subject, { next }: Change): Promise<Written[]> {
@@ -133,8 +135,8 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
 }
 
 /**
- * Records in the entry's metadata that Plenum wrote the latest version, in case an interrupted run wrote only the
- * value. Otherwise the version would look like a change made outside Plenum.
+ * Records in the entry's metadata that Plenum wrote the latest version. An interrupted run may have written the value
+ * but not the metadata. That version would then look like a change made outside Plenum.
  */
 async function finishMark(session: Session, { entry, content }: Subject, rotated: readonly string[]): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}

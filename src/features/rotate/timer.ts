@@ -23,7 +23,8 @@ import { requireOwnUser } from './shared-user.ts'
 import { readSubject } from './subject.ts'
 
 /**
- * Creates the timer's role and credentials. Returns undefined if this token is not allowed to create the role.
+ * Creates the Vault role and credentials for scheduled rotations. Returns undefined if this token is not allowed to
+ * create the role.
  * @throws {CommandError | VaultError}
  */
 export function setUpRotationTimer(
@@ -58,16 +59,17 @@ export function setUpRotationAccount(
 }
 
 /**
- * Updates the other timers' policies, because the monitor and the renewal timer need to see the rotation role's secret
- * IDs.
+ * Updates the policies of the monitor and of the credential renewal job. Both need permission to list the rotation
+ * role's secret IDs.
  */
 async function refreshOtherTimers(session: Session & PreviewOptions): Promise<void> {
   if (!isConfined(session.target)) for (const other of timerRoles(session)) await refreshTimerPolicy(other, session)
 }
 
 /**
- * Warns about database users that several entries share. The timer cannot read every entry, so this check runs when the
- * timer is set up and after `apply` changes entries.
+ * Warns if several entries share a database user. Scheduled rotations cannot fully check this, because their role
+ * cannot read every entry. The check therefore runs when the schedule is set up, and after `plenum apply` changes
+ * entries.
  */
 export async function warnOfSharedUsers(session: Session): Promise<void> {
   for (const entry of session.hub.entries.filter(({ rotate }) => rotate?.by === 'postgres' || rotate?.by === 'mysql')) {
@@ -78,7 +80,7 @@ export async function warnOfSharedUsers(session: Session): Promise<void> {
         warn(
           session.observer,
           `${titleOf(entry)} must not be rotated: ${error.message}`,
-          'fix this before the rotation is due. The rotation timer may not notice the shared user and rotate the password anyway, because it cannot read variables, service secrets or undeclared entries',
+          'fix this before the rotation is due. Scheduled rotations cannot read variables, service secrets or undeclared entries, so they may miss this conflict and change the password anyway',
         )
       else if (error instanceof CommandError || error instanceof VaultError)
         warn(

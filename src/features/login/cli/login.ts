@@ -21,8 +21,7 @@ import { describeExpiry, describeRoles } from './whoami.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 
 /**
- * Runs `plenum login`. `defaultAdmin`, if set, is the administrator to log in as when the options select no login
- * method.
+ * Runs `plenum login`. If the options select no login method and `defaultAdmin` is set, logs in as that administrator.
  */
 export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
   const hub = openHub(given, screen, 'unchecked')

@@ -39,7 +39,7 @@ export const CONFIG_OPTIONS = {
   '--mail-to <address>': 'email address that receives all alerts (required)',
   '--smtp <address>': { help: 'HOST:PORT of the mail server', default: 'localhost:25' },
   '--runbook <url>': {
-    help: "URL where your team can read Plenum's alerts documentation",
+    help: "URL of Plenum's alert documentation, for your team to read",
     default: 'docs/reference/alerts.md',
   },
   '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',

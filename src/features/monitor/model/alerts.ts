@@ -59,7 +59,7 @@ export const ALERTS: readonly Alert[] = [
     'PlenumRestoreUnfinished',
     ['plenum_restore_unfinished', '>', 0],
     0,
-    'revoked access may work again after a restore',
+    'restoring a backup may have reinstated access that was revoked',
   ),
   warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check could not run'),
   warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is unavailable or lagging'),

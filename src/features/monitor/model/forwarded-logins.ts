@@ -1,13 +1,14 @@
 /**
- * Distinguishes a rejected login from one that an OpenBao standby node forwarded. A standby cannot create a token, so
- * it logs "invalid request" and forwards the login. The active node then logs a success with the client's address and
- * port. Pure.
+ * Tells rejected logins apart from forwarded logins in the audit log. Pure.
+ *
+ * An OpenBao standby node cannot create a token, so it logs "invalid request" and forwards the login to the active
+ * node. The active node then logs a success with the client's address and port.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 
-/** The size of the time slots used to match records, which allows for clock skew between nodes. */
+/** Audit records from different nodes are matched in time slots of this length, to allow for clock skew. */
 const SLOT_MS = 30_000
-/** How long the active node's log may take to arrive. */
+/** How long to wait for a forwarded login to appear in the active node's audit log. */
 const GRACE_MS = 120_000
 
 export class ForwardedLogins {
@@ -19,8 +20,8 @@ export class ForwardedLogins {
   readonly #held = new Map<string, AuditRecord>()
 
   /**
-   * Tracks an audit record. Returns true for a failed login that may only have been forwarded to the active node. If
-   * the login turns out to have been rejected, a later call to `refused()` returns the record.
+   * Tracks an audit record. Returns true if the record looks like a failed login, but a standby node may just have
+   * forwarded the request. If Vault really rejected the login, `refused()` returns the record later.
    */
   holds(record: AuditRecord): boolean {
     if (record.isLogin) this.#successes.set(keyOf(record, 0), record.time)

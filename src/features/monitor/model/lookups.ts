@@ -2,8 +2,8 @@
  * Counts Airflow's lookups in audit records. Pure.
  *
  * Airflow ignores any Vault failure and falls back to its environment variables and database. Every lookup that gets no
- * value from Vault therefore counts as a possible fallback. It also counts as a failure, with one exception: "not
- * found" for a name that plenum.yaml does not declare.
+ * value from Vault therefore counts as a possible fallback. Such a lookup normally counts as a failure too. A "not
+ * found" result, however, is a failure only if plenum.yaml declares the entry.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import {

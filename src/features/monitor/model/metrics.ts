@@ -1,7 +1,8 @@
 /**
  * The Prometheus metrics of a hub. Pure.
  *
- * Invariant: every label value is a constant or comes from the hub's files, so no request to Vault can add a series.
+ * Invariant: every label value is a constant or comes from the hub's configuration. A Vault client therefore cannot
+ * create new time series by requesting arbitrary paths.
  */
 import { type Labels, metricText } from '../../../base/text/exposition.ts'
 
@@ -27,7 +28,7 @@ export const METRICS = {
   plenum_backup_age_seconds: 'Age of the last backup',
   plenum_proven_backup_age_seconds: 'Age of the last backup that passed a restore test',
   plenum_backup_proof_failed: 'Whether the last restore test failed',
-  plenum_restore_unfinished: 'Whether revocations made after the restored backup still need to be reapplied',
+  plenum_restore_unfinished: 'Whether a backup restore undid revocations that still need to be reapplied',
   plenum_access_review_age_seconds: 'Age of the last access review',
   plenum_access_review_left_seconds: 'Time until an access review is due',
   plenum_sync_age_seconds: 'Sync lag',

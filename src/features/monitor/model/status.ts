@@ -1,7 +1,7 @@
 /**
- * Builds the findings of `plenum status`, including its messages for the monitor's alerts. Pure.
+ * Builds the findings of `plenum status`, and turns the monitor's alerts into status messages. Pure.
  *
- * Invariant: a section is `ok` only if all of it was checked.
+ * Invariant: a section is `ok` only if all of its checks ran.
  */
 import { plural } from '../../../base/text/plural.ts'
 import { createHubFlagInserter } from '../../../base/text/hub-flags.ts'
@@ -24,7 +24,7 @@ export const problem = (message: string, hint?: string): StatusFinding => ({
 export const note = (message: string, hint?: string): StatusFinding => ({ state: 'note', message, hint: hint ?? null })
 export const notChecked = (message: string): StatusFinding => ({ state: 'not-checked', message, hint: null })
 
-/** Adds `-e` to the commands mentioned in the findings, as the terminal output of `plenum status` does. */
+/** Adds `-e ENVIRONMENT` to the commands that the findings suggest, to match the terminal output of `plenum status`. */
 export function withEnvironment(sections: readonly StatusSection[], environment: string): StatusSection[] {
   const calls = createHubFlagInserter({ environment })
   return sections.map((one) => ({
@@ -38,8 +38,8 @@ export function withEnvironment(sections: readonly StatusSection[], environment:
 }
 
 /**
- * Builds the message and hint for an alert. `subject` is the alert's entry, role or certificate, written as a command
- * argument.
+ * Builds the message and hint for an alert. `subject` names the affected entry, role or certificate, in a form that can
+ * be passed to a command.
  */
 type Wording = (subject: string, detail: string) => readonly [message: string, hint: string]
 
@@ -66,8 +66,8 @@ const WORDING: Readonly<Record<string, Wording>> = {
   PlenumBackupUnproven: (_, detail) => [`no recent restore test: ${detail}`, BACK_UP],
   PlenumBackupProofFailed: (_, detail) => [`the restore test failed: ${detail}`, BACK_UP],
   PlenumRestoreUnfinished: () => [
-    'a restore is unfinished, so revoked access may work again',
-    'run the same `plenum backup restore` again on the machine that started it',
+    'a backup restore is unfinished, and may have reinstated revoked access',
+    'rerun the same `plenum backup restore` command on the machine that started the restore',
   ],
 }
 

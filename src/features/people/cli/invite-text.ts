@@ -7,7 +7,7 @@ import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
  * Vault.
  */
 export function inviteSteps(hub: OpenHub, name: string, vaultAddress: string, page: string | undefined): string[] {
-  const intro = `Ask ${name} to run this in a clone of the hub and paste the link:`
+  const intro = `Ask ${name} to run this command in a clone of the hub's repository and paste the invite link:`
   const login = `  ${commandLineFor('login --invite', hub)}`
   const browser = `The link also works in a browser${page === undefined ? ' on a machine that runs `plenum ui`' : ''}.`
   if (hub.target.kind === 'remote') return [intro, login, browser]

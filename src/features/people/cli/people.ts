@@ -85,6 +85,6 @@ function outcomeText({ outcome }: Changed, name: string, isGroup: boolean): stri
     case 'unchanged':
       return `${name} already has this role${isGroup ? '' : `; run \`plenum people link ${name}\` for a new invite link`}`
     case 'changed':
-      return isGroup ? 'done; any removed access ends immediately, even for members who are logged in' : 'done'
+      return isGroup ? 'done; if you removed access, group members lose it immediately, even while logged in' : 'done'
   }
 }

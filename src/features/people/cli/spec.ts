@@ -39,7 +39,7 @@ export const PEOPLE_COMMAND = defineCommand({
       name: 'change',
       summary: 'Replace all roles of a person or group',
       description:
-        'Grants this role and immediately removes all other roles in the hub. A person must then log in again.',
+        'Grants the specified role and immediately removes every other role that the person or group has in the hub. A person must log in again after the change.',
       arguments: NAME,
       options: CHANGE_OPTIONS,
       examples: ['plenum people change analyst --role replace --project trading'],

@@ -64,11 +64,11 @@ export async function compareCommand(names: readonly string[], options: CompareF
   const isShared = comparison.sharedSecrets.length > 0
   if (isMissing)
     screen.say(
-      'to add missing entries, run `plenum apply -e ENV` for values defined by plenum.yaml and `plenum promote` for the rest',
+      'to add a missing entry, run `plenum apply -e ENV` if plenum.yaml defines its value, or `plenum promote` otherwise',
     )
   if (isShared)
     screen.say(
-      'to give an environment a different secret, run `plenum set ID FIELD -e ENV`. If the field comes from an environment variable, first set separate env_files for that environment',
+      'to give an environment a different secret, run `plenum set ID FIELD -e ENV`. If the field uses an `env` reference, first give that environment its own env_files in plenum.yaml',
     )
   return isMissing || isShared ? 1 : 0
 }

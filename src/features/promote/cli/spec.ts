@@ -17,9 +17,9 @@ export const PROMOTE_COMMAND = defineCommand({
 
 export const COMPARE_COMMAND = defineCommand({
   name: 'compare',
-  summary: 'Find missing entries and shared secrets across environments',
+  summary: 'Find missing entries and reused secrets across environments',
   description:
-    'Compares the latest versions using keyed digests, without showing any values. Exits with status 1 if an entry is missing from an environment, or if two environments use the same secret.',
+    'Compares the latest version of each entry across environments. Uses keyed hashes and never shows values. Exits with status 1 if an entry is missing from an environment, or if two environments use the same secret.',
   arguments: { '<environment...>': 'two or more environments from plenum.yaml' },
   options: COMPARE_OPTIONS,
   examples: ['plenum compare dev staging prod', 'plenum compare dev prod --project trading --json'],

@@ -4,7 +4,7 @@ import type { Flags } from '../../../terminal/globals.ts'
 import { AUDIT_LOG, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 export const REVOKE_OPTIONS = {
-  '--drill': 'like --dry-run, but also report past reads and estimate the duration',
+  '--drill': 'like --dry-run, but also report past reads and how long revoking would take',
   '--since <time>': {
     help: 'report reads since this time: 2h, 30d, 2026-01-31T12:00Z (default: 7d)',
     parse: parseMoment,

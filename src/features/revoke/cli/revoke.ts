@@ -66,7 +66,7 @@ function printRevocations(revocations: readonly Revocation[], screen: Screen): n
   if (revocations.length === 0) screen.say('no active revocations; see `plenum revoke --help` for usage')
   for (const { of, at, safeAt, isPending } of revocations)
     screen.print(
-      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined || isPending ? 'not finished: run `plenum revoke` on it again' : `can be lifted after ${isoSecond(safeAt)}`}`,
+      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined || isPending ? 'not finished: run `plenum revoke` again with this name' : `can be lifted after ${isoSecond(safeAt)}`}`,
     )
   return 0
 }
@@ -151,11 +151,11 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
       ),
     )
   if (issued.length > 0) {
-    section('secret IDs that STILL WORK and that the revoked user may have:', table(issued.map(secretIdRow)))
+    section('the revoked user may have these secret IDs, which STILL WORK:', table(issued.map(secretIdRow)))
     section('to replace them without an outage:', [
-      '1. Issue new secret IDs on this machine with `plenum up`, or with `plenum cluster harden` to include the systemd timers. To replace an ID that this machine already has, run `plenum credentials renew ROLE`',
-      '2. Copy the new IDs to where they are used, and restart those processes',
-      '3. Revoke the old IDs with `plenum credentials retire` and --accessor, --machine or --issuer. That command warns you if failed logins with an old ID could make Vault lock out the role',
+      '1. Run `plenum up` to issue new secret IDs on this machine. If the systemd timers need new IDs too, use `plenum cluster harden`. To replace an ID that this machine already has, run `plenum credentials renew ROLE`',
+      '2. Copy the new IDs to the clients that use them, and restart those clients',
+      '3. Revoke the old IDs with `plenum credentials retire`, selecting them by --accessor, --machine or --issuer. Failed logins with an old ID can make Vault lock out the role; the command warns you if this is a risk',
     ])
   }
   for (const what of notEnded)

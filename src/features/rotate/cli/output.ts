@@ -34,7 +34,7 @@ export function intentText(rotation: Rotation, rule: RotationRule | undefined): 
   const { by, field, users } = rule
   const endsAtOnce = (by === 'postgres' || by === 'mysql') && users.length < 2
   const risk = endsAtOnce
-    ? '; the old value stops working immediately, so a task that has just read it will fail to log in'
+    ? '; the old value stops working immediately, so a task that has just read the old value will fail to log in'
     : ''
   return `${titleOf(rotation)} will get a new ${visible(field)}${risk}`
 }

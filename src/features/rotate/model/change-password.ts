@@ -1,8 +1,8 @@
 /**
- * Changes a database password, and restores the old password if tasks could not log in with the new one.
+ * Changes a database password and tests it. Restores the old password if the test login fails.
  *
- * Invariant: the session that made the change stays open until a test login succeeds. If the database is behind a
- * pooler that does not pick up the new password, this is the only session that can undo the change.
+ * Invariant: the session that made the change stays open until a test login succeeds. A connection pooler that does not
+ * pick up the new password can make all new logins fail. The open session is then the only way to undo the change.
  */
 import { codeOf, type ServerDsn, type Session } from '../../../airflow/db/index.ts'
 import { type DatabaseServer, failureIn, run } from './database-server.ts'
@@ -18,11 +18,11 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
   const user = admin && next.login
   const replacing = ({ value }: Credential) => (admin === undefined ? value.reveal() : undefined)
   const salt = await attempt(server.logIn(old))
-  // Track whether the old password worked. With an admin connection, a rotation can replace a password that was already
-  // invalid. Undoing the change must not make that password valid.
+  // Remember whether the old password worked. A rotation with an admin connection can start from a password that the
+  // database already rejects. A rollback must not make that password valid.
   const oldWorked = !(salt instanceof ProviderError)
-  // If an earlier change succeeded but its response was lost, only the new password works. The old password is tried
-  // first, because a failed login can lock the account.
+  // An earlier attempt may have changed the password without receiving the response, so try the new password too. The
+  // old password is tried first, because a failed login can lock the account.
   if (admin === undefined && !oldWorked && (await server.accepts(next))) return
   const isIdle = old.login !== next.login
   let since = '0'
@@ -41,8 +41,8 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
       isUntouched = false
     }
     const failure = await worksNow(next)
-    // A `busy` failure does not show whether the new password works, because this session may be using the user's last
-    // allowed connection. The `test` stage checks the password again.
+    // A `busy` error says nothing about the new password: this session may simply have used up the user's connection
+    // limit. The `test` stage checks the password again.
     if (failure === undefined || failureIn(failure) === 'busy' || !oldWorked) return undefined
     const back = { login: old.login, password: old.value.reveal(), replaces: replacing(next), salt }
     for (const way of isIdle ? [] : await dialect.undo(session, user, back)) {

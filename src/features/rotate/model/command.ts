@@ -1,14 +1,15 @@
 /**
- * Rotates a value by running a user-supplied program, which receives the stage as its last argument and the value on
- * standard input. The program's output is discarded, because it could contain the value in any encoding.
+ * Rotates a value by running a user-supplied program. The program receives the stage name as its last argument, and
+ * reads the secret from standard input. Its output is discarded, because the output could contain the secret in any
+ * encoding.
  */
 import { type Credential, ProviderError, RejectedError, type Rotator } from './rotator.ts'
 import { run } from '../../../base/system/run.ts'
 
 const TIMEOUT_MS = 120_000
 /**
- * Exit statuses that do not mean the value was rejected: 0, EX_TEMPFAIL, and the shell's statuses for a program that
- * cannot be run.
+ * In the `test` stage, any exit status outside this list means that the value was rejected. The list has success,
+ * EX_TEMPFAIL, and the shell's two statuses for a program that cannot be run.
  */
 const NO_VERDICT = [0, 75, 126, 127]
 

@@ -14,8 +14,8 @@ import type { Dialect } from './dialect.ts'
 import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
 /**
- * How many times to retry until a pooler such as PgBouncer opens a new server connection instead of reusing one. The
- * limit is higher than the number of idle connections in a typical pool.
+ * A pooler such as PgBouncer reuses idle server connections, so getting a fresh connection can take many attempts. This
+ * limit on attempts is higher than the number of idle connections in a typical pool.
  */
 const MAX_POOLED = 200
 
@@ -39,10 +39,7 @@ export class DatabaseServer {
     return run(this.as(credential), async ({ scramSalt }) => scramSalt)
   }
 
-  /**
-   * Like `logIn`, but if the database is behind a pooler, the login gets a server connection that was opened after
-   * `since`.
-   */
+  /** Like `logIn`, but does not let a pooler reuse a server connection that was opened before `since`. */
   async logInAnew(credential: Credential, since: string): Promise<void> {
     for (let left = MAX_POOLED; ; left -= 1) {
       try {
@@ -65,8 +62,8 @@ export class DatabaseServer {
   }
 
   /**
-   * Returns the setting that would lock `user` out after failed logins, if any. Without an admin, the query runs with
-   * `working`, which must be a valid credential of that user.
+   * Returns the database setting, if any, that locks out `user` after failed logins. `working` must be a valid
+   * credential of that user. It is used to run the query if there is no admin connection.
    */
   async lockout(user: string, working: Credential): Promise<string | undefined> {
     const { admin, dialect } = this
@@ -79,8 +76,9 @@ export class DatabaseServer {
   }
 
   /**
-   * Runs `work` in a session that can see the user's privileges. PostgreSQL stores privileges per database, and the
-   * admin may be unable to connect to the user's database. MySQL stores privileges globally.
+   * Runs `work` in a session that can see the user's privileges. MySQL stores privileges globally, so the admin's
+   * session works. PostgreSQL stores them per database, and the admin may be unable to connect to the user's database.
+   * On PostgreSQL, this therefore logs in as the user if possible.
    */
   async inOwnDatabase<T>(old: Credential, work: (session: Session) => Promise<T>): Promise<T> {
     const { admin } = this

@@ -1,9 +1,10 @@
 /**
  * Rotates the password of a PostgreSQL or MySQL user.
  *
- * A team controls where its connection points, but the operator's machine makes the connection. Logins must therefore
- * never rely on that machine's identity: no socket, client certificate, password file or trusted address. The admin's
- * password is sent only to the admin connection's own server, and is used to change only the users listed in the rule.
+ * A team chooses the host in its Airflow connection, but the rotation logs in from the operator's machine. The team
+ * must not gain that machine's access, so logins never rely on a socket, client certificate, password file or trusted
+ * address. The database admin's password is sent only to the host in the admin connection. It is used to change only
+ * the users listed in the rotation rule.
  */
 import { randomBytes } from 'node:crypto'
 import { connectionDsn, type ServerDsn } from '../../../airflow/db/index.ts'
@@ -46,8 +47,8 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
     ...always,
     sessions: (old) => server.sessions(old),
     async retire({ old, next }) {
-      // An emergency rotation may have changed the current user's password in place, which leaves no old user to
-      // disable.
+      // Disable the old user only if the rotation switched users. An emergency rotation may have changed the current
+      // user's password instead.
       if (old.login !== next.login) await disablePassword(server, admin, scrambled(old))
     },
   }
@@ -66,16 +67,18 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
     const missing = await server.inOwnDatabase(old, (session) => dialect.missingPrivileges(session, users))
     if (missing.length > 0)
       throw new ProviderError(
-        `the database user that would take over lacks privileges or settings that the current user has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
+        `the rotation would switch to a database user that lacks these privileges or settings of the current user: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
       )
   }
   const notes = [...(found.notes ?? [])]
   if (found.expiry !== undefined) {
     const { at, setting } = found.expiry
     const text = `the new password ${at <= Date.now() ? 'would have expired' : 'expires'} on ${new Date(at).toISOString().slice(0, 10)} (${setting})`
-    if (at <= Date.now()) throw new ProviderError(`${text}: extend or remove that limit`)
+    if (at <= Date.now()) throw new ProviderError(`${text}: extend or remove the password expiry`)
     if (at <= neededUntil)
-      throw new ProviderError(`${text}, before the next rotation: extend or remove that limit, or shorten \`every\``)
+      throw new ProviderError(
+        `${text}, before the next rotation: extend or remove the password expiry, or shorten \`every\` in the rotation rule`,
+      )
     notes.push(text)
   }
   return { notes, policy: found.policy }
@@ -96,7 +99,7 @@ async function confirmRetired(server: DatabaseServer, { old, next }: Change): Pr
   const fix =
     server.dialect.pooling === undefined
       ? 'it may be a secondary password, which an administrator can remove with ALTER USER … DISCARD OLD PASSWORD'
-      : `if a pooler has ${visible(old.login)} in its auth_file, remove that line and reload the pooler`
+      : `if your connection pooler lists user ${visible(old.login)} in its auth_file, remove that line and reload the pooler`
   throw new ProviderError(`Vault has the new password, but THE OLD ONE STILL WORKS: ${fix}`)
 }
 
@@ -114,7 +117,7 @@ function requireValidAdmin(admin: ServerDsn, own: ServerDsn, users: readonly str
   if (!users.includes(own.user ?? ''))
     throw new ProviderError("the connection's login is not listed in `users` in the rotation rule")
   if (users.includes(admin.user ?? ''))
-    throw new ProviderError("the admin connection's user must not be listed in `users` in the rotation rule")
+    throw new ProviderError("`users` in the rotation rule must not include the admin connection's user")
 }
 
 function dsnOf(kind: ServerDsn['kind'], connection: Connection): ServerDsn {

@@ -11,7 +11,9 @@ export interface Users {
   readonly current: string
   /** The user who gets the new password. */
   readonly next: string
-  /** Whether the session is logged in as the admin. If false, it is logged in as the current user. */
+  /**
+   * Whether the session is logged in as the database admin. If false, it is logged in as the user named by `current`.
+   */
   readonly isAdmin: boolean
 }
 
@@ -37,20 +39,20 @@ export interface Dialect {
   /** Checks whether the rotation can proceed, without changing anything. */
   inspect(session: Session, users: Users): Promise<Inspection>
   /**
-   * Returns when the session user's password expires. If the user is not allowed to read the time at which the password
-   * was set, `changedAt` is used as that time.
+   * Returns when the logged-in user's password expires. `changedAt` is the fallback for the time of the last password
+   * change, which the user may not be allowed to read.
    */
   expiry(session: Session, changedAt: number): Promise<Expiry | undefined>
   /**
-   * Returns the setting that locks one of the user's accounts after failed logins, if any. `user` defaults to the
-   * session's user.
+   * Returns the setting, if any, that locks out `user` after failed logins. Checks all of the user's accounts. `user`
+   * defaults to the logged-in user.
    */
   lockout?(session: Session, user: string | undefined): Promise<string | undefined>
   /** The hint that explains how to give two users the same privileges. */
   readonly advice: string
   /**
-   * Returns the privileges that the current user has and the next user lacks. The session must be connected to the
-   * database that the Airflow connection uses.
+   * Returns the privileges that would be lost by switching from the current user to the next. The session must be
+   * connected to the database that the Airflow connection uses.
    */
   missingPrivileges(session: Session, users: Users): Promise<string[]>
   /**
@@ -59,9 +61,9 @@ export interface Dialect {
    */
   change(session: Session, user: string | undefined, change: PasswordChange): Promise<Statements>
   /**
-   * Returns alternative statements that restore a password, for the caller to try in order. The one most likely to work
-   * comes first, and is repeated last so that it stays in effect if none works. `salt` comes from a login made before
-   * the password was changed.
+   * Returns several ways to restore the old password, as statements to try in order. The statement most likely to work
+   * comes first. It is repeated at the end, so that it stays in effect if every attempt fails. `salt` is the old
+   * password's SCRAM salt, from a login before the change.
    */
   undo(
     session: Session,
@@ -70,11 +72,12 @@ export interface Dialect {
   ): Promise<Statements[]>
   sessions(session: Session, user: string): Promise<number>
   /**
-   * Defined only for databases where a pooler can reuse a server connection that was opened with an earlier password.
+   * Defined only for databases that may be behind a connection pooler. A pooler can reuse a server connection that was
+   * opened with an earlier password.
    */
   readonly pooling?: {
     now(session: Session): Promise<string>
-    /** If the session's server connection was opened before `since`, closes that connection and rejects. */
+    /** Closes the session's server connection and throws if that connection was opened before `since`. */
     requireNewerThan(session: Session, since: string): Promise<void>
   }
 }

@@ -18,8 +18,8 @@ export const MYSQL: Dialect = {
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
   async sessions(session, user) {
-    // This query only checks for the PROCESS privilege, and fails without it. Querying the process list would not fail:
-    // the list would just appear empty.
+    // Run a query that fails without the PROCESS privilege. The process list itself gives no error without that
+    // privilege, and just appears empty.
     await session.query('SELECT COUNT(*) FROM information_schema.innodb_trx')
     return (await session.query('SELECT 1 FROM information_schema.processlist WHERE user = ?', [user])).length
   },
@@ -128,7 +128,7 @@ function valueOf({ isMariadb, needsPlaintext, variables }: Server, { password, r
     return `'*${hash.digest('hex').toUpperCase()}'`
   }
   if (isMariadb) return `PASSWORD(${quoted(password, "'")})`
-  // If the `password_require_current` variable exists, the server supports REPLACE, because both were added in MySQL
+  // Detect support for the REPLACE clause through the `password_require_current` variable. Both were added in MySQL
   // 8.0.13.
   const hasReplace = replaces !== undefined && variables.has('password_require_current')
   return `${quoted(password, "'")}${hasReplace ? ` REPLACE ${quoted(replaces, "'")}` : ''}`
@@ -186,7 +186,7 @@ async function inspect(session: Session, { next, isAdmin }: Users): Promise<Insp
   const notes = [
     ...(hasDualPasswords(server) && !(await mayDiscard(session, server))
       ? [
-          'any secondary password (RETAIN CURRENT PASSWORD) remains valid: discarding it requires `admin` in the rotation rule or the APPLICATION_PASSWORD_ADMIN privilege',
+          'if the account has a secondary password (RETAIN CURRENT PASSWORD), it remains valid. To discard it, Plenum needs either the APPLICATION_PASSWORD_ADMIN privilege or `admin` in the rotation rule',
         ]
       : []),
     "only the user's wildcard account (host '%', CURRENT_USER()) was changed; to change host-specific accounts too, add `admin` to the rotation rule",

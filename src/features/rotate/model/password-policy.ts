@@ -19,7 +19,7 @@ export function widened({ length, alphabet }: Recipe, policy: PasswordPolicy): R
 }
 
 /**
- * Generates values until one satisfies the policy, so that every valid value is equally likely.
+ * Generates random passwords until one satisfies the policy. This method keeps every valid password equally likely.
  * @throws {ProviderError}
  */
 export function fittingValue(policy: PasswordPolicy, draw: () => Sensitive<string>): Sensitive<string> {

@@ -74,8 +74,8 @@ UNION ALL SELECT 'the row policy ' || polname || ' on ' || polrelid::regclass FR
   WHERE a.acts = ANY (polroles) AND NOT EXISTS (SELECT FROM unnest(polroles) r WHERE pg_has_role(b.acts, r, 'USAGE'))`
 
 export async function missingPrivileges(session: Session, { current, next }: Users): Promise<string[]> {
-  // Restrict the search path, because this may be the admin's session in a database where a team can define functions
-  // and operators.
+  // Restrict the search path. Otherwise, a team could define a function or operator in its database, and this query
+  // could run it as the admin.
   await session.query('SET LOCAL search_path = pg_catalog, pg_temp')
   // Turn off JIT, because compiling this query would take longer than running it.
   await session.query("SELECT set_config(name, 'off', true) FROM pg_settings WHERE name = 'jit'")

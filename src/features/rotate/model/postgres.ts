@@ -41,12 +41,12 @@ export const POSTGRES: Dialect = {
 }
 
 /**
- * Returns the SQL that sets the password. The same SQL string also begins a new transaction, so that a pooler does not
- * reassign the server connection.
+ * Returns the SQL that sets the password. The SQL then begins a new transaction, which stops a pooler from handing the
+ * server connection to another client.
  */
 function alterRole(user: string | undefined, verifier: string): string {
-  // Reset the role first, because a user that assumes a shared role at login would not be allowed to change its own
-  // password.
+  // Reset the role first. The user may switch to a shared role at login, and that role is not allowed to change the
+  // user's password.
   const role = user === undefined ? 'SET LOCAL ROLE NONE; ALTER ROLE SESSION_USER' : `ALTER ROLE ${quoted(user, '"')}`
   return `${role} PASSWORD '${verifier}'; COMMIT; BEGIN`
 }

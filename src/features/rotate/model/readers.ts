@@ -1,8 +1,8 @@
 /**
  * Uses audit records to find the clients that still have the old value. Pure.
  *
- * A client is identified by its role and address, because each task logs in separately and batch tokens have no
- * accessor.
+ * A client is identified by its role and IP address. Tokens cannot identify a client, because each task gets a new
+ * token and batch tokens have no accessor.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Written } from './record.ts'
@@ -35,8 +35,8 @@ export class Readers {
   }
 
   /**
-   * Returns the clients that have not read the new value. Returns undefined if the audit records do not include the
-   * rotation's own write. In that case, the records are outdated or come from another Vault.
+   * Returns the clients that have not read the new value. Returns undefined if the audit log does not show the new
+   * value being written. Such a log is outdated or comes from another Vault.
    */
   behind(): string[] | undefined {
     return this.#sawWrite ? [...this.#hasNew].flatMap(([reader, hasNew]) => (hasNew ? [] : reader)) : undefined

@@ -6,7 +6,10 @@
  */
 import { z } from 'zod'
 
-/** The stages of a rotation. Each stage is idempotent, so a rotation resumes by repeating the stage in its record. */
+/**
+ * The stages of a rotation. Each stage is idempotent, so an interrupted rotation resumes by repeating its last saved
+ * stage.
+ */
 export const STAGES = ['set', 'test', 'write', 'wait', 'retire'] as const
 export type Stage = (typeof STAGES)[number]
 
@@ -23,14 +26,20 @@ export interface OpenRotation {
   readonly since: number
   /** The rotation rule at the time the rotation started, as returned by `ruleText`. */
   readonly rule: string
-  /** The KV version of the separate `values` secret in which this rotation's old and new values are stored. */
+  /**
+   * The old and new credentials are stored in a separate Vault secret named `values`. This is the KV version of that
+   * secret for this rotation.
+   */
   readonly values: number
   /**
-   * The versions that the rotation wrote to the entry and its shared copies. Empty until the new value has been written
-   * to them.
+   * The versions that the rotation wrote to the entry and to the copies shared with other teams. Empty until the new
+   * value is in Vault.
    */
   readonly written: readonly Written[]
-  /** A later version of the entry that was confirmed to still contain the new value. */
+  /**
+   * If the entry was edited during the rotation, this is the edited version that was checked and still has the new
+   * value.
+   */
   readonly confirmed?: number | undefined
 }
 
@@ -71,8 +80,8 @@ const RECORD = z.object({
 })
 
 /**
- * Serializes the parts of a rule that must not change during a rotation. The durations, the command and the admin may
- * be changed.
+ * Serializes the parts of a rotation rule that must stay the same during a rotation. Omits the durations, the command
+ * and the admin connection, which are allowed to change.
  */
 export function ruleText(
   project: string | undefined,

@@ -1,6 +1,6 @@
 /**
- * The interface between a rotation and its provider: the database or service that accepts the value (not an Airflow
- * provider). Every method may be called again after an interruption.
+ * The interface between a rotation and its provider. Here, "provider" means the database or service that accepts the
+ * credential, not an Airflow provider. Every method may be called again after an interruption.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
@@ -57,7 +57,7 @@ export interface Verification {
  * They throw `ProviderError`.
  */
 export interface Rotator {
-  /** Rejects a rotation that could not succeed, without changing anything. */
+  /** A read-only check before the rotation starts. Throws if the rotation cannot succeed. */
   readonly check?: (intent: Intent) => Promise<Preflight>
   readonly set?: (change: Change) => Promise<void>
   readonly test?: (credential: Credential) => Promise<void>
@@ -70,8 +70,8 @@ export interface Rotator {
 }
 
 /**
- * A failure in the database or service whose credential is being rotated. The message never includes its response,
- * which could contain a secret.
+ * A failure in the database or service whose credential is being rotated. The message never quotes the server's
+ * response, which could contain a secret.
  */
 export class ProviderError extends Error {
   override readonly name = 'ProviderError'

@@ -32,7 +32,7 @@ export interface LogOptions {
   readonly stream: LineStream
   /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Exits the process. Called during shutdown if the stream is blocked. */
+  /** Exits the process. Called during shutdown if writes to the log stream are still blocked. */
   readonly exit: () => void
 }
 

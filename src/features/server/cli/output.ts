@@ -1,6 +1,6 @@
 /**
- * The startup banner of `plenum server`. It follows the layout of `vault server` because scripts wait for specific
- * lines. Pure.
+ * The startup banner of `plenum server`. It copies the layout of `vault server`, because scripts written for Vault wait
+ * for specific lines. Pure.
  */
 import type { ServerSettings } from './settings.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'

@@ -14,7 +14,7 @@ export interface ReloadContext {
   readonly log: ServerLog
   /** The settings that the server was started with. */
   readonly serving: ServerSettings
-  /** Reloads the settings from the flags, the configuration and the files that it references. */
+  /** Rereads the settings from the flags, the configuration files, and any files referenced by the configuration. */
   readonly settle: () => ServerSettings
 }
 

@@ -1,11 +1,13 @@
 /**
- * `plenum server generate-root`: creates a new root token for an operator who has lost the last one. The operator needs
- * the unseal shares or the key file from `plenum up`. Generating a root token through the API requires a token with
- * sudo (S16 in docs/contributing/security-statements.md). This command needs no token, because it opens the store
- * directly with the key while the server is stopped.
+ * `plenum server generate-root`: creates a new root token when no root token is left. It needs the unseal shares, or
+ * the key file that `plenum up` created.
  *
- * Invariant: the store's audit devices record the token before it is output. The token is written either to stdout or
- * to a new file with mode 0600, never both. The key is zeroed in memory afterwards.
+ * Generating a root token through the API requires a token with sudo (security statement S16 in
+ * docs/contributing/security-statements.md). This command needs no token, because it opens the store directly while the
+ * server is stopped.
+ *
+ * Invariant: the token's creation is written to the audit log before the token is output. The token goes either to
+ * stdout or to a new file with mode 0600, never both. The unseal key is zeroed in memory afterwards.
  */
 import { closeSync, existsSync, fchmodSync, fsyncSync, lstatSync, openSync, rmSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -23,7 +25,7 @@ import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 
-/** The folder of an on-disk store, and the folders that may contain its audit logs. */
+/** Where the server's encrypted data is stored, and which folders may contain its audit logs. */
 interface StoreLocation {
   readonly folder: string
   readonly auditFolders: readonly string[]
@@ -76,7 +78,10 @@ async function createRootToken(
   })
 }
 
-/** Checks the key against an in-memory copy of the store. The copy stays sealed, so no audit device is opened. */
+/**
+ * For a dry run, checks the unseal key against an in-memory copy of the store. The copy stays sealed, so no audit
+ * device is opened.
+ */
 async function previewRootToken(
   { folder }: StoreLocation,
   options: GenerateRootFlags,
@@ -134,7 +139,7 @@ async function findKey(core: Core, { shares, keyFile }: GenerateRootFlags, scree
   if (shares === undefined && existsSync(own)) return fromFile(own)
   if (screen.interactive) return { key: await keyFromTerminal(threshold, screen), from: SHARES }
   throw usageError(
-    'no key file found for this store, and cannot prompt for unseal shares when not running in a terminal',
+    'no key file found for this store, and prompting for unseal shares requires a terminal',
     'pass --shares FILE, --key-file FILE, or --shares - to read from stdin',
   )
 }
@@ -161,7 +166,7 @@ function checkGenerateRootFlags({ dev = false, shares, keyFile }: GenerateRootFl
 /** @throws {CommandError} if neither `--data` nor `--config` is passed and no hub is found */
 function resolveStoreLocation(options: GenerateRootFlags): StoreLocation {
   if (options.data === undefined && options.config === undefined) {
-    // Outside a hub, the error should mention --data and --config, not just the missing plenum.yaml.
+    // If no plenum.yaml is found, throw an error that also suggests --data and --config.
     if (options.hub === undefined && nearestHub() === undefined)
       throw noStore(`no store specified, and ${hubNotFoundMessage()}`)
     const { vault, home } = findRun(options)

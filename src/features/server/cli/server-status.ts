@@ -32,8 +32,8 @@ export async function serverStatusCommand(options: StatusFlags, screen: Screen):
 }
 
 /**
- * Returns the server to query: `--address` or VAULT_ADDR if set, otherwise the hub's server, otherwise the default
- * address of `plenum server`.
+ * Returns the server to query. The order of precedence is `--address` or VAULT_ADDR, then the hub's server, then the
+ * default address of `plenum server`.
  */
 async function targetOf(options: StatusFlags, screen: Screen): Promise<Target> {
   const { address, processEnv: env } = options
@@ -63,7 +63,10 @@ async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promi
   }
 }
 
-/** Maps Vault errors to the reason why the details are unavailable. Any other error fails the command. */
+/**
+ * These Vault errors only make the detailed status unavailable. Each maps to the reason that is shown. Any other error
+ * fails the command.
+ */
 const UNKNOWN: Readonly<Partial<Record<VaultError['code'], Exclude<Details['kind'], 'known'>>>> = {
   'vault-denied': 'denied',
   'vault-not-found': 'not-plenum',

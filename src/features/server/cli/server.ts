@@ -59,7 +59,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
     now: Date.now,
     exit: () => process.exit(),
   })
-  /** Prints a human-readable message. Skipped if the log is JSON (meant for programs) or its level is above info. */
+  /** Prints a human-readable message. Prints nothing if the log format is JSON or the log level is above info. */
   const say = (text: string): void => {
     if (logFormat === 'standard' && !['warn', 'error'].includes(serving.logLevel)) screen.say(text)
   }
@@ -93,8 +93,8 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
       leaseTtl,
       pidFile: serving.pidFile,
       version,
-      // A dev server is initialised before it listens, so it is ready for the first client and no one else can
-      // initialise it.
+      // Initialise a dev server before it accepts connections. The first client then finds the server ready, and no one
+      // else can initialise it first.
       beforeListen: async (core, local) => {
         if (!dev) return
         const made = await core.initialize({ shares: 1, threshold: 1 })

@@ -155,8 +155,8 @@ function resolveListeners(
 ): readonly Listener[] {
   const refuse = (message: string, hint: string): CommandError =>
     new CommandError('server-listeners', message, { hint, status: 2 })
-  // As in Vault, `--dev-listen-address` is ignored without --dev. The option can come from an environment variable,
-  // which may also be set when a regular server starts.
+  // As in Vault, `--dev-listen-address` is ignored without --dev. Rejecting it would stop a regular server from
+  // starting whenever the option's environment variable happens to be set.
   const wanted = dev && devListenAddress !== '' ? devListenAddress : undefined
   const place = wanted === undefined ? undefined : parseAddress(wanted)
   if (wanted !== undefined && place === undefined)

@@ -15,7 +15,7 @@ export const SERVER_COMMAND = defineCommand({
       name: 'generate-root',
       summary: "Create a root token offline from a server's unseal shares",
       description:
-        "Creates a new root token if you have lost the last one. The server must be stopped, and you need either its unseal shares or the key file created by `plenum up`. Shares are read from a hidden prompt, from files or from stdin. The key file is found automatically. Without --data or --config, the hub's store is used. The token is printed once, and its creation is recorded by the store's audit devices.",
+        "Creates a new root token if you no longer have one. Stop the server first. You need either its unseal shares or the key file created by `plenum up`. Shares are read from a hidden prompt, from files or from stdin. The key file is found automatically. Without --data or --config, the command uses the hub's embedded server. The token is printed once, and the audit devices record its creation.",
       options: GENERATE_ROOT_OPTIONS,
       examples: [
         'plenum server generate-root --data ./vault',

@@ -1,6 +1,6 @@
 /**
- * Writes lines to a stream without blocking, even if the stream has no active reader. For example, a pipe accepts only
- * 64 KiB while its reader is idle.
+ * Writes lines to a stream without blocking, even if nothing is reading from the stream. For example, an unread pipe
+ * fills up after 64 KiB.
  *
  * Invariant: writing a line never blocks. Pending lines are buffered up to a limit, and further lines are dropped. Once
  * the stream drains, an extra line reports how many lines were dropped. Pending lines never prevent the process from

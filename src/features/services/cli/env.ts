@@ -1,4 +1,7 @@
-/** `plenum env`: lists a project's variables, writes them to a file, or prints them. */
+/**
+ * `plenum env`: turns a project's secrets into environment variables. Lists their names, writes them to a file, or
+ * prints them.
+ */
 import { usageError } from '../../../base/findings/failure.ts'
 import { envText } from '../env-text.ts'
 import { checkEnvFile, readVariables, writeEnvFile } from '../env.ts'
@@ -46,15 +49,15 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
 async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
   const { format, out } = options
   const startup = options.credentials ? [] : await previewServerOnDemand(options, screen)
-  // Skip reading the variables if the embedded server would first have to apply plenum.yaml or issue credentials. A dry
-  // run does neither.
+  // The embedded server may need to apply plenum.yaml or issue credentials before the variables can be read. A dry run
+  // cannot make those changes, so it skips the read in that case.
   const names = startup.length > 0 ? undefined : (await readVariables(options, screen)).map(({ name }) => name)
   const what =
     names === undefined ? `the variables of project ${await projectOf(options)}` : names.join(', ') || 'no variables'
   if (out === undefined) return concludeDryRun(screen, startup)
   checkEnvFile(out)
-  // Check the output path only if starting the server would change nothing. Otherwise the startup might be what creates
-  // the file's folder, such as `.plenum`.
+  // Skip checking the output path if the embedded server has setup steps to run. Those steps may create the output
+  // folder, such as `.plenum`.
   if (startup.length === 0) requireWritable(out)
   return concludeDryRun(screen, [...startup, `write ${what} to ${out} in ${format} format`], { file: out })
 }
