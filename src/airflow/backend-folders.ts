@@ -8,8 +8,9 @@ export interface BackendFolder {
 }
 
 /**
- * Returns the backend's folders, with the provider's defaults applied. Returns no folders if `mount_point` is null,
- * because each connection ID or variable key then includes its own mount.
+ * Returns the Vault folders that the backend reads, with the provider's defaults applied. If `mount_point` is null,
+ * there are no fixed folders, so the result is empty. Each connection ID or variable key then starts with the name of a
+ * mount.
  */
 export function backendFolders(kwargs: Readonly<Record<string, unknown>>): BackendFolder[] {
   const { mount_point: mount = 'secret', kv_engine_version: version } = kwargs

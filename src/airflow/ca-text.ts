@@ -1,8 +1,8 @@
 /** Extracts only the certificates from a CA file, for distribution to Airflow's pods and to services. Pure. */
 
 /**
- * Matches one PEM certificate. Everything else in a CA file is dropped, because it could be the CA's private key, or a
- * comment that Helm would treat as a template.
+ * Matches one PEM certificate. Everything else in a CA file is dropped. The rest could contain the CA's private key, or
+ * a comment that Helm would treat as a template.
  */
 export const CERTIFICATE: RegExp = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g
 

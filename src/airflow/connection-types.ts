@@ -1,7 +1,7 @@
 /**
- * Describes the edit form for each connection type: which standard fields its hook uses and how they are labelled,
- * which keys it reads from `extra`, and which fields are secret. Based on the providers of Airflow 3.3. Pure; this file
- * also runs in the browser.
+ * Describes the edit form for each connection type. A form lists the standard fields and the `extra` keys that the
+ * type's hook reads, with their labels. It also says which of them are secret. Based on the providers of Airflow 3.3.
+ * Pure; this file also runs in the browser.
  */
 import { normalizeConnType } from './connection.ts'
 import { isSensitiveName } from './sensitive-names.ts'
@@ -19,7 +19,7 @@ export interface FormField {
 export interface ConnectionForm {
   readonly title: string
   readonly isKnown: boolean
-  /** The standard fields that the hook uses, without `conn_type`, `description` and `extra`. */
+  /** The standard fields that the hook uses. The list never includes `conn_type`, `description` or `extra`. */
   readonly fields: readonly FormField[]
   /** The standard fields that the hook does not use. The form should still show such a field if it has a value. */
   readonly hidden: readonly FormField[]
@@ -28,8 +28,8 @@ export interface ConnectionForm {
   /** The label of the `extra` field for this type, such as "Headers" for HTTP. */
   readonly extraLabel: string
   /**
-   * The key of `extra` that contains a private key for key-pair authentication. If a private key is set, the
-   * connection's password is the passphrase of the private key.
+   * The name of the `extra` field that holds the private key for key-pair authentication. If that field is set, the
+   * connection's password is the key's passphrase.
    */
   readonly keyPair?: string | undefined
 }
@@ -182,7 +182,7 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
 /** The connection types that have a dedicated form. */
 export const CONNECTION_TYPES: readonly string[] = Object.keys(FORM_DEFINITIONS)
 
-/** The remaining connection types that have a hook in an Airflow 3.3 provider. */
+/** Connection types that have a hook in an Airflow 3.3 provider, but no form definition in this file. */
 export const OTHER_CONNECTION_TYPES: readonly string[] = `
   adb_spark adls alibaba_cloud apprise arangodb asana athena azure_batch azure_container_instance azure_container_registry
   azure_container_volume azure_cosmos azure_data_explorer azure_data_factory azure_data_lake azure_fileshare
@@ -228,7 +228,8 @@ export function formOf(connType: string): ConnectionForm {
  * Checks whether a connection field is secret. The field is given as a path, such as `['password']` or `['extra',
  * 'keytab']`.
  *
- * A URI, an unknown key and an `extra` stored as one string could contain anything, so they always count as secret.
+ * Three kinds of field could contain anything, so they always count as secret: a URI, an unknown field, and an `extra`
+ * that is stored as one string.
  */
 export function isSecretField(connType: string, [first = '', ...below]: readonly string[]): boolean {
   if (first !== 'extra') return !['conn_type', 'description', 'host', 'port', 'schema', 'login'].includes(first)

@@ -1,9 +1,9 @@
 /**
- * The `Connection` type, which represents an Airflow connection throughout Plenum, and helpers that handle JSON values
- * as Python does.
+ * Defines the `Connection` type, which represents an Airflow connection throughout Plenum. Also has helpers that handle
+ * JSON values as Python does.
  *
- * When a connection is written, absent and empty fields are equivalent (`storedConnection` omits both). The parsers
- * preserve the difference wherever Airflow does.
+ * The parsers distinguish an empty field from a missing field wherever Airflow does. Writing loses that distinction,
+ * because `storedConnection` omits both.
  */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 
@@ -12,8 +12,8 @@ export type JsonObject = Readonly<Record<string, Json>>
 export interface Connection {
   readonly connId: string
   /**
-   * The connection type, as normalised by the parsers. Empty if a URI has no readable scheme, in which case Airflow
-   * finds no hook.
+   * The normalised connection type. It is empty if the connection came from a URI with no valid scheme. Airflow finds
+   * no hook for an empty type.
    */
   readonly connType: string
   readonly description?: string | undefined

@@ -1,8 +1,8 @@
 /**
- * The error thrown when a connection cannot be parsed from, or written in, one of Airflow's formats (URI or JSON).
+ * The error thrown if parsing or formatting a connection fails, either as a URI or as JSON.
  *
- * Invariant: a message identifies the format and the field or key, but never quotes the input, because any part of a
- * connection URI could belong to the password. The only exception is the name of a query parameter.
+ * Invariant: a message identifies the format and the field or key. It never quotes the input, because any part of a
+ * connection URI could belong to the password. As the only exception, a message may name a query parameter.
  */
 
 export type AirflowFormatErrorCode =

@@ -1,11 +1,10 @@
 /**
- * Detects numbers in JSON that JavaScript would alter: `1.0` becomes `1`, and long integers lose digits. Every
- * connection source uses this check. Pure.
+ * Detects numbers in JSON that JavaScript would alter: `1.0` becomes `1`, and long integers lose digits. The check
+ * applies to connections from every source. Pure.
  *
- * Airflow must read back the original value. Python distinguishes `1.0` from `1` and preserves every digit of an
- * integer, while floats are the same doubles in both languages. An `extra` string is therefore converted to an object
- * only if JavaScript would serialize every number with the same value and type. Otherwise `extra` is stored as a
- * string, which Airflow also accepts.
+ * Airflow would notice such changes, because Python distinguishes `1.0` from `1` and keeps every digit of an integer.
+ * (Floats have the same precision in both languages.) Plenum therefore converts an `extra` string to an object only if
+ * every number keeps its value and type. Otherwise `extra` is stored as a string, which Airflow also accepts.
  */
 
 /**
@@ -29,9 +28,10 @@ export function numbersSurvive(json: string): boolean {
 
 function survives(literal: string): boolean {
   const written = JSON.stringify(Number(literal))
-  // Python reads this literal as an integer. It reads -0 as 0.
+  // Python reads this literal as an integer, so the digits must stay the same. The exception is `-0`, which Python
+  // reads as `0`.
   if (/^-?\d+$/.test(literal)) return written === literal || literal === '-0'
-  // Python reads this literal as a float, with the same value as JavaScript does. The number survives if JavaScript
-  // also writes it in a form that Python reads as a float.
+  // Python reads this literal as a float, and floats have the same value in both languages. To remain a float, the
+  // number must still have a "." or an exponent after JavaScript serializes it.
   return /[.e]/.test(written)
 }

@@ -1,6 +1,7 @@
 /**
- * Converts a Vault secret into the connection fields that Airflow reads from it, using the column types of Airflow's
- * connection table. `extra` is a JSON string in that table, so its numbers keep all their digits. Pure.
+ * Converts a Vault secret to connection fields, as Airflow would read them. Each field has the same type as its column
+ * in Airflow's `connection` table. For example, `extra` is a JSON string, so the numbers in it keep all their digits.
+ * Pure.
  */
 import { exactJsonText, type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { isFalsy, isJsonObject, type JsonObject, parseJsonText, pythonInt, pythonStrip } from './connection.ts'
@@ -9,7 +10,7 @@ import { type ProviderGeneration, readStoredConnection } from './reading.ts'
 import { uriExtraText } from './uri.ts'
 
 export type ExportedConnection = {
-  /** Empty if the connection has no type, because this column is not nullable in Airflow's table. */
+  /** An empty string if the connection has no type. Airflow's table does not allow NULL in this column. */
   readonly conn_type: string
   readonly description?: string
   readonly host?: string
@@ -50,8 +51,8 @@ export function exportedConnection(
 }
 
 /**
- * Returns the exact JSON text of `extra`. `record` must be a secret that Airflow can read. Returns undefined if `extra`
- * can be parsed without losing anything, because the exact text is then not needed.
+ * Returns the exact JSON text of `extra` if parsing that text would lose information. Otherwise returns undefined.
+ * `record` must be a secret that Airflow can read as a connection.
  */
 function exactExtra(record: JsonObject): string | undefined {
   const uri = [record['conn_uri'], record['uri']].find((one): one is string => typeof one === 'string' && one !== '')

@@ -71,7 +71,7 @@ export class Fernet {
   decrypt(token: string): Sensitive<string> {
     const bytes = fromBase64Url(token)
     if (bytes === undefined || bytes.length < MIN_TOKEN_BYTES || bytes[0] !== VERSION) {
-      throw new FernetError('airflow-fernet-token', 'the value is not a Fernet token and may not be encrypted')
+      throw new FernetError('airflow-fernet-token', 'the value is not a Fernet token; it might be unencrypted')
     }
     const signed = bytes.subarray(0, -MAC_BYTES)
     const key = this.#keys.find((candidate) => timingSafeEqual(macOf(candidate, signed), bytes.subarray(-MAC_BYTES)))

@@ -25,8 +25,8 @@ export function suggestConnectionField(key: string): string | undefined {
  * `Database` is `['schema']` for Postgres and `['extra', 'database']` for Snowflake. Case, spaces and punctuation are
  * ignored.
  *
- * Common synonyms of a field also match, provided that `connType` is not empty and that this type uses the field for
- * its usual purpose.
+ * Common synonyms also match, such as `username` for `login`. Synonyms are ignored if `connType` is empty, or if the
+ * type uses the field for a different purpose.
  */
 export function fieldLabelled(connType: string, label: string): readonly string[] | undefined {
   const { fields, hidden, extra, extraLabel, keyPair } = formOf(connType)

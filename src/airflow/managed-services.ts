@@ -1,6 +1,6 @@
 /**
  * Generates settings for Astro, Amazon MWAA and Cloud Composer, and lists the options that these services manage
- * themselves. Based on the vendors' documentation and source code; no test runs against the real services. Pure.
+ * themselves. Based on the vendors' documentation and source code; not tested against the real services. Pure.
  *
  * None of these services can give Airflow a private credentials file. The backend kwargs, including the secret ID, are
  * therefore passed directly in an Airflow setting.
@@ -37,8 +37,8 @@ const CA_FOLDERS: Readonly<Record<ManagedService, string>> = {
 }
 
 /**
- * Options that a managed service sets itself, because the service runs the database and the broker and generates the
- * keys. The service's values override even the `_cmd` and `_secret` variants of these options.
+ * Options that a managed service such as MWAA sets itself: those for the database, the broker and the keys that it
+ * generates. The service's values override even the `_cmd` and `_secret` variants of these options.
  */
 export const SERVICE_OPTIONS: ReadonlySet<string> = new Set([
   'api.secret_key',
@@ -82,12 +82,14 @@ export function managedSettingsText(
 ): Sensitive<string> {
   const options = {
     ...given,
-    // Use the provider version that MWAA installs, because an older provider fails on kwargs meant for a newer one.
+    // On MWAA, generate kwargs for the provider version that MWAA installs. A provider fails on kwargs that were added
+    // in a later version.
     providerVersion: service === 'mwaa' ? mwaaProvider(given.airflowVersion) : given.providerVersion,
     caCert: given.caCert && `${CA_FOLDERS[service]}/${MANAGED_CA}`,
     options: given.options?.filter(({ option }) => !SERVICE_OPTIONS.has(option)),
-    // Set the `[workers]` backend as well as `[secrets]`, because MWAA has its own default for `[workers]`. Composer is
-    // the exception: it documents only `[secrets]`, and tasks fall back to that section.
+    // Configure the backend in both `[workers]` and `[secrets]`, because MWAA would otherwise apply its own default to
+    // `[workers]`. On Composer, set only `[secrets]`. Composer does not document `[workers]`, and tasks fall back to
+    // `[secrets]`.
     isWorkerLocal: service !== 'composer',
   }
   return backendKwargs(options).map((text) => {
@@ -120,8 +122,8 @@ const FORMATS: Readonly<Record<ManagedService, (settings: readonly AirflowSettin
 }
 
 /**
- * Returns the contents of the file that installs the CA certificates on a service. For MWAA, returns lines for its
- * startup script.
+ * Returns the file contents that install the CA certificates on a managed Airflow service. For MWAA, the result is a
+ * snippet for the startup script.
  */
 export function managedCaText(service: ManagedService, pem: string): string {
   const text = `${certificatesIn(pem) ?? ''}\n`

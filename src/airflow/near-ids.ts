@@ -3,8 +3,10 @@
 export interface NearId {
   readonly id: string
   /**
-   * How the suggestion differs from the input. `case`: only in letter case. `dash`: in `-` versus `_`, and possibly
-   * case. `letters`: in one or two letters.
+   * How the suggestion differs from the input:
+   * - `case`: only the letter case differs.
+   * - `dash`: `-` and `_` are swapped, and the case may differ too.
+   * - `letters`: one or two letters differ.
    */
   readonly differs: 'case' | 'dash' | 'letters'
 }

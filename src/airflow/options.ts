@@ -27,8 +27,9 @@ export const SENSITIVE_OPTIONS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Given `core.fernet_key_cmd` or `core.fernet_key_secret`, returns the option that it sets (`core.fernet_key`) and the
- * source of the value. Returns undefined for any other name, including `api_auth.jwt_secret`, which is a real option.
+ * Splits a name such as `core.fernet_key_cmd` or `core.fernet_key_secret` into the base option (`core.fernet_key`) and
+ * the source of its value. Returns undefined for other names. For example, `api_auth.jwt_secret` is an ordinary option
+ * that happens to end in `_secret`.
  */
 export function indirectOption(
   option: string,

@@ -1,5 +1,6 @@
 /**
- * Detects copy-and-paste damage in PEM data. Checks the markers and the length, but does not validate the key. Pure.
+ * Detects copy-and-paste damage in PEM data. Checks the BEGIN and END lines and the content's length, but does not
+ * validate the key. Pure.
  */
 
 export type PemDamage =
@@ -15,8 +16,8 @@ export type PemDamage =
 const BEGIN = /-----BEGIN ([A-Z\d ]+)-----/g
 const END = /-----END [A-Z\d ]+-----/g
 /**
- * Detects PEM data. Markers in the middle of a line are ignored, because they are part of something else, such as JSON
- * or a script.
+ * Detects PEM data by a BEGIN or END marker at the start of a line. A marker in the middle of a line is ignored,
+ * because the PEM is then embedded in other text, such as JSON or a script.
  */
 const IS_PEM = /^\s*["']?-----BEGIN |\n-----BEGIN |\n-----END [A-Z\d ]+-----\s*$/
 /** PEM labels whose content is exactly one DER sequence. */
@@ -34,7 +35,7 @@ export function pemDamage(text: string): PemDamage | undefined {
     if (end === -1) return 'cut-off'
     const body = block.slice(0, end)
     if (/^(?:\\+r)?\\+n/.test(body)) return 'escaped'
-    // Headers such as Proc-Type mean that the content is encrypted.
+    // Skip the DER check if there are headers such as `Proc-Type:`. They mean that the content is encrypted.
     if (IS_DER.test(label) && !body.includes(':') && !isWholeSequence(body.replaceAll(/\s/g, ''))) return 'content'
     if (!/^[ \t]*\r?\n/.test(body) || !/\n[ \t]*$/.test(body.slice(-200))) return 'joined'
   }
@@ -43,8 +44,8 @@ export function pemDamage(text: string): PemDamage | undefined {
 
 function isWholeSequence(base64: string): boolean {
   if (!/^[A-Za-z\d+/]+={0,2}$/.test(base64)) return false
-  // Use `atob` because this code also runs in the browser. `atob` throws on incorrect padding and on a leftover final
-  // character, so remove the padding and any such character first.
+  // This code also runs in the browser, so it decodes with `atob`. `atob` throws if the padding is wrong or if the last
+  // base64 group has only one character. Remove the padding and such a character first.
   const digitsOnly = base64.replaceAll('=', '')
   const whole = digitsOnly.length % 4 === 1 ? digitsOnly.slice(0, -1) : digitsOnly
   const bytes = Uint8Array.from(atob(whole), (byte) => byte.charCodeAt(0))

@@ -7,13 +7,14 @@ export interface PodTemplate {
   readonly role: string
   readonly settings: AirflowSettings
   /**
-   * The files that the settings need, with their absolute paths on this machine and in the pod. All are stored in one
-   * Kubernetes Secret.
+   * The files that Airflow's settings refer to. Each has an absolute path on this machine and a path in the pod. All
+   * the files are stored in one Kubernetes Secret.
    */
   readonly files: readonly { readonly source: string; readonly target: string }[]
   readonly serviceAccount: string | undefined
   /**
-   * A projected service account token to mount. Set if the pod does not use the default token that Kubernetes mounts.
+   * A projected service account token to mount. Needed only if the pod logs in with a token other than Kubernetes'
+   * default token.
    */
   readonly token: { readonly folder: string; readonly name: string; readonly audience: string | undefined } | undefined
   /** The arguments for the `airflow` command. Undefined for a worker, because the executor supplies them. */

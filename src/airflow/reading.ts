@@ -7,8 +7,8 @@
  *
  * Invariant: the reason for a `lost` result never contains a value. It may contain the names of unknown keys.
  *
- * Some secrets are read differently by Airflow's server model and its Task SDK, or by Airflow 2 and 3. Tasks must keep
- * working after an Airflow upgrade, so the result is `lost` even if only one of these would fail:
+ * Airflow 2, the Airflow 3 server and the Task SDK read some secrets differently. Tasks must keep working after an
+ * Airflow upgrade, so a secret is `lost` if any of the three cannot use it. This affects the following cases:
  * - `extra` is not a JSON object: Airflow 3 raises, while Airflow 2 warns and returns an empty object.
  * - There is a `team_name` key: only the server model of Airflow 3.2 and later accepts it.
  * - `conn_type` is not a string: Airflow raises or passes it on, and no hook is found for it.
@@ -33,8 +33,9 @@ import { hasSpilledPassword } from './spilled-password.ts'
 import { parseConnectionUri } from './uri.ts'
 
 /**
- * How a provider version converts a stored secret into a connection. `constructor`: versions up to 4.7.1 call
- * `Connection(conn_id, **secret)`. `json`: 4.7.2 and later call `from_json`.
+ * The way that a version of the HashiCorp provider converts a Vault secret into a connection:
+ * - `constructor`: versions up to 4.7.1 call `Connection(conn_id, **secret)`.
+ * - `json`: versions 4.7.2 and later call `from_json`.
  */
 export type ProviderGeneration = 'constructor' | 'json'
 
@@ -55,7 +56,10 @@ export interface ReadConnection {
 export type AirflowReading =
   | { readonly kind: 'connection'; readonly connection: ReadConnection }
   | { readonly kind: 'variable'; readonly value: Sensitive<string> }
-  /** Airflow cannot use the secret: it either reports that the ID "isn't defined" or fails later, on use. */
+  /**
+   * Airflow cannot use the secret. Either the lookup reports that the ID "isn't defined", or a task fails when it uses
+   * the result.
+   */
   | { readonly kind: 'lost'; readonly reason: string }
 
 export function readStoredConnection(
@@ -121,8 +125,8 @@ function readRecord(connId: string, record: JsonObject, generation: ProviderGene
 
 /**
  * Checks whether Airflow would reject a connection for having both `uri` and other fields. The `Connection` constructor
- * allows other fields if they are all empty. The Task SDK is stricter: `from_json` removes only some of the empty
- * fields, and any key that remains is an error.
+ * allows other fields if they are all empty. The Task SDK's `from_json` is stricter. It drops certain fields if they
+ * are empty, and then fails if any field besides `uri` remains.
  */
 function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration): boolean {
   if (generation === 'constructor') {
@@ -160,7 +164,10 @@ function readFields(connId: string, record: JsonObject, generation: ProviderGene
   }
 }
 
-/** Converts `conn_type` and `port` as Airflow's `from_json` does. If it would raise, returns the reason instead. */
+/**
+ * Converts `conn_type` and `port` as Airflow's `from_json` does. If `from_json` would raise an error, returns the
+ * reason instead.
+ */
 function readTyped({ conn_type, port }: JsonObject): Pick<ReadConnection, 'connType' | 'port'> | string {
   const number = port === undefined || isFalsy(port) ? 'none' : pythonInt(port)
   if (number === undefined) return 'the "port" field is not a number'

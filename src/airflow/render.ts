@@ -1,9 +1,8 @@
 /**
- * Renders Airflow's settings as an env file, for airflow.cfg, as JSON, or for a Compose file. The settings contain no
- * secrets.
+ * Renders Airflow's settings in four formats: env file, airflow.cfg, JSON and Compose. The settings contain no secrets.
  *
- * Any value is allowed, because each format escapes it: shell quotes for `set -a; . file`, `%%` for `%` in airflow.cfg,
- * and `$$` for `$` in Compose.
+ * Values may contain any character, because they are escaped. An env file uses shell quoting, so that `set -a; . file`
+ * works. In airflow.cfg, `%` becomes `%%`. In Compose, `$` becomes `$$`.
  */
 import { type AirflowSetting, type AirflowSettings, shellQuote } from './settings.ts'
 import { shellWords } from './shell-words.ts'
@@ -33,8 +32,8 @@ const RENDERERS: Readonly<Record<SettingsFormat, (settings: readonly AirflowSett
 }
 
 /**
- * Extracts the path of the backend kwargs file from settings that were rendered as an env file. Returns undefined if
- * they do not refer to such a file.
+ * Finds the path of the backend kwargs file in the text of an env file that Plenum rendered. Returns undefined if the
+ * text has no such path.
  */
 export function kwargsFileOf(text: string): string | undefined {
   const [, quoted = ''] = /^AIRFLOW__SECRETS__BACKEND_KWARGS_CMD=(.*)$/m.exec(text) ?? []
@@ -53,7 +52,10 @@ export interface ComposeService {
   readonly host: string | undefined
   /** Whether the container uses the host network, which is required when Vault listens only on loopback. */
   readonly sharesNetwork: boolean
-  /** Which Compose services the snippet is for, as shown in its header comment. Default: all Airflow services. */
+  /**
+   * Names the Compose services that the generated YAML applies to. Shown in a comment above the YAML. Default: all
+   * Airflow services.
+   */
   readonly purpose?: string | undefined
   /** The arguments for the `airflow` command. By default, the service's command is not overridden. */
   readonly command?: readonly string[] | undefined

@@ -1,9 +1,9 @@
 /**
- * Recognises the names that Airflow itself treats as sensitive. In its logs and UI, Airflow masks the values of
- * variables and `extra` keys whose name contains one of these keywords. The list comes from Airflow 3.3.2; 2.11.2 has
- * fewer keywords.
+ * Recognises the names that Airflow treats as sensitive. If the name of a variable or an `extra` key contains one of
+ * the keywords below, Airflow masks the value in its logs and UI. The keywords come from Airflow 3.3.2. Airflow 2.11.2
+ * has fewer.
  *
- * This does not find every secret: a password stored under any other name is not detected.
+ * A secret whose name contains none of the keywords is not detected.
  */
 
 const PARTS = [

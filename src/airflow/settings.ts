@@ -1,22 +1,23 @@
 /**
- * Generates the settings that connect Airflow to Vault: the `[secrets]` section, and the kwargs file that it points to,
- * which contains the keyword arguments for Airflow's VaultBackend.
+ * Generates the settings that connect Airflow to Vault: the `[secrets]` section and a kwargs file. The kwargs file
+ * contains the keyword arguments for Airflow's VaultBackend.
  *
  * Invariant: the settings contain no secrets. `role_id` and `secret_id` appear only in the kwargs file (mode 0600).
  * Airflow 2.6.2 and later read that file by running `[secrets] backend_kwargs_cmd`. Airflow splits the command using
  * shell rules, but runs it without a shell. If the output is not valid JSON, Airflow only logs a warning and creates
- * the backend without arguments, so the file is always generated here instead of being written by hand.
+ * the backend without arguments. A typo would be easy to miss, so Plenum always generates the file.
  *
- * If Airflow logs in with an identity provided by its platform, the kwargs contain no secret. They are then inlined in
- * the settings, so no file has to be copied to Airflow's machines.
+ * With Kubernetes or JWT auth, the kwargs contain no secret. They are then inlined in the settings, so no file has to
+ * be copied to Airflow's machines.
  *
- * The `[secrets]` section applies to all processes. Every Airflow 2 process uses it, and Airflow 3 tasks use it when
- * `[workers] secrets_backend` is not set (checked in 3.3.2).
+ * Every Airflow 2 process uses the `[secrets]` section. So does Airflow 3, except that tasks prefer `[workers]
+ * secrets_backend` if it is set (checked in 3.3.2).
  *
- * Provider 2.0.0 and later either support the kwargs used here or pass them on to hvac, the Python client for Vault
- * (`namespace`, `verify`, `cert`). There are two exceptions: the JWT kwargs, which plenum.yaml validation rejects for
- * older providers, and `use_team_secrets_path`, which is set only for providers that support it. The namespace must be
- * passed as a kwarg, because hvac does not read VAULT_NAMESPACE.
+ * The kwargs work with provider 2.0.0 and later. The provider passes `namespace`, `verify` and `cert` on to hvac, the
+ * Python client for Vault. The namespace must be a kwarg, because hvac does not read VAULT_NAMESPACE. Two features need
+ * a newer provider:
+ * - JWT auth. Validation of plenum.yaml rejects it if the provider is too old.
+ * - `use_team_secrets_path`. This kwarg is set only if the provider supports it.
  */
 import { shellQuote } from '../base/text/shell-quote.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
@@ -47,13 +48,16 @@ export interface BackendOptions {
   readonly caCert?: string | undefined
   /** The path of a single PEM file that contains Airflow's client certificate and its key. */
   readonly clientCert?: string | undefined
-  /** Disables certificate verification, so that any server that responds at the address is trusted. */
+  /** Disables certificate verification. Airflow then trusts any server that responds at Vault's address. */
   readonly skipVerify?: boolean | undefined
   /** The Vault folder that contains Airflow's configuration options. By default, no options are read from Vault. */
   readonly configPath?: string | undefined
 }
 
-/** A login that uses a token file provided by the platform that Airflow runs on. */
+/**
+ * Settings for logging in to Vault with a token file from Airflow's platform, such as a Kubernetes service account
+ * token.
+ */
 export interface PlatformIdentity {
   readonly kind: 'kubernetes' | 'jwt'
   /** The name of the role in Vault. */
@@ -87,7 +91,7 @@ export interface SettingsOptions extends BackendOptions {
   readonly page?: PageOptions | undefined
 }
 
-/** Settings for the page that the plugin in python/airflow-plugin adds to Airflow's UI. */
+/** Settings for Plenum's Airflow plugin (python/airflow-plugin), which adds a page to Airflow's UI. */
 export interface PageOptions {
   /** The Vault role that Plenum's Airflow plugin logs in with. */
   readonly role: string
@@ -168,10 +172,10 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
 /**
  * Returns the settings for Plenum's Airflow plugin.
  *
- * The plugin normally takes Vault's address and certificates from the backend kwargs. That does not work if the kwargs
- * point to `plenum agent`: the agent always reads with Airflow's role, and the plugin needs a different role. The
- * plugin therefore gets separate kwargs whenever Airflow may be using an agent. This includes pods that log in with
- * Kubernetes or JWT auth, because they may run an agent as a sidecar.
+ * The plugin normally takes Vault's address and certificates from the backend kwargs. Those kwargs may point to `plenum
+ * agent` instead of Vault. The agent always uses Airflow's role, but the plugin needs a different role. So if Airflow
+ * might use an agent, the plugin gets separate kwargs. Pods with Kubernetes or JWT auth always get them, because such
+ * pods may run the agent as a sidecar.
  */
 function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
   const { platform, agentPort, kwargsFile } = options
@@ -210,12 +214,12 @@ export function backendKwargs(options: KwargsOptions): Sensitive<string> {
   })
 }
 
-/** Returns the contents of the kwargs file for logging in with a platform identity. */
+/** Returns the contents of the kwargs file for Kubernetes or JWT auth. */
 export function platformKwargsText(options: BackendOptions, platform: PlatformIdentity): string {
   return fileText(platformKwargs(options, platform))
 }
 
-/** Returns the contents of the kwargs file for using the Vault token in `tokenFile`. */
+/** Returns the contents of a kwargs file that makes Airflow authenticate with the Vault token in `tokenFile`. */
 export function tokenKwargsText(options: BackendOptions, tokenFile: string): string {
   checkOptions(options)
   checkFile('tokenFile', tokenFile)
@@ -251,8 +255,8 @@ function fileText(kwargs: Kwargs): string {
 }
 
 /**
- * Serializes the kwargs as one line of JSON. Escapes the characters that Airflow (`$NAME`, and `%` in airflow.cfg) or
- * Helm (`{{`) would interpolate.
+ * Serializes the kwargs as one line of JSON. Escapes everything that could be interpolated: `$NAME` in any Airflow
+ * setting, `%` in airflow.cfg, and `{{` in Helm.
  */
 function inOneLine(kwargs: Kwargs): string {
   return JSON.stringify(kwargs)
@@ -272,10 +276,10 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     kv_engine_version: 2,
     connections_path: oneOrList(connectionsPath),
     variables_path: oneOrList(variablesPath),
-    // `null` if no configuration options are stored in Vault. If the key were omitted, Airflow would query Vault for
-    // every `*_secret` option.
+    // Pass `null` explicitly if Vault stores no configuration options. Without a `config_path` kwarg, Airflow would
+    // query Vault for every `*_secret` option.
     config_path: configPath,
-    // By default, the provider expects each auth method to be mounted under its own name.
+    // Omit the mount path if it equals the auth method's name, such as `approle`. That is the provider's default.
     ...(authMount === login['auth_type'] ? {} : { auth_mount_point: authMount }),
     ...(namespace === undefined || namespace === '' ? {} : { namespace }),
     ...(skipVerify ? { verify: false } : caCert === undefined ? {} : { verify: caCert }),
@@ -292,9 +296,9 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
 }
 
 /**
- * Checks whether this provider version ignores the `verify` kwarg and VAULT_CACERT. Such versions pass hvac an HTTP
- * session whose `verify` setting overrides both. Adding a `session` key to the kwargs stops the provider from creating
- * that session.
+ * Checks whether this provider version ignores the `verify` kwarg and VAULT_CACERT. Such versions create an HTTP
+ * session for hvac, and the session's TLS setting takes precedence. As a workaround, a `session` key in the kwargs
+ * stops the provider from creating that session.
  */
 function sessionOverridesVerify(providerVersion: string): boolean {
   const provider = parseVersion(providerVersion, 'provider')

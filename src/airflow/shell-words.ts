@@ -1,6 +1,6 @@
 /**
- * Splits a command line into words like Python's `shlex.split`, which is how Airflow parses its `_CMD` settings before
- * running them without a shell. Quotes and backslashes are interpreted; variables, globs and pipes are not.
+ * Splits a command line into words like Python's `shlex.split`. Airflow splits its `_CMD` settings this way, and then
+ * runs them without a shell. Quotes and backslashes are interpreted. Variables, globs and pipes are not.
  */
 
 /** Splits a command line into words. Returns undefined if it has an unclosed quote or ends with a backslash. */

@@ -1,15 +1,16 @@
 /**
- * Determines which version of the HashiCorp provider ships in the container image of an Airflow release. The release's
- * constraint file pins the provider to the version that was the latest when the file was created. Pure.
+ * Determines which version of the HashiCorp provider ships in the container image of an Airflow release. Each release
+ * has a constraint file, which pins the newest provider available at the time. Pure.
  *
  * The table below is derived from PyPI release dates: it lists the latest provider as of three days before each Airflow
- * release. The constraint files of 2.8.1 and 2.9.2 agree with the table. There is a row for each change in the
- * provider's minor version, and for each release that reads secrets differently.
+ * release. The constraint files of 2.8.1 and 2.9.2 agree with the table. A new row starts wherever the provider's minor
+ * version changes, or a patch release changes how secrets are read.
  */
 import { isAtLeast, parseVersion } from './versions.ts'
 
 const SHIPPED_PROVIDERS: readonly (readonly [airflow: string, provider: string])[] = [
-  // The earliest 2.0 releases shipped provider 1.0, which Plenum does not support.
+  // The earliest Airflow 2.0 releases actually shipped provider 1.0. Plenum does not support 1.0, so assume provider
+  // 2.0.0.
   ['2.0.0', '2.0.0'],
   ['2.1.4', '2.1.0'],
   ['2.3.0', '2.2.0'],

@@ -1,10 +1,11 @@
 /**
  * Detects connection URIs whose password contains an unencoded `?`, `/` or `#`. Pure.
  *
- * Airflow ends the URI's authority at the first of these characters. Usually the start of the password is then parsed
- * as an invalid port. In `user:12?rest@host` and `user:p@ss/rest@host`, however, part of the password looks like a
- * valid port or host, so Airflow accepts the URI. The rest of the password ends up in the schema or in an `extra` key,
- * and neither is treated as a secret. Such a URI can be recognised by an `@` after the authority.
+ * Airflow treats the first such character as the end of the authority (`user:password@host:port`). Parsing then usually
+ * fails, because the start of the password is read as the port. But Airflow accepts `user:12?rest@host` and
+ * `user:p@ss/rest@host`, where part of the password looks like a valid port or host. The rest of the password leaks
+ * into the schema or an `extra` key, which are not treated as secret. Such a URI can be recognised by an `@` after the
+ * authority.
  */
 import { partition } from './python-url.ts'
 

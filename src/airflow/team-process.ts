@@ -26,10 +26,11 @@ export function teamProcess(kind: ProcessKind, team: string, airflowVersion: str
       return {
         command: [kind, '--bundle-name', team],
         settings: [],
-        needs: `the team's DAGs must be in a bundle named ${team}`,
+        needs: `the team's DAGs must be in a DAG bundle named ${team}`,
       }
     return {
-      // Use the DAG folder of Airflow's image. Unlike other commands, `dag-processor` does not expand DAGS_FOLDER.
+      // Spell out the path of the DAG folder in Airflow's image. Other Airflow commands expand the placeholder
+      // DAGS_FOLDER, but `dag-processor` does not.
       command: [kind, '--subdir', `/opt/airflow/dags/${team}`],
       settings: [{ section: 'scheduler', key: 'standalone_dag_processor', value: 'True' }],
       needs:
@@ -39,7 +40,7 @@ export function teamProcess(kind: ProcessKind, team: string, airflowVersion: str
   if (!isAtLeast(version, [3, 2, 0])) {
     throw new AirflowSettingsError(
       'airflowVersion',
-      `a separate triggerer per team requires Airflow 3.2. In Airflow ${airflowVersion}, each triggerer runs the deferred tasks of all teams. Give the triggerer the same Vault settings as the scheduler, and share the entries that deferred tasks need`,
+      `a separate triggerer per team requires Airflow 3.2. In Airflow ${airflowVersion}, each triggerer runs the deferred tasks of all teams. Give the triggerer the same Vault settings as the scheduler. If a deferred task needs a connection or variable, share that entry with all teams`,
     )
   }
   return {

@@ -1,13 +1,12 @@
 /**
  * Parses and formats connection URIs the way Airflow does (checked against 2.11.2 and 3.3.2).
  *
- * A URI cannot represent everything in a connection: it has no description, it does not distinguish `-` from `_` in the
- * type, and all plain query values are strings. Plenum therefore stores individual fields, and parses URIs only because
- * users already have them.
+ * A URI cannot represent everything in a connection. It has no description, it does not distinguish `-` from `_` in the
+ * type, and all plain query values are strings. Plenum therefore accepts URIs as input, but stores individual fields.
  *
- * Parsing follows Airflow 2 and the Airflow 3 Task SDK, which tasks use. Airflow 3's server-side metadata model (at
- * least in 3.3.2) differs in one way: it parses query values that are valid JSON (`?port=1`, `?flag=true`).
- * `formatConnectionUri` never produces a URI that the two would read differently.
+ * Parsing matches what tasks see in Airflow 2 and in the Airflow 3 Task SDK. The Airflow 3 server (at least in 3.3.2)
+ * differs in one way: it parses query values as JSON if it can (`?port=1`, `?flag=true`). Tasks and the server always
+ * agree on a URI from `formatConnectionUri`.
  */
 import { sensitive, type Sensitive } from '../base/sensitive/index.ts'
 import { type Connection, isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from './connection.ts'
@@ -59,8 +58,8 @@ function parse(connId: string, text: string): Connection {
   const marks = text.split('://').length - 1
   if (marks > 2) throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains "://" more than twice')
   const { scheme } = splitUrl(text)
-  // Airflow removes every occurrence of `<scheme>://` from the URI. If the host has its own protocol, the remaining
-  // text starts with that protocol.
+  // Airflow removes every occurrence of `<scheme>://` from the URI. The host may include a second scheme:
+  // `spark://k8s://host` becomes `k8s://host`.
   const below = text.replaceAll(`${scheme}://`, marks === 2 ? '' : '//')
   if (marks === 2 && /[@:]/.test(partition(below, '://')[0])) {
     throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains an "@" or ":" before the second "://"')
@@ -90,8 +89,8 @@ function urlInQuery(connId: string, text: string): AirflowFormatError | undefine
   const parameter = query.split('&').find((one) => one.includes('://'))
   if (parameter === undefined) return undefined
   const name = /^([\w.-]{1,64})=/.exec(parameter)?.[1]
-  // Decide whether the error may show the parameter name. In `user:pa?ss=x@host`, what looks like a parameter name is
-  // really part of the password. An `@` in the query is the sign of this.
+  // Decide whether the error may show the parameter name. An `@` in the query suggests that the name is really part of
+  // the password, like `ss` in `user:pa?ss=x@host`.
   const isSafe = name !== undefined && (!query.includes('@') || /url|uri|endpoint|proxy|__extra__/i.test(name))
   const what = isSafe ? `the query parameter ${name}` : 'the part after "?"'
   return new AirflowFormatError(
@@ -131,8 +130,8 @@ function extraOf(connId: string, query: string): Sensitive<JsonObject> | undefin
 }
 
 /**
- * Returns a URI that every Airflow version parses back into this connection, apart from the description and empty
- * fields.
+ * Formats a connection as a URI. Every Airflow version parses the URI back into the same connection, except that the
+ * description and empty fields are lost.
  *
  * @throws {AirflowFormatError} 'airflow-uri-inexpressible' if the type is not a valid URI scheme, or a field contains
  * an unpaired surrogate.
@@ -157,7 +156,10 @@ export function formatConnectionUri(connection: Connection): Sensitive<string> {
   return sensitive(`${scheme}://${authority}/${encode(schema)}${query}`)
 }
 
-/** Percent-encodes the first upper-case letter of a host, because Airflow lower-cases a host up to its first `%`. */
+/**
+ * Preserves the case of a host by percent-encoding its first upper-case letter. This works because Airflow lower-cases
+ * only the text before the first `%`.
+ */
 function keepCase(quoted: string): string {
   const [plain] = partition(quoted, '%')
   const upper = plain.search(/[A-Z]/)
@@ -167,8 +169,8 @@ function keepCase(quoted: string): string {
 
 /**
  * Formats `extra` for the URI's query. Uses plain parameters (`?key=value`) if every Airflow version would read them
- * back unchanged. This rules out non-strings, and strings such as `1` or `true` that some versions parse as JSON.
- * Otherwise `extra` is written as JSON in the `__extra__` parameter.
+ * back unchanged. Otherwise, writes `extra` as JSON in the `__extra__` parameter. `__extra__` is needed for non-string
+ * values, and for strings such as `1` or `true`, which some versions parse as JSON.
  */
 function formatExtra(extra: JsonObject): string {
   const entries = Object.entries(extra)

@@ -32,8 +32,8 @@ const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
 }
 
 /**
- * How the library that parses a field handles each kind of PEM damage. A kind is omitted if the library's behaviour is
- * unknown.
+ * Describes how one Python library reacts to each kind of damaged PEM data. A kind is omitted if the library's
+ * behaviour is unknown.
  */
 type PemReader = Partial<Record<PemDamage, Problem['severity'] | 'accepted'>>
 /** How paramiko and OpenSSH handle damaged PEM. */
@@ -59,7 +59,10 @@ export function connectionProblems({ connType, password, extra }: ReadConnection
   ]
 }
 
-/** Validates a field that has no fixed format. The format, such as PEM or a key file, is inferred from the value. */
+/**
+ * Validates a free-form field. If the value looks like a known format, such as PEM or a JSON key file, it is checked
+ * against that format.
+ */
 export function valueProblems(keys: readonly string[], value: Sensitive<Json>): FormatProblem[] {
   return problemsIn(keys, value.reveal())
 }
@@ -97,8 +100,8 @@ function fernetKeyIn(text: string): string | undefined {
 }
 
 /**
- * Reports a `conn_type` with upper-case letters, because Airflow's hook lookup is case-sensitive. Only known types are
- * reported, since a custom provider may use upper case.
+ * Reports a known `conn_type` that is misspelt with upper-case letters, such as `Postgres`. Airflow's hook lookup is
+ * case-sensitive. Unknown types are accepted, because a custom provider may use upper case.
  */
 function typeProblem(type: string): Problem | undefined {
   const known = normalizeConnType(type.toLowerCase())
@@ -140,7 +143,8 @@ const AS_TEXT: Problem = {
 function keyFileProblems(keys: readonly string[], value: Json): FormatProblem[] {
   const file = typeof value === 'string' ? parseJsonText(value)?.value : value
   if (!isJsonObject(file)) return at(keys, NOT_JSON)
-  // This is only a warning, because gcloud also accepts user credentials in this field.
+  // A missing `private_key` is only a warning. gcloud also accepts a file with user credentials, which has no private
+  // key.
   if (typeof file['private_key'] !== 'string')
     return at(keys, { severity: 'warning', text: 'is a key file without a private_key', hint: WHOLE_FILE })
   return privateKeyProblems(keys, file)
@@ -161,7 +165,8 @@ function problemsIn(keys: readonly string[], value: Json): FormatProblem[] {
       ? privateKeyProblems(keys, value)
       : Object.entries(value).flatMap(([key, inner]) => problemsIn([...keys, key], inner))
   if (typeof value !== 'string') return []
-  // Only key files are checked for valid JSON. Other JSON-like strings may be templates or Python dicts.
+  // Require valid JSON only if the value looks like a service account key file. Other JSON-like strings may be
+  // templates or Python dicts.
   const isKeyFile = value.trim() === '{' || /^\s*\{\s*"type":\s*"service_account"/.test(value)
   if (!isKeyFile) return at(keys, pemProblem(value, {}))
   const file = parseJsonText(value)?.value

@@ -23,9 +23,9 @@ export type Version = readonly [number, number, number]
 export interface Provider {
   readonly version: string
   readonly generation: ProviderGeneration
-  /** The number of HTTP requests for the first lookup by a backend instance that logs in with AppRole. */
+  /** How many HTTP requests a new VaultBackend instance sends for its first lookup, when it uses AppRole. */
   readonly requestsPerLookup: number
-  /** The number of HTTP requests for each subsequent lookup by the same backend instance. */
+  /** How many HTTP requests a VaultBackend instance sends for each lookup after the first. */
   readonly requestsPerRepeat: number
 }
 
@@ -129,8 +129,8 @@ const BEHAVIOUR_CHANGES: Readonly<Record<keyof typeof NAMES, readonly Version[]>
 }
 
 /**
- * Shortens a version such as 2.9.3 to `2.9`, so that it stays correct after a patch upgrade. The short form means "the
- * latest patch release". If that release reads secrets differently, the full version is returned instead.
+ * Shortens a version such as 2.9.3 to `2.9`, so that it stays correct after a patch upgrade. `2.9` means "the latest
+ * 2.9 patch release". The version is left in full if a later patch release changed how secrets are read.
  */
 export function briefVersion(text: string, what: keyof typeof NAMES): string {
   const [major, minor, patch] = parseVersion(text, what)
@@ -156,7 +156,7 @@ export function versionWarnings(airflow: string, provider: string): string[] {
   // In Airflow 3.0 to 3.3.1, the Task SDK creates a new backend for every lookup.
   if (isAtLeast(airflowVersion, [3, 0, 0]) && !isAtLeast(airflowVersion, [3, 3, 2]))
     warnings.push(
-      `Airflow ${airflow} logs in to Vault again for every secret that a task reads (${requestsPerLookup} requests each with provider ${provider}); Airflow 3.3.2 with provider 4.8.1 needs 2 requests for the first secret and 1 for each additional secret`,
+      `Airflow ${airflow} logs in to Vault again for every secret that a task reads. With provider ${provider}, that takes ${requestsPerLookup} requests per secret. Airflow 3.3.2 with provider 4.8.1 needs 2 requests for the first secret and 1 for each additional secret`,
     )
   else if (requestsPerLookup !== 2)
     warnings.push(

@@ -44,8 +44,8 @@ interface CfgOption {
   value: string
   readonly line: number
   /**
-   * True if this option is followed by a line that is not indented and is not another option. ConfigParser rejects such
-   * a file.
+   * True if the line after this option is neither an indented continuation nor another option. ConfigParser rejects
+   * such a file.
    */
   isCutOff: boolean
 }

@@ -35,8 +35,8 @@ const HEADS: ReadonlyMap<string, readonly string[]> = new Map([
   ['b0d31815b5a6', ['2.4']],
   ['e07f49787c9d', ['2.4']],
   ['290244fb8b83', ['2.5']],
-  // 2.6.0 and 2.6.1 are listed separately from the rest of 2.6, because they cannot read the backend's settings from a
-  // command. Airflow added that feature in 2.6.2.
+  // Airflow 2.6.2 added the ability to read the secrets backend's settings from a command. Versions 2.6.0 and 2.6.1
+  // lack that feature, so they are listed separately.
   ['98ae134e6fff', ['2.6.0', '2.6.1']],
   ['c804e5c76e3e', ['2.6']],
   ['405de8318b3a', ['2.7']],

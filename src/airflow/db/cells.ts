@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto'
 import type { Columns, RawRow, TableName } from './database.ts'
 import { FLAGS, type Shape } from './tables.ts'
 
-/** The alias of the team name column that the join in `sql.ts` adds to each row. */
+/** The alias of the column that holds a row's team name. A join in `sql.ts` adds this column. */
 export const TEAM_ALIAS = 'plenum_team'
 
 /** Decodes bytes in the database's encoding. Returns undefined if they are not valid text. */
@@ -66,7 +66,7 @@ function cellValue(name: string, cell: unknown, decode: Decode): Cell {
       ? { kind: 'bytes', digest: `sha256:${createHash('sha256').update(cell).digest('hex')}` }
       : { kind: 'value', value: text }
   }
-  // Any other cell is either a SQLite bigint or comes from a column whose type was altered, for example to a date.
+  // Two cases remain: a SQLite bigint, or a value from a column that someone changed to another type, such as a date.
   return {
     kind: 'value',
     value: cell instanceof Date ? cell.toISOString() : typeof cell === 'bigint' ? String(cell) : JSON.stringify(cell),

@@ -1,9 +1,9 @@
 /**
- * The interface to the `connection` and `variable` tables of Airflow's database. They are read as one consistent
+ * The interface to the `connection` and `variable` tables of Airflow's database. The tables are read as one consistent
  * snapshot and changed in one transaction.
  *
- * Invariant: reading changes nothing, and for SQLite does not even create a file next to the database. Driver error
- * messages never leave this folder, because they may quote rows, statements and user names. Every failure is an
+ * Invariant: reading changes nothing. For SQLite, it does not even create a file next to the database. Callers never
+ * see a driver's error message, which may quote rows, statements and user names. Every failure is an
  * `AirflowDatabaseError` with a code.
  */
 import type { AirflowLines } from './airflow-line.ts'
@@ -19,7 +19,7 @@ export interface RawRow {
   readonly rowId: number
   /** The conn_id of a connection, or the key of a variable. */
   readonly key: string
-  /** The row's values, without `id` and without any columns that Plenum does not support. */
+  /** The row's values. Includes only the columns that Plenum supports, and omits `id`. */
   readonly columns: Columns
   /** The name of the row's team. Used for Airflow 3.1, where the row itself has only a team id. */
   readonly team?: string | undefined
@@ -45,7 +45,10 @@ export interface DatabaseOptions {
   readonly access: 'read' | 'write'
   /** Time limit for connecting and for each statement, in ms. Default 15 s. */
   readonly timeoutMs?: number
-  /** The environment of the Python process that writes to a SQLite file. Defaults to this process's environment. */
+  /**
+   * Plenum runs Python to write to a SQLite file. These are the environment variables for that Python process. Defaults
+   * to `process.env`.
+   */
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
@@ -57,8 +60,8 @@ export interface DatabaseDescription {
 }
 
 /**
- * Identifies a database independently of its address, because two databases can share an address and one database can
- * have two addresses.
+ * Identifies a database without relying on its network address. The same address can lead to different databases, and
+ * one database can have several addresses.
  */
 export interface DatabaseIdentity {
   readonly id: string

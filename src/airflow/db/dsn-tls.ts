@@ -1,10 +1,10 @@
 /**
- * Parses the TLS options in a database URL, as the Python drivers name them, and reads the certificate files that they
- * refer to.
+ * Parses the TLS options in a database URL, and reads the certificate files that the options refer to. The option names
+ * are those of the Python drivers.
  *
  * The default is the same as in libpq and libmysqlclient: use TLS if the server supports it, fall back to plaintext,
- * and do not verify the certificate. Specifying a CA file turns on verification for MySQL, and for PostgreSQL with
- * `sslmode=require`.
+ * and do not verify the certificate. For MySQL, specifying a CA file turns on verification. For PostgreSQL, a CA file
+ * together with `sslmode=require` does the same.
  */
 import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { AirflowDatabaseError } from './errors.ts'

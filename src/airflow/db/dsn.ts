@@ -31,8 +31,8 @@ export interface DatabaseTarget {
 
 export interface Endpoint {
   /**
-   * If `kind` is `tcp`, `path` is the host. If it is `socket`, `path` is the socket's folder for PostgreSQL, or the
-   * socket file for MySQL.
+   * Determines what `path` means. For `tcp`, `path` is the host. For `socket`, `path` is the socket's folder
+   * (PostgreSQL) or the socket file (MySQL).
    */
   readonly kind: 'tcp' | 'socket'
   readonly path: string
@@ -85,8 +85,8 @@ const URL_PARTS =
   /^(?<name>[\w+]+):\/\/(?:(?<user>[^:/]*)(?::(?<password>[^@]*))?@)?(?:\[(?<v6>[^/?\]]+)\]|(?<host>[^/:?]*))(?::(?<port>[^/?]*))?(?:\/(?<database>[^?]*))?(?:\?(?<query>.*))?$/su
 
 /**
- * Parses a URL into connection parameters. The result contains plaintext credentials, so it is only for code that
- * connects.
+ * Parses a URL into connection parameters. The result contains plaintext credentials, so use it only to connect to the
+ * database.
  * @throws {AirflowDatabaseError} 'import-dsn'
  */
 export function readDsn(dsn: Sensitive<string>): Dsn {
@@ -170,7 +170,8 @@ function sqliteDsn(parts: Parts, query: URLSearchParams): SqliteDsn {
     throw refused('a SQLite URL needs three slashes before a relative path, or four for an absolute path')
   }
   const path = query.get('uri') === 'true' ? database.replace(/^file:/, '') : database
-  if (path === '' || path === ':memory:') throw refused('Plenum cannot read an in-memory database of another process')
+  if (path === '' || path === ':memory:')
+    throw refused('it refers to an in-memory SQLite database, which Plenum cannot read')
   return { kind: 'sqlite', path: resolve(path) }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Defines what a row in Airflow's database looks like after `plenum import finish` has emptied it. The row is kept so
- * that users can see where the secret went. Its values are cleared so that Airflow cannot fall back to them.
+ * that users can see where the secret went. The row's values are cleared so that Airflow cannot fall back to them.
  *
  * Invariant: `isEmptied` requires an exact match. If a user later fills in even one field, the row counts as edited.
  */

@@ -14,7 +14,7 @@ export type SqlValue = string | number | boolean | null
 
 export type SqlRow = Readonly<Record<string, unknown>>
 
-/** The parts of a SCRAM verifier that the server sends at login. `salt` is base64. */
+/** The SCRAM hashing parameters that the server sends to a client at login. `salt` is base64. */
 export interface ScramSalt {
   readonly salt: string
   readonly iterations: number
@@ -32,8 +32,8 @@ export interface DatabaseReader extends Session {
   readonly dialect: Dialect
   readonly decode: Decode
   /**
-   * Returns a string that identifies the server and database, without the schema. For SQLite it is based on the file
-   * path.
+   * Returns a string that identifies the server and the database. The string does not include the schema. For SQLite,
+   * it is based on the file path.
    */
   identity(): Promise<string>
   /**

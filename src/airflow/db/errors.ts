@@ -24,8 +24,8 @@ export type Failure =
   | 'changed'
 
 /**
- * Thrown if Airflow's database or its connection settings cannot be used, for example because the URL is wrong, the
- * server is not found or the tables are not Airflow's. The code is `import-…` or `finish-row-changed`.
+ * Thrown if Plenum cannot use Airflow's database or its connection settings. Typical causes are a wrong URL, an
+ * unreachable server, or tables that do not belong to Airflow. The code is `import-…` or `finish-row-changed`.
  */
 export class AirflowDatabaseError extends CodedError<FindingCode> {
   override readonly name = 'AirflowDatabaseError'

@@ -1,8 +1,8 @@
 /**
  * Converts a database driver's error to an `AirflowDatabaseError` with a code and a hint.
  *
- * Invariant: only the driver's error code is passed on, and `cause` is never set. A driver's message may include user
- * names, its details may quote whole rows, and MySQL errors include the statement.
+ * Invariant: only the driver's error code is passed on, and `cause` is never set. The rest of a driver's error can leak
+ * data, such as user names, whole rows or (in MySQL) the SQL statement.
  */
 import type { FindingCode } from '../../base/findings/index.ts'
 import { AirflowDatabaseError, type Failure } from './errors.ts'
@@ -92,7 +92,10 @@ const MARIADB_CODES: ReadonlyMap<unknown, string> = new Map([
 export interface Attempt {
   readonly label: string
   readonly access: 'read' | 'write'
-  /** The schema, such as `public`, or the MySQL database. Used in the GRANT statements of a hint. */
+  /**
+   * The PostgreSQL schema, such as `public`, or the MySQL database. The hint for a permission error uses it to suggest
+   * GRANT statements.
+   */
   readonly schema: string | undefined
 }
 
@@ -166,7 +169,7 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   locked: () => ({
     code: 'import-database-login',
     text: 'the account is locked',
-    hint: 'unlock it with ALTER USER … ACCOUNT UNLOCK; if MariaDB blocked it for reaching max_password_errors, run FLUSH PRIVILEGES',
+    hint: 'unlock the account with ALTER USER … ACCOUNT UNLOCK; if MariaDB blocked it after too many failed logins (max_password_errors), run FLUSH PRIVILEGES',
   }),
   expired: () => ({
     code: 'import-database-login',
@@ -233,8 +236,8 @@ const READ_GRANTS = 'SELECT'
 const WRITE_GRANTS = 'SELECT, INSERT, UPDATE, DELETE'
 
 /**
- * Returns a hint with the required grants. Access to `connection` and `variable` is enough, because the other tables
- * only provide team names and the Airflow version.
+ * Returns a hint that lists the required grants. Access to `connection` and `variable` is enough. The other tables are
+ * optional: Plenum reads only team names and the Airflow version from them.
  */
 function grants({ access, schema, label }: Attempt): string {
   const privileges = access === 'read' ? READ_GRANTS : WRITE_GRANTS

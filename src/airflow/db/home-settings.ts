@@ -1,11 +1,11 @@
 /**
- * Finds the database URL and Fernet keys of an Airflow installation. It checks the same sources as Airflow, in the same
- * order: the environment, airflow.cfg, a command, the default. In each source, a setting's current name takes
+ * Finds the database URL and Fernet keys of an Airflow installation. The sources and their order are the same as in
+ * Airflow: the environment, airflow.cfg, a `…_CMD` command, the default. In each source, a setting's current name takes
  * precedence over its deprecated names.
  *
  * A `…_SECRET` setting makes Airflow read the value from its secrets backend. Plenum does not resolve such settings,
- * because it would need Airflow's settings to read that backend in the first place. A database URL that is set this way
- * causes an error. Fernet keys that are set this way only add a note to `facts`.
+ * because connecting to that backend itself depends on Airflow's settings. If the database URL is set this way, an
+ * error is thrown. If the Fernet keys are set this way, a note is added to `facts`.
  */
 import { homedir } from 'node:os'
 import { join } from 'node:path'
@@ -23,8 +23,8 @@ export interface AirflowHomeOptions {
   readonly home: string
   readonly env: EnvLike
   /**
-   * Runs a `_CMD` setting without a shell, as Airflow does, and returns its standard output. `where` is the name of the
-   * setting.
+   * Runs the command from a `…_CMD` setting and returns its standard output. As in Airflow, no shell is used. `where`
+   * is the name of the setting.
    */
   readonly runCommand: (command: string, where: string) => Promise<Sensitive<string>>
   /** Reads a file, or returns undefined if it cannot be read. */
@@ -103,7 +103,7 @@ function keysFact(keys: Setting): string {
     case 'value':
       return keys.value.reveal() === '' ? `no Fernet key (${keys.where} is empty)` : `Fernet keys from ${keys.where}`
     case 'secret':
-      return `${keys.where} reads the Fernet key from Airflow's secrets backend, which Plenum does not read: pass --fernet-key-file`
+      return `cannot read the Fernet key, because ${keys.where} points to Airflow's secrets backend: pass --fernet-key-file`
     case 'none':
       return 'no Fernet key found: pass --fernet-key-file'
   }
@@ -172,7 +172,7 @@ class Lookup {
 
   async #run(command: string, where: string): Promise<Setting> {
     const output = await this.#runCommand(command, where)
-    // Trim the trailing newline. Airflow keeps it, but it is never part of a database URL or a key.
+    // Trim the trailing newline, although Airflow does not. A newline is never part of a database URL or a Fernet key.
     return { kind: 'value', value: output.map((text) => text.replace(/\s+$/, '')), where }
   }
 
@@ -203,7 +203,7 @@ function expand(text: string, env: EnvLike): string {
 }
 
 /**
- * Limits the rounds of expansion. Without a limit, a variable that refers to itself would be expanded forever, as it is
- * in Airflow.
+ * Limits the rounds of expansion, so that a variable that refers to itself cannot cause an endless loop. Airflow has no
+ * such limit.
  */
 const MAX_ROUNDS = 20

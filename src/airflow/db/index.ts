@@ -1,10 +1,9 @@
 /**
- * Reads and changes Airflow's metadata database: locates it, inspects its tables, and returns the rows as stored,
- * without decrypting them. PostgreSQL, MySQL and SQLite behave the same. `sources/read/airflow-db` decrypts and
- * interprets the rows.
+ * Locates, reads and changes Airflow's metadata database, with the same behaviour on PostgreSQL, MySQL and SQLite. Rows
+ * are returned still encrypted. `sources/read/airflow-db` decrypts and interprets them.
  *
- * Invariant: a database that is opened for reading is never changed. Each change includes the row as it was read, and
- * is rejected if the row has changed since.
+ * Invariant: a database that is opened for reading is never changed. To change a row, the caller passes the values that
+ * it read earlier. The write is rejected if the row no longer has those values.
  */
 export { EMPTIED_DESCRIPTION, emptiedColumns, isEmptied } from './emptied-row.ts'
 export type { AirflowDatabase, Columns, DatabaseIdentity, DatabaseOptions, RawRow, RowChange } from './database.ts'

@@ -83,8 +83,8 @@ export class MysqlEngine implements ServerEngine {
   #session(connection: Connection): Session {
     return {
       query: async (sql: string, values: readonly SqlValue[] = []): Promise<readonly SqlRow[]> => {
-        // Run a statement directly if it has no values, because older servers cannot prepare transaction control
-        // statements.
+        // Prepare only statements that have parameters. Older servers cannot prepare statements that start or end a
+        // transaction.
         const work =
           values.length === 0
             ? connection.query<RowDataPacket[]>(sql)
@@ -153,8 +153,8 @@ function isAddress(host: string): boolean {
 }
 
 /**
- * Creates the error for a URL that uses `verify-full` and has an IP address as its host. In that case the driver would
- * check the certificate against "localhost" instead of the IP address.
+ * Creates the error for a URL that combines `verify-full` with an IP address as the host. Plenum rejects such a URL,
+ * because the driver would check the certificate against "localhost" instead of the IP address.
  */
 function needsName({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(
@@ -185,8 +185,9 @@ WHERE table_schema = ? AND table_name IN ('connection', 'variable', 'team', 'ale
 ORDER BY table_name, ordinal_position`
 
 /**
- * Reads the columns of Airflow's tables. `information_schema` lists only the tables that this user can access. A table
- * that is not listed is therefore queried directly, to distinguish a missing table from a missing permission.
+ * Reads the columns of Airflow's tables. `information_schema` lists only the tables that this user can access. If a
+ * table is not listed, it is queried directly. The resulting error shows whether the table or the permission is
+ * missing.
  */
 async function mysqlCatalogue(session: Session, attempt: Attempt): Promise<Catalogue> {
   const schema = attempt.schema ?? ''

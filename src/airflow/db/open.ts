@@ -99,7 +99,8 @@ class OpenDatabase implements AirflowDatabase {
             signal?.throwIfAborted()
             if (rows.length > 0) onRows(rows)
           } catch (reason) {
-            // The caller threw or aborted. This is not a database failure, so let the transaction end normally.
+            // The caller's callback threw, or the caller aborted the read. Neither is a database failure, so let the
+            // transaction end normally.
             return { reason }
           }
         }

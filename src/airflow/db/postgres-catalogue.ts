@@ -72,8 +72,8 @@ function found(row: SqlRow): FoundColumn {
 }
 
 /**
- * Returns the schema on the search path that contains Airflow's tables. If there is none, falls back to `public`. The
- * fallback is needed because PostgreSQL leaves a schema out of the search path if this user may not use it.
+ * Returns the schema that contains Airflow's tables. Tries the search path first, then `public`. The fallback is needed
+ * because PostgreSQL drops a schema from the search path if the user lacks the USAGE privilege on that schema.
  */
 function defaultSchema(all: readonly FoundColumn[], attempt: Attempt): string {
   const places = all.filter(({ table }) => table === 'connection')
@@ -87,7 +87,7 @@ function defaultSchema(all: readonly FoundColumn[], attempt: Attempt): string {
     'import-database-tables',
     `${attempt.label}: Airflow's tables are not in the default schema`,
     {
-      hint: `pass --schema; tables with these names exist in ${names}`,
+      hint: `pass --schema; schemas with matching tables: ${names}`,
     },
   )
 }

@@ -1,9 +1,9 @@
 /**
  * The PostgreSQL engine, built on `pg`.
  *
- * Each read runs in a read-only transaction, which protects the database from changes. Making the whole session
- * read-only would not work behind a pooler such as PgBouncer, which Airflow's chart can deploy. Poolers reject startup
- * parameters or share session settings between clients.
+ * Each read runs in a read-only transaction, which protects the database from changes. The session itself is not made
+ * read-only, because Airflow's chart can put a pooler (PgBouncer) in front of the database. A pooler would either
+ * reject the session setting at startup or apply it to other clients too.
  */
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import type { Client } from 'pg'
@@ -160,8 +160,8 @@ export class PostgresEngine implements ServerEngine {
       ...(options === undefined ? {} : { options }),
       application_name: 'plenum',
       keepAlive: true,
-      // The driver's timeout closes the socket. It is set slightly longer than Plenum's own timeout, so that Plenum's
-      // timeout fires first and the error has a code.
+      // Make the driver's timeout slightly longer than Plenum's. Plenum's timeout then fires first and produces an
+      // error with a code. The driver's timeout still closes the socket.
       connectionTimeoutMillis: this.#timeoutMs + 100,
       ssl: this.#tlsOptions(mode, endpoint.path),
     })
@@ -205,7 +205,8 @@ export class PostgresEngine implements ServerEngine {
     if (mode === 'disable') return false
     return {
       rejectUnauthorized: mode === 'verify-ca' || mode === 'verify-full',
-      // Verify the host from the URL explicitly, because Node would verify "localhost" if the host is an IP address.
+      // Check the certificate against the URL's host explicitly. If the host is an IP address, Node would otherwise
+      // check against "localhost".
       checkServerIdentity: (_, cert) => (mode === 'verify-full' ? checkServerIdentity(host, cert) : undefined),
       ...readTlsFiles(this.#dsn.tls),
     }

@@ -9,15 +9,15 @@
  *   meantime is also in the log, unless the log was restarted. The log's header reveals a restart, and the copy is then
  *   retried.
  * - Journal mode: the copy is accepted only if file sizes and modification times show that nothing was written in the
- *   meantime. An unfinished transaction is rolled back in the copy. Timestamps are only as precise as the kernel's
- *   clock, so copying waits if a file was modified very recently.
+ *   meantime. An unfinished transaction is rolled back in the copy. Two writes in quick succession can get the same
+ *   timestamp, which would hide the second write. Copying therefore waits if a file was modified very recently.
  */
 import { existsSync, promises, readSync, realpathSync, statSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AirflowDatabaseError } from './errors.ts'
 import { applyJournal, applyWal, clearWalMark, withFile } from './sqlite-wal.ts'
 
-/** A fingerprint of the database files. Two fingerprints are equal if nothing was written to the files in between. */
+/** A fingerprint of the database files. It stays the same as long as nothing writes to the files. */
 export type SourceState = string & { readonly __sourceState: never }
 
 interface SourceInfo {
@@ -25,14 +25,15 @@ interface SourceInfo {
   /** The WAL header in hex, or an empty string if there is no WAL. */
   readonly walHeader: string
   readonly state: SourceState
-  /** When the database or its log was last modified, in Unix milliseconds. */
+  /** When the database file or its WAL or journal was last modified, in Unix milliseconds. */
   readonly writtenAt: number
 }
 
 const SETTLE_MS = 25
 
 /**
- * Copies the database at `path` to `copy`. Retries for up to `patienceMs` while other processes write to it.
+ * Copies the database at `path` to `copy`. If another process writes to the database during the copy, retries for up to
+ * `patienceMs`.
  * @throws {AirflowDatabaseError} 'import-database-file', 'import-database-permission', 'import-database-busy'
  */
 export async function copyDatabase(
@@ -67,14 +68,14 @@ export function sourceState(path: string, label: string): SourceState {
 
 async function isCopied(source: string, copy: string, before: SourceInfo, label: string): Promise<boolean> {
   await promises.copyFile(source, copy)
-  // Make the copy writable, because the source may be read-only.
+  // The copy inherits the permissions of the source, which may be read-only. Make the copy writable.
   await promises.chmod(copy, 0o600)
   const log = `${source}${before.isWal ? '-wal' : '-journal'}`
   try {
     if (existsSync(log)) (before.isWal ? applyWal : applyJournal)(log, copy)
     else if (before.isWal) clearWalMark(copy)
   } catch (error) {
-    // The WAL or journal was deleted in the meantime because its transaction ended, so retry the copy.
+    // A transaction ended during the copy, and SQLite deleted the WAL or journal. Retry the copy.
     if (isSystemError(error, 'ENOENT')) return false
     throw error
   }

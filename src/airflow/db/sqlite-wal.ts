@@ -2,13 +2,16 @@
  * Applies a SQLite WAL or rollback journal to a copy of the database. node-sqlite3-wasm cannot do this itself: it has
  * no shared memory for a WAL, and its own locking scheme makes it ignore a journal.
  *
+ * File layouts, with sizes in bytes:
+ *
  *   WAL      header 32: magic | version | page size | checkpoint | salt, 8 | checksum, 8     each number 4 bytes, BE
  *            frame 24 + page: page number | database size in pages if a commit, else 0 | salt, 8 | checksum, 8 | page
  *   journal  header, one sector: magic, 8 | records | nonce | original page count | sector size | page size
  *            record: page number | original page | checksum
  *
- * Invariant: this applies exactly what SQLite would apply: WAL frames up to the last commit with a valid salt and
- * chained checksum, and journal records whose count was synced. An incomplete tail is ignored.
+ * Invariant: the result is the same as in SQLite. WAL frames are applied up to the last commit that has a valid salt
+ * and checksum. Journal records are applied up to the record count that was synced to the journal's header. Incomplete
+ * data at the end of either file is ignored.
  */
 import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs'
 
@@ -109,7 +112,10 @@ class ChainedSums {
 
 const JOURNAL_MAGIC = Buffer.from('d9d505f920a163d7', 'hex')
 const JOURNAL_HEADER = 28
-/** The record count of a journal that was not synced. It means "read records to the end of the file". */
+/**
+ * A special record count that means "read records to the end of the file". SQLite uses it for journals that it does not
+ * sync to disk.
+ */
 const ALL_RECORDS = 0xffffffff
 
 /**

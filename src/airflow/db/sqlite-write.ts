@@ -1,9 +1,9 @@
 /**
- * Changes rows in a SQLite file that Airflow may have open. The changes are made by Python's sqlite3 module, because it
- * takes the same locks as Airflow and can write to a WAL. Python is available wherever Airflow uses SQLite.
+ * Changes rows in a SQLite file that Airflow may have open. A Python script makes the changes, because Python's sqlite3
+ * module takes the same locks as Airflow and can write to a WAL. Python is available wherever Airflow uses SQLite.
  *
- * Values are passed on standard input, never as arguments. The script responds with a status word and the index of the
- * change that the status refers to.
+ * Values are passed on standard input, never as arguments. The script responds with a status, such as `done` or `busy`.
+ * If a row conflicts with a change, the response also has the index of that change.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rowChanged, statementFor } from './change-rows.ts'
@@ -21,7 +21,10 @@ export interface SqliteFile {
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
-/** The Python script. In one transaction, it compares each row byte for byte and then changes it. */
+/**
+ * The Python script that applies the changes in one transaction. Before it changes a row, it checks byte for byte that
+ * the row has the expected values.
+ */
 const PROGRAM = `
 import json, sqlite3, sys, urllib.parse
 job = json.load(sys.stdin)

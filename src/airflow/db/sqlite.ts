@@ -1,12 +1,12 @@
 /**
- * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. The library never opens
- * Airflow's own file: it locks a database by creating a folder next to the file, and other SQLite builds ignore that
- * lock. If Airflow's file has changed, the next read makes a new copy.
+ * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. If Airflow's file has
+ * changed, the next read makes a new copy. The library must never open Airflow's file directly. It locks a database by
+ * creating a folder next to the file, and Airflow's SQLite would ignore that lock.
  *
- * The copy must not remain on disk. On Linux it is an unlinked file that is accessed through `/proc`, so nothing is
- * left if the process is killed. On other systems it is an ordinary file until it is opened, so killing the process
- * before then leaves the copy behind. On any system the copy's folder may be left behind, but only its owner can access
- * it.
+ * The copy should not outlive this process. On Linux, the copy is an unlinked file that is accessed through `/proc`, so
+ * it disappears even if the process is killed. On other systems, the copy is deleted once it is open. Killing the
+ * process earlier leaves it on disk. On any system, the temporary folder may be left behind, but only its owner can
+ * access it.
  */
 import { closeSync, existsSync, mkdtempSync, openSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -100,8 +100,7 @@ export class SqliteEngine implements Engine {
 
 /**
  * Creates an unlinked file, which disappears when its last descriptor is closed. On Linux, `path` becomes a symlink to
- * that file. On other systems nothing is left at `path`, so the database copy is later created there as an ordinary
- * file.
+ * that file. Other systems get no symlink, so a later write to `path` creates an ordinary file.
  */
 function openUnlinkedFile(path: string): number {
   const handle = openSync(path, 'wx', 0o600)

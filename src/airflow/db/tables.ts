@@ -7,7 +7,7 @@
  *   3.1           team_id, and a table `team`
  *   3.2 and 3.3   team_name
  *
- * If the columns match no known version, the known columns are still read and the report mentions the others.
+ * If the columns match no known version, Plenum still reads the columns that it knows and reports the unknown ones.
  */
 import { type AirflowLines, airflowLines, shown } from './airflow-line.ts'
 import type { TableName } from './database.ts'

@@ -1,10 +1,9 @@
 /**
- * Classifies a name and its value as a secret, configuration or unknown, and gives the reason. The rules are
- * heuristics.
+ * Uses heuristics to classify a name and its value as a secret, configuration or unknown, and gives the reason.
  *
- * Evidence of a secret takes priority, because storing a setting in Vault is harmless, while leaving a secret outside
- * Vault is not. A secret-like name overrides the appearance of the value, unless the value can only be a setting. For
- * example, a password may be `12345` or `default`, but never `https://db:5432`.
+ * If the evidence conflicts, "secret" wins: a setting in Vault is harmless, but a secret outside Vault is a risk. A
+ * secret-like name is therefore enough, unless the value can only be a setting. For example, `12345` and `default`
+ * could be passwords, but `https://db:5432` could not.
  */
 import { isSensitiveName } from '../index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
@@ -19,15 +18,15 @@ export interface Classification {
   readonly kind: 'secret' | 'configuration' | 'unknown'
   readonly because: string
   /**
-   * The kind of secret, such as a private key. Set only for kinds that can be recognised from the value alone and that
-   * need specific advice on how to fix them.
+   * The kind of secret, such as a private key. Set only if the value alone reveals the kind, and Plenum has specific
+   * advice for that kind.
    */
   readonly holds?: SecretContent | undefined
 }
 
 /**
- * A secret found inside a value. `path` lists the keys that lead to the secret. The path is empty if the whole value is
- * a secret because of its name.
+ * A secret found inside a JSON value. `path` lists the keys that lead to the secret. An empty path means that the whole
+ * value counts as a secret, for example because it has a secret-like name.
  */
 export interface FoundSecret extends Pick<Classification, 'because' | 'holds'> {
   readonly path: readonly (string | number)[]
@@ -38,9 +37,9 @@ export function classifyName(name: string, value: Sensitive<string>): Classifica
 }
 
 /**
- * Finds the secrets in any JSON value. Nested values are normally classified by their own key. The parent's key is used
- * instead in two cases: if it looks like a secret (Airflow masks nested values in the same way), or if the value's own
- * key is not recognised.
+ * Finds the secrets in any JSON value. A nested value is normally classified by its own key. If that key is not
+ * recognised, the parent's key is used. A secret-like parent key always wins, as it does when Airflow masks nested
+ * values.
  */
 export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   if (typeof value !== 'object' || value === null) {

@@ -1,7 +1,7 @@
 /**
- * Guesses from a name and its value whether the value is a secret or configuration, and gives the reason. Imports use
- * this for sources that are not specific to Airflow, and `hub/` uses it to detect plaintext secrets in plenum.yaml. The
- * caller decides what to do about a secret. Pure.
+ * Guesses from a name and its value whether the value is a secret or configuration, and gives the reason. `plenum
+ * import` uses the guess for general sources such as `.env` files. `hub/` uses it to detect plaintext secrets in
+ * plenum.yaml. The caller decides what to do about a secret. Pure.
  *
  * To check whether Airflow itself masks a name, use `isSensitiveName` in `src/airflow` instead.
  */

@@ -14,9 +14,12 @@ interface NameMeaning {
    * - undefined: never, because the name only mentions a secret (`MAX_TOKENS`).
    */
   readonly outweighs?: 'all' | 'likely' | undefined
-  /** Whether values with this name look random but are not secret, such as `GIT_COMMIT`. */
+  /** True for names such as `GIT_COMMIT`, whose values look random but are not secret. */
   readonly isIdentifier?: boolean
-  /** Whether the name refers to a folder, such as `CACHE_DIR`. A folder's path may contain a random ID. */
+  /**
+   * Whether the name refers to a folder, such as `CACHE_DIR`. A random-looking part of a folder's path may just be an
+   * ID.
+   */
   readonly isFolder?: boolean
 }
 
@@ -26,7 +29,7 @@ const WELL_KNOWN: ReadonlyMap<string, NameMeaning> = new Map<string, NameMeaning
     'AWS_ACCESS_KEY_ID',
     {
       kind: 'secret',
-      because: 'the name indicates the key ID that goes with AWS_SECRET_ACCESS_KEY',
+      because: 'the name refers to an AWS access key ID, which is used with AWS_SECRET_ACCESS_KEY',
       outweighs: 'likely',
     },
   ],
@@ -47,7 +50,7 @@ const SECRET_WORDS = words(
 )
 /** Words that indicate a secret only at the end of a name: `REDIS_AUTH` is a secret, but `AUTH_TYPE` is not. */
 const LAST_WORDS = words('key keys auth pin seed hmac cert_key')
-/** Words that mark a key as non-secret when they precede `key`, as in `PUBLIC_KEY` and `CACHE_KEY`. */
+/** `key` does not indicate a secret if it follows one of these words, as in `PUBLIC_KEY` and `CACHE_KEY`. */
 const NON_SECRET_KEY_WORDS = words('public primary foreign sort partition cache object group index routing s3 host')
 
 /**
@@ -61,16 +64,16 @@ const DESCRIPTIVE_WORDS = words(
   'username id ids prefix suffix field arn role format encoding mode cmd command',
 )
 /**
- * Airflow masks any value whose name has one of these words, in case it contains credentials. Plenum ignores these
- * words and checks the value itself for credentials instead.
+ * Airflow masks a value if its name has one of these words, because the value might contain credentials. Plenum ignores
+ * these words and looks for credentials in the value itself.
  */
 const MAY_CONTAIN_CREDENTIALS = /prox(?:y|ies)|service_account|dsn/g
 
 const ALWAYS_SECRET = /(?:^|_)(?:webhook_url|secret_id|connection_string|conn_str|basic_auth|auth_header)$/
 
 /**
- * Words that start the name of a boolean or a limit. A name such as `ALLOW_EMPTY_PASSWORD` or `MAX_TOKENS` mentions a
- * secret, but its value is not one.
+ * Words that start the name of a boolean or a limit. `ALLOW_EMPTY_PASSWORD` and `MAX_TOKENS` mention secrets, but hold
+ * ordinary settings.
  */
 const FLAG_OR_LIMIT_WORDS = words('allow use enable disable require max min num is has with without skip')
 /** Suffixes that only distinguish one secret from another, as in `API_KEY_PROD` and `DB_PASSWORD_2`. */
@@ -81,8 +84,8 @@ const IDENTIFIERS = words(
 )
 
 /**
- * Words that refer to a folder. `path` and `file` are excluded because a URL path may contain a token, and `KEY_FILE`
- * may contain the key itself.
+ * Words that refer to a folder. `path` is not listed, because it could mean a URL path that contains a token. `file` is
+ * not listed, because a variable such as `KEY_FILE` sometimes holds the key itself.
  */
 const FOLDERS = words('dir directory folder home')
 

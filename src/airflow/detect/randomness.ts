@@ -8,8 +8,8 @@ const MIN_ENTROPY = 3.5
 /** The minimum entropy of a random hexadecimal string. Hex has at most 4 bits per character. */
 const MIN_HEX_ENTROPY = 3
 /**
- * The minimum rate, per character, at which a random string switches between lower case, upper case and digits. Random
- * alphanumeric strings score 0.4, and camelCase scores 0.15.
+ * Random strings often switch between lower case, upper case and digits. This is the minimum number of switches per
+ * character for a string to count as random. Random alphanumeric strings score 0.4, and camelCase scores 0.15.
  */
 const MIN_CHANGE_RATE = 0.2
 

@@ -1,8 +1,8 @@
 /**
- * Recognises placeholders for a secret: ciphertext, or a reference that another tool resolves before Airflow starts.
- * Each pattern also matches inside a longer value, such as a connection URI.
+ * Recognises values that stand in for a secret: ciphertext, or a reference that another tool resolves before Airflow
+ * starts. Each pattern also matches inside a longer value, such as a connection URI.
  *
- * Repetitions are bounded so that matching a large value takes linear time.
+ * The patterns use bounded quantifiers such as `{0,9}`, so matching a large value takes linear time.
  */
 
 export interface StandIn {
@@ -59,7 +59,8 @@ const STAND_INS: readonly (readonly [RegExp, StandIn])[] = [
     /(?:^|[\s"':=>{])(?:vault|bao):(?!\d+\/)[\w.-]{1,200}\/[^\s#]{0,500}#\S|^(?:vault|bao):login$/,
     { what: 'a Bank-Vaults reference', hint: BY_HAND },
   ],
-  // Matches Go templates only. Variables may contain Jinja for Airflow to render, but Jinja never starts with a dot.
+  // Matches Go templates such as `{{ .Values.password }}`. It must not match Jinja, which is legitimate in an Airflow
+  // variable. A Jinja expression never starts with a dot.
   [/\{\{-? {0,9}(?:\$?\.[A-Za-z]|(?:include|tpl|required|requiredEnv) [".])/, TEMPLATE],
   [
     /^vault:v\d+:[A-Za-z0-9+/]{20}/,

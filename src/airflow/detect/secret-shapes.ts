@@ -35,8 +35,8 @@ export function secretShape(name: string, value: string): SecretShape | undefine
 }
 
 /**
- * Matches an AWS access key ID. In a connection's `login` field, the ID is not reported as a secret: Airflow expects it
- * in that field, and it grants no access without the secret key.
+ * Matches an AWS access key ID. Airflow expects this ID in a connection's `login` field, so an ID in that field is not
+ * reported as a secret. The ID grants no access without the secret key.
  */
 const ACCESS_KEY_ID = /^(?:AKIA|ASIA)[A-Z0-9]{12,}$/
 const LOGIN = /(?:login|user|username)$/i

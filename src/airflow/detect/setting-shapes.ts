@@ -15,8 +15,8 @@ interface Shape {
 const MAX_SETTING_LENGTH = 8192
 
 /**
- * Checks whether the value can only be configuration, because no password would look like it. Returns a reason such as
- * "the value is a path", or undefined if no pattern matches.
+ * Checks whether the value is certainly a setting, meaning that it cannot plausibly be a password. Returns a reason
+ * such as "the value is a path", or undefined if no pattern matches.
  */
 export function certainSetting(value: string): string | undefined {
   return settingOf(value, matchCertain)
@@ -54,8 +54,8 @@ function inTable(table: readonly Shape[], text: string): string | undefined {
 }
 
 /**
- * Like `inTable`, but never matches a random-looking string, because a base64 key can resemble a path and a token can
- * resemble a dotted name.
+ * Like `inTable`, but never matches a random-looking string. Otherwise, a base64 key could be mistaken for a path, or a
+ * token for a dotted name.
  */
 function unlessRandom(table: readonly Shape[], text: string): string | undefined {
   const because = inTable(table, text)
@@ -86,7 +86,7 @@ const CERTAIN: readonly Shape[] = [
   matching('the value is a CIDR range', /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/),
 ]
 
-/** Values that may contain a random-looking ID, such as the ID of a shared folder, cluster or subnet. */
+/** Patterns for settings that may contain a random-looking ID, such as the ID of a shared folder, cluster or subnet. */
 const WITH_IDS: readonly Shape[] = [
   matching('the value is a URL without credentials', /^[\w+.:-]+:\/\/(?:[\w.-]+@)?[\w.-]*(?::\d+)?(?:[/?][^\s@]*)?$/),
   matching(

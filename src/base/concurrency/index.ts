@@ -1,6 +1,8 @@
 /**
- * In-process concurrency helpers: a map with a concurrency limit (`map-bounded.ts`), a limit that adapts to a server's
- * response times (`pace.ts`), and a per-key mutex (`turns.ts`).
+ * In-process concurrency helpers:
+ * - `map-bounded.ts` runs an async function over many items, a limited number at a time.
+ * - `pace.ts` adapts that limit to a server's response times.
+ * - `turns.ts` is a per-key mutex.
  */
 export { type ConcurrencyLimit, mapBounded } from './map-bounded.ts'
 export { AdaptiveLimit } from './pace.ts'

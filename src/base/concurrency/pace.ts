@@ -9,8 +9,10 @@
  * - If responses take more than four times as long, the limit is lowered.
  * - If the server responds with 429 (too many requests), the limit is halved and never grows again.
  *
- * A nearby server responds within a millisecond when idle and much more slowly under load, so its limit stays at the
- * minimum. This class has no clock: callers measure the response times.
+ * For a nearby server, the limit stays at the minimum. Such a server responds within a millisecond when idle, so any
+ * load multiplies its response time.
+ *
+ * This class has no clock: callers measure the response times.
  */
 export interface AdaptiveLimitBounds {
   /** The initial limit. Slow responses never lower the limit below this value. */
@@ -72,8 +74,8 @@ export class AdaptiveLimit {
 }
 
 /**
- * Returns the limit for the next round of requests. `stretch` is the average of the recent response times divided by
- * the fastest response time. Pure.
+ * Returns the concurrency limit for the next round of requests. `stretch` measures the slowdown: 2 means that recent
+ * responses took, on average, twice as long as the fastest response. Pure.
  */
 export function nextLimit(limit: number, stretch: number, { least, most }: AdaptiveLimitBounds): number {
   if (stretch < 2) return Math.min(most, limit * 2)

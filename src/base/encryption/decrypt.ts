@@ -25,7 +25,7 @@ export interface Identities {
 }
 
 /**
- * Decrypts a message. Returns undefined if the message was not encrypted for any of the keys.
+ * Decrypts a message. Returns undefined if none of the keys is a recipient of the message.
  * @throws 'identity-unusable' if a key file cannot be used, or 'encrypted-damaged' if the message is corrupt
  */
 export function decryptWith(identities: Identities, message: Buffer): Promise<Buffer | undefined> {
@@ -46,7 +46,7 @@ async function decryptAge(identities: Identities, message: Buffer): Promise<Buff
     try {
       for (const key of ageKeysIn(bytes)) decrypter.addIdentity(key)
     } catch {
-      throw unusable(`${file} contains something that is not a private age key`)
+      throw unusable(`${file} contains an invalid age private key`)
     }
   }
   return openAge(decrypter, message)

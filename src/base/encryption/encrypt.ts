@@ -1,11 +1,14 @@
 /**
- * Reads public keys and encrypts messages for them. A key that cannot be used for encryption is rejected when it is
- * read.
+ * Reads recipients' public keys and encrypts messages with them. Keys are validated as they are read, so an unusable
+ * key fails before any encryption starts.
  */
 import type { Key } from 'openpgp'
 import { ageKeysIn, loadOpenPgp, pgpKeysIn, readKeyBytes, RecipientError } from './key-file.ts'
 
-/** A public key to encrypt for. `id` is safe to display: it is the age public key or the PGP fingerprint. */
+/**
+ * The public key of someone who may decrypt a message. `id` is the age public key or the PGP fingerprint, and is safe
+ * to display.
+ */
 export type Recipient =
   | { readonly kind: 'age'; readonly id: string }
   | { readonly kind: 'pgp'; readonly id: string; readonly key: Key }
@@ -29,8 +32,8 @@ export function isAgeRecipient(given: string): boolean {
 }
 
 /**
- * Returns whether the recipients are age or PGP keys.
- * @throws if there are none or the kinds are mixed, because a message is in either age or PGP format
+ * Returns the kind of key that all the recipients have: age or PGP. One message cannot use both formats.
+ * @throws if the list is empty, or mixes age and PGP keys
  */
 export function kindOf(recipients: readonly Recipient[]): Recipient['kind'] {
   const [kind, another] = new Set(recipients.map((one) => one.kind))

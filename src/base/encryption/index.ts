@@ -1,6 +1,6 @@
 /**
- * Encrypts for age or PGP public keys, and decrypts with the matching key files. Plenum is not needed to read the
- * output, because `age -d` or `gpg -d` can decrypt it.
+ * Encrypts with age or PGP public keys, and decrypts with the matching private key files. The output can also be
+ * decrypted without Plenum, using `age -d` or `gpg -d`.
  *
  * Invariant: errors never include a key, a passphrase or any part of a message. The age and PGP libraries are loaded on
  * demand.

@@ -6,8 +6,8 @@ import { CodedError } from '../findings/coded-error.ts'
 type RecipientCode = 'recipient-unusable' | 'recipient-needs-openpgp' | 'identity-unusable' | 'encrypted-damaged'
 
 /**
- * This error never has a `cause`. Errors from the age and PGP libraries quote any input that cannot be parsed, and that
- * input may be a private key.
+ * This error deliberately has no `cause`. The age and PGP libraries quote invalid input in their errors, and that input
+ * may be a private key.
  */
 export class RecipientError extends CodedError<RecipientCode> {}
 
@@ -44,7 +44,7 @@ export function ageKeysIn(bytes: Buffer): string[] {
   return /^(?:age1|AGE-|ssh-)/.test(lines[0] ?? '') ? lines : []
 }
 
-/** Parses PGP keys that are armoured, binary, or base64-encoded as the Vault CLI accepts them. */
+/** Parses PGP keys in any format that the Vault CLI accepts: armoured, binary or base64. */
 export async function pgpKeysIn(bytes: Buffer, file: string, code: RecipientCode): Promise<OpenPgp.Key[]> {
   const { readKeys } = await loadOpenPgp()
   const text = decodeLossy({ bytes })

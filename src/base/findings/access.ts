@@ -7,11 +7,11 @@ export const ACCESS = {
   'access-log-gaps': {
     happened:
       'the audit logs do not cover the whole review period, so the review cannot tell which permissions are unused',
-    hint: 'add the missing log files, shorten the period with --since, or allow longer idle periods with --max-silence',
+    hint: 'add the missing log files, or shorten the period with --since. If Vault was just idle during the gaps, increase --max-silence',
   },
   'access-unseen': {
     happened:
-      'the access report is incomplete: the token is not allowed to read some roles, groups or policies, or a policy uses a template or unsupported syntax',
+      'the access report is incomplete. Either the token cannot read all roles, groups and policies, or a policy uses syntax that Plenum cannot evaluate, such as a template',
     hint: "use an administrator's token, and manually review any policies that Plenum still cannot evaluate",
   },
   'access-name-unknown': {

@@ -6,7 +6,7 @@ export const ADOPTING = {
   },
   'adopt-not-in-vault': {
     happened:
-      'no file was changed, because an entry already has a different value in Vault, or could not be written to Vault and verified',
+      '`plenum adopt` could not move an entry to Vault, so no file was changed. Either Vault already has a different value, or writing or verifying the entry failed',
     hint: "pass --except ID to skip the entry, or --overwrite to write the project's value to Vault; run `plenum import folder .` for details",
   },
   'adopt-not-editable': {

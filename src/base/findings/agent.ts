@@ -5,7 +5,8 @@ export const AGENT = {
     fix: 'set `agent` for the environment in `plenum.yaml`, run `plenum up`, and start the agent with a read-only role',
   },
   'agent-address': {
-    happened: 'the agent cannot listen on its port or socket, because it is already in use or cannot be created',
+    happened:
+      'the agent cannot listen on its port or socket: the address is already in use, or the socket cannot be created',
     fix: 'check whether the agent is already running. If not, choose another address with `--port` or `--socket`',
   },
   'agent-loopback': {
@@ -15,7 +16,7 @@ export const AGENT = {
   'agent-outage': {
     happened:
       'Vault is unavailable, so the agent serves cached responses and rejects requests that are not in its cache',
-    fix: 'make Vault available again before the cached responses are older than `agent.outage`',
+    fix: 'make Vault available again. The agent stops serving a cached response once it is older than the `agent.outage` setting',
   },
   'agent-shut-out': {
     happened: "Vault rejected the agent's login, so the agent has cleared its cache",

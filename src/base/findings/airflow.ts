@@ -2,7 +2,7 @@
 export const AIRFLOW = {
   'airflow-settings': {
     happened: 'Plenum cannot generate the Airflow settings, because one of the options is invalid',
-    fix: 'fix the option in the message. The address must be a plain http or https URL, file paths must be absolute, Vault paths must be names separated by `/` without `data/`, and `role_id` and `secret_id` must not be empty',
+    fix: 'fix the option that the message names. The Vault address must be an http or https URL without credentials or a query. File paths must be absolute. Vault paths must look like `airflow/connections`, with no `data/` prefix. `role_id` and `secret_id` must not be empty',
   },
   'airflow-version-unreadable': {
     happened: 'the version number of Airflow or its HashiCorp provider is not valid',

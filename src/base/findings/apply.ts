@@ -2,22 +2,22 @@
 export const APPLY = {
   'plan-drifted': {
     happened:
-      '`plenum apply` skips the entry, because it was changed in Vault outside Plenum, or because applying it would revert a field to an earlier value',
+      '`plenum apply` skips the entry. Either someone changed it in Vault without using Plenum, or applying it would revert a field to an earlier value',
     fix: 'update `plenum.yaml` or the source of the value to match Vault, or run `plenum apply --overwrite`',
   },
   'plan-sample-value': {
     happened:
-      "warning: a value from a sample file such as `.env.example` would be written to a Vault other than Plenum's embedded server. This applies to new secrets and changed settings",
-    fix: 'set the real value as an environment variable, or in a file that is listed before the sample file in `env_files`',
+      'warning: a new secret or a changed setting takes its value from a sample file such as `.env.example`. Plenum does not show this warning for its embedded server',
+    fix: 'set the real value as an environment variable. Alternatively, put it in another file, and list that file before the sample file in `env_files`',
   },
   'revoked-values-unchecked': {
     happened:
-      "warning: Plenum could not fully check whether the new value was revoked earlier, because the token is not allowed to read the digests of revoked values. Only the entry's own history was checked",
+      "warning: Plenum could not fully check whether the new value reuses a revoked secret. The token is not allowed to read the digests of revoked values, so only this entry's history was checked",
     fix: 'run `plenum apply` with the `operator` role. If you use a custom token, grant it `read` on `plenum/<hub>/revoked/`',
   },
   'revoked-values-unreadable': {
     happened:
-      'Plenum does not write any secrets, because it cannot check them against revoked values. A record under `plenum/<hub>/revoked/` is damaged or has a newer format',
+      'Plenum refuses to write secrets, because it cannot check whether they reuse a revoked value. A record under `plenum/<hub>/revoked/` is damaged, or was written by a newer version of Plenum',
     fix: 'upgrade Plenum, or restore the previous version of the record with `vault kv rollback`',
   },
   'plan-blocked': {
@@ -30,16 +30,16 @@ export const APPLY = {
   },
   'plan-reference-contested': {
     happened:
-      "a project file adds a reference to an environment variable, file or Vault path that another project already uses. Plenum permits this only if the name is on the project's `allow` list, and the project has no such list",
+      "a project's file now refers to an environment variable, file or Vault path that another project already uses. To share that source, the project needs an `allow` list that includes it",
     fix: "use a different name, or add the name to the project's `allow` list in `plenum.yaml` (see [access.md](access.md#references-in-project-files))",
   },
   'plan-reference-denied': {
     happened: 'the token is not allowed to read the secret that a `vault` reference points to',
-    fix: "run `plenum apply` once with a token that can read the secret. This also adds its path to the policies of the hub's roles",
+    fix: "run `plenum apply` once with a token that can read the secret. That run also adds the secret's path to the policies of the hub's roles",
   },
   'plan-reference-unlisted': {
     happened:
-      'warning: teams are isolated, but a project that is declared in a separate file has no `allow` list. The project can therefore read any environment variable or file that no other project uses yet',
+      'warning: teams are isolated, but a project with its own file has no `allow` list to restrict its references. The project can read arbitrary environment variables and files. Only those that other projects already use are protected',
     fix: 'add an `allow` list for the project in `plenum.yaml` (see [access.md](access.md#references-in-project-files))',
   },
   'plan-shadowed': {
@@ -49,7 +49,7 @@ export const APPLY = {
   },
   'verify-lookup': {
     happened:
-      "Airflow's lookup of an entry would fail. Reported as a warning if the lookup would fail only with a different provider version, or could not be tested from this machine",
+      'Airflow would fail to look up an entry. This is only a warning in two cases: the failure affects a different provider version, or the lookup could not be tested from this machine',
     fix: 'run `plenum plan` to see how Vault differs from `plenum.yaml`',
   },
   'verify-role': {
@@ -59,16 +59,17 @@ export const APPLY = {
   },
   'verify-backend': {
     happened:
-      'Plenum and the Airflow installation passed to `--airflow` got different results for the same lookup, although they used the same Vault role',
+      'with `--airflow`, both Plenum and Airflow looked up the same entry with the same Vault role, but got different results',
     fix: 'start Airflow with the settings from `plenum airflow config`, and remove the settings listed in the message',
   },
   'apply-left-to-operator': {
     happened:
-      'warning: the token is not allowed to write the Vault configuration that the web UI and its users need. All other changes are still applied',
-    fix: "ask the hub's operator to run `plenum apply` once. If the environment sets `confined: true`, send the output of `plenum admin` to the Vault administrator",
+      'warning: the Vault configuration for the web UI and its users was skipped, because the token is not allowed to write it. All other changes are still applied',
+    fix: 'ask someone with the `operator` role to run `plenum apply` once. If the environment sets `confined: true`, send the output of `plenum admin` to the Vault administrator',
   },
   'administrator-needed': {
-    happened: 'only the Vault administrator can make this change, because the environment sets `confined: true`',
+    happened:
+      "only the Vault administrator can make this change. The environment sets `confined: true`, which limits Plenum's permissions in Vault",
     fix: 'send the printed commands, or the output of `plenum admin`, to the Vault administrator (see [existing-vault.md](../operate/existing-vault.md#share-vault-with-other-teams))',
   },
   'apply-no-prompt': {
@@ -93,7 +94,7 @@ export const APPLY = {
     fix: 'fix the value in Vault, or refer to a different value',
   },
   'apply-other-hub': {
-    happened: 'the plan contains something that the hub does not declare',
+    happened: 'the plan does not match the hub: it contains an item that `plenum.yaml` does not declare',
     fix: 'apply the plan to the same hub that it was created for',
   },
   'apply-alphabet': {

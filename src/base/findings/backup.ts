@@ -1,7 +1,7 @@
 /** Error codes for backups, and for the keys that encrypt backups and unseal shares. */
 export const BACKUP = {
   'recipient-unusable': {
-    happened: 'a recipient is not a usable public key, so Plenum cannot encrypt for it. Nothing was changed',
+    happened: "a recipient's public key is invalid or cannot be used for encryption. Nothing was changed",
     hint: 'pass a public age key (age1…), a file of age keys, or a file written by `gpg --export`',
   },
   'recipient-needs-openpgp': {
@@ -9,7 +9,8 @@ export const BACKUP = {
     hint: 'run `npm install openpgp@6` where Plenum is installed, or use age keys',
   },
   'identity-unusable': {
-    happened: 'a private key file cannot be read or unlocked, or none of the keys can decrypt the file',
+    happened:
+      'a private key file cannot be read or unlocked, or the encrypted file was not encrypted for any of the given keys',
     hint: "pass --identity with a recipient's private key file, as written by `age-keygen` or `gpg --export-secret-keys`",
   },
   'encrypted-damaged': {
@@ -31,7 +32,7 @@ export const BACKUP = {
   },
   'backup-unknown': {
     happened:
-      'no matching backup of this hub and environment was found in the backup location, or Vault has nothing to back up yet',
+      'the backup location has no matching backup for this hub and environment. When taking a backup, this code means that Vault has nothing to back up yet',
     hint: 'run `plenum backup list --from LOCATION` to see the available backups, and use -e to select the environment',
   },
   'backup-ambiguous': {
@@ -40,7 +41,8 @@ export const BACKUP = {
     hint: 'specify the backup by name; `plenum backup list` shows which store or cluster each backup belongs to',
   },
   'backup-gone': {
-    happened: 'warning: the latest backup that is recorded in Vault is missing from its folder or bucket',
+    happened:
+      'warning: the backup history in Vault lists a latest backup, but that backup is missing from its folder or bucket',
     fix: 'find out what deleted the backup. If the bucket is versioned, you [may be able to recover it](backups.md#deleted-backups)',
   },
   'backup-damaged': {
@@ -54,21 +56,21 @@ export const BACKUP = {
   },
   'restore-unfinished': {
     happened:
-      'a restore stopped before it finished. Users and credentials that lost access after the backup was taken may have access again',
-    hint: 'run the same `plenum backup restore` command again, or pass --leave-open to accept that the revoked access works again',
+      'a restore stopped before it finished. Any access that was revoked after the backup was taken may now work again',
+    hint: 'run the same `plenum backup restore` command again. Pass --leave-open only if you accept that revoked users and credentials may regain access',
   },
   'restore-active-engines': {
     happened:
-      'warning: the backup contains secrets engines that start changing other systems as soon as it is restored',
+      'warning: the backup contains secrets engines that act on other systems. They start making changes as soon as the backup is restored',
     fix: "notify the engines' owners before you restore (see [other teams' engines](backups.md#effects-on-other-secrets-engines))",
   },
   'revocation-log-gap': {
     happened: 'warning: a copy of the revocation log is missing, damaged or possibly incomplete',
-    hint: 'after a restore, check the audit log for revocations and removals made after the backup, and repeat them',
+    hint: 'after a restore, search the audit log for anything that was revoked or removed since the backup, and revoke or remove it again',
   },
   'revocation-unlogged': {
     happened:
-      'warning: the change was made, but is not yet in the revocation log at the backup location. If Vault were lost, restoring a backup would undo the change',
+      'warning: the change was made in Vault, but is not yet in the revocation log that is stored with the backups. If you lost Vault now and restored a backup, the change would be undone',
     hint: 'run `plenum backup` to copy the revocation log to the backup location',
   },
   'backup-foreign': {
@@ -77,8 +79,8 @@ export const BACKUP = {
   },
   'backup-locked': {
     happened:
-      'the backup cannot be unsealed, because its seal or key shares are missing or wrong, or there are too few shares',
-    hint: 'pass --shares with the shares that were valid when the backup was taken, --dir with the cluster folder, or --seal with the seal',
+      'the backup cannot be unsealed. The seal key, seal settings or key shares are missing or wrong, or there are too few shares',
+    hint: "pass --shares (the key shares from the time of the backup), --dir (the cluster's folder), or --seal (the server's key file, or a file with its seal block)",
   },
   'backup-no-program': {
     happened: 'opening a cluster snapshot requires `vault` or `bao` on this machine, and Plenum does not download them',
@@ -86,7 +88,7 @@ export const BACKUP = {
   },
   'backup-not-isolated': {
     happened:
-      'Plenum cannot sandbox the temporary server that opens the snapshot on this machine. A sandbox is required, because the snapshot contains secrets engines that could change live systems',
+      'Plenum opens a snapshot in a temporary server, but cannot sandbox that server on this machine. Without a sandbox, the secrets engines in the snapshot could change live systems',
     fix: 'install bubblewrap on Linux, or see [isolation](backups.md#sandbox)',
   },
   'backup-not-opened': {
@@ -95,8 +97,8 @@ export const BACKUP = {
   },
   'backup-differs': {
     happened:
-      'the restored backup is missing secret versions that Vault had when the backup was taken, or their values differ',
-    hint: 'do not rely on this backup, and take a new one with --prove; older backups were not deleted',
+      'the restored data does not match what Vault contained at the time of the backup: some secret versions are missing or have different values',
+    hint: 'take a new backup with --prove, and do not rely on this one; older backups were not deleted',
   },
   'backup-incomplete': {
     happened: 'warning: the backup is missing entries that plenum.yaml declares',

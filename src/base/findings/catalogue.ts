@@ -42,13 +42,13 @@ export interface Explanation {
   readonly happened: string
   readonly fix: string
   /**
-   * The default hint. The CLI prints it under an error that has no hint of its own. The hint may be shorter than `fix`,
-   * because the error message may already contain some of the advice in `fix`.
+   * The default hint, which the CLI prints if the thrown error does not set `hint`. It appears below the error message,
+   * so it can omit advice that the message already gives.
    */
   readonly hint?: string
 }
 
-/** An explanation in the form used by the files in this folder. If `fix` is omitted, it defaults to `hint`. */
+/** An `Explanation` as written in the tables of error codes. `fix` is optional and defaults to `hint`. */
 type Entry = Omit<Explanation, 'fix'> & ({ readonly fix: string } | { readonly hint: string })
 
 interface Group {

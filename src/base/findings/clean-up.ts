@@ -3,15 +3,16 @@ export const CLEANING = {
   'finish-row-changed': {
     happened:
       "a row in Airflow's database has changed since Plenum read it, or a new row has the same id or name. Nothing was changed",
-    fix: 'run the import again, then the clean-up. If you are restoring a row, first rename or delete the new row that conflicts with it',
+    fix: 'run the import again, then `plenum import finish`. If you are restoring a row, first rename or delete the new row that conflicts with it',
   },
   'finish-file-changed': {
-    happened: 'a file was edited while Plenum was cleaning it up, so Plenum did not change it',
+    happened:
+      'a file was edited while Plenum was preparing to remove imported secrets from it. Plenum did not change the file',
     fix: 'run the command again',
   },
   'finish-other-database': {
     happened: 'the rows in the undo record came from a different database than the one you specified',
-    fix: 'specify the database shown in the message. If it is the same database and has since been moved or restored, pass `--restored`',
+    fix: 'specify the database that the message names. If that database was moved or restored to the address that you specified, pass `--restored`',
   },
   'finish-no-database': {
     happened: 'the undo record contains database rows, but you did not specify a database',
@@ -27,7 +28,7 @@ export const CLEANING = {
   },
   'finish-undo-broken': {
     happened: 'the undo record is incomplete, or was written by a newer version of Plenum',
-    fix: 'use the version of Plenum that wrote the undo record. If the record is incomplete, restore earlier versions of the Vault secrets that store it, if they still exist',
+    fix: 'use the version of Plenum that wrote the undo record. An undo record is stored as secrets in Vault, so if it is incomplete, try rolling those secrets back to earlier versions',
   },
   'finish-busy': {
     happened: 'another Plenum process is using this undo record',

@@ -7,12 +7,12 @@ export const CLUSTER_KEYS = {
   },
   'cluster-node-certificate': {
     happened:
-      "a node's certificate has expired, is for a different host, or is not trusted. This is a warning instead of an error if the certificate expires soon or the node has none",
+      "a node's certificate has expired, is for a different host, or is not trusted. A certificate that expires soon, or a node without a certificate, causes only a warning",
     fix: 'run `plenum cluster renew`, or fix the address and `ca_cert` in plenum.yaml',
   },
   'cluster-old-ca': {
     happened:
-      '`plenum cluster status` did not authenticate to a node, because the node still serves a certificate from a CA that has been replaced',
+      "the cluster's CA was replaced, but a node still serves a certificate from the old CA. `plenum cluster status` therefore did not authenticate to that node",
     fix: "copy each node's folder to its machine, then restart the nodes one at a time, ending with the leader",
   },
   'cluster-uninitialised': { happened: 'no node has been initialised', fix: 'run `plenum cluster init`' },
@@ -22,16 +22,16 @@ export const CLUSTER_KEYS = {
   },
   'cluster-keys-present': {
     happened: 'the key folder already contains key shares from an earlier cluster. Nothing was changed',
-    fix: "keep the old shares, which you need to restore that cluster's backups, and choose another folder with `--keys`",
+    fix: "choose another folder with `--keys`. Keep the old shares: you need them to restore the earlier cluster's backups",
   },
   'cluster-keys-unwritten': {
     happened:
       "a key share or the root token could not be written to its file. Plenum printed it instead, encrypted with the key holder's public key",
-    fix: 'save the printed message under the intended file name. It is the only copy',
+    fix: 'save the encrypted text from the output to the file that could not be written. That text is the only copy',
   },
   'cluster-keys-lost': {
     happened:
-      'during initialisation, the response that contains the keys was lost, or the node failed while generating them',
+      "Plenum did not receive the cluster's keys during initialisation. Either the response was lost, or the node failed while generating the keys",
     fix: 'run `plenum cluster init` again. If the cluster is already initialised, create a new cluster and copy any existing entries to it with `plenum promote`. If a node is only partly initialised, give it an empty data folder',
   },
   'cluster-keys-closed': {
@@ -48,7 +48,7 @@ export const CLUSTER_KEYS = {
   },
   'cluster-member': {
     happened: 'a node has not joined the cluster, is not a voter, is lagging behind, or was removed',
-    fix: "check the node's log and disk, and that its `cluster_addr` is reachable. To join an empty node, run `plenum cluster unseal`",
+    fix: "check the node's log and disk, and make sure that its `cluster_addr` is reachable. To make an empty node join the cluster, run `plenum cluster unseal`",
   },
   'cluster-no-recovery-keys': {
     happened:
@@ -62,10 +62,11 @@ export const CLUSTER_KEYS = {
   },
   'cluster-not-hardened': {
     happened: 'a step of `plenum cluster harden` failed, so the root token was not revoked',
-    fix: 'fix the problem in the message, then run the command again',
+    fix: 'fix the problem that the message describes, then run the command again',
   },
   'cluster-sign-in': {
-    happened: "a password, a login session or a scheduled job's credentials are missing, or the cluster rejected them",
+    happened:
+      "Plenum cannot log in to the cluster. The credentials (a password, a session, or a scheduled job's credentials) are missing or were rejected",
     fix: 'run `plenum login --admin`. If the password is lost, see [servers.md](servers.md#generate-a-new-root-token)',
   },
   'cluster-root-alive': {

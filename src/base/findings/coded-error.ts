@@ -1,6 +1,6 @@
 /**
- * The base class for errors with a stable code. `describeFailure` shows the error's own hint, or falls back to the hint
- * in the catalogue.
+ * The base class for errors with a stable code. If an error does not set a hint, `describeFailure` shows the default
+ * hint for its code from `catalogue.ts`.
  */
 
 export interface CodedErrorOptions {

@@ -15,28 +15,28 @@ export const COMMAND = {
   },
   'address-untrusted': {
     happened:
-      'Plenum did not send credentials to a Vault or database address, because the address comes from files in this folder and you have not approved it yet',
+      'a file in this folder specifies a Vault or database address that you have not approved yet. Plenum did not send credentials to that address',
     fix: 'if you [trust the folder](cli.md#trusted-folders), confirm the prompt in a terminal or pass `--trust`',
   },
   'teams-interruption': {
     happened:
-      'nothing was changed, because running tasks would lose access to their secrets. This happens if a plan skips the `teams: moving` step, renames a team, removes a team that shares entries, or requires new settings on the workers',
+      'the plan was not applied, because running tasks would lose access to their secrets. Possible causes: changing team isolation without the intermediate `teams: moving` step, renaming a team, removing a team that shares entries, or a change that needs new worker settings',
     fix: 'follow the steps in the hint (see [team-isolation.md](../guides/team-isolation.md)), or pass `--at-once` to apply the plan anyway',
   },
   'teams-older-versions': {
     happened:
-      "warning: this team's pipeline can read versions of a shared entry from before it was shared. Its policy was written by an earlier release of Plenum, and grants access to the entry in the owning team's folder",
-    fix: "ask the hub's operator to run `plenum apply` without `--project`",
+      "warning: another team shares an entry with this team, and this team's pipeline can also read the versions from before the entry was shared. An earlier release of Plenum wrote the pipeline's policy, which grants direct access to the entry in the other team's folder",
+    fix: 'ask someone with the `operator` role to run `plenum apply` without `--project`',
   },
   'teams-same-id': {
     happened:
       "warning: a new entry has the same id as an entry in another team's folder, so each team will have a separate entry with that id",
-    fix: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [access.md](access.md#id-conflicts-between-teams))",
+    fix: 'choose another id, or ask someone with the `operator` role to transfer the existing entry with `--hand-over` (see [access.md](access.md#id-conflicts-between-teams))',
   },
   'teams-whole-hub-first': {
     happened:
-      'the team isolation in Vault does not match `plenum.yaml` yet, so imports, sync and commands with `--project` cannot run. Nothing was changed',
-    fix: "ask the hub's operator to run `plenum apply` without `--project`",
+      'the team isolation settings in `plenum.yaml` have not been applied to Vault yet. Apply them before you run `plenum import`, `plenum sync` or any command with `--project`. Nothing was changed',
+    fix: 'ask someone with the `operator` role to run `plenum apply` without `--project`',
   },
   'environment-unknown': {
     happened: 'the specified environment is not declared in `plenum.yaml`',
@@ -44,7 +44,7 @@ export const COMMAND = {
   },
   'environment-undeclared': {
     happened:
-      'warning: `dev` is not listed under `environments`, and works only because its embedded store still exists on this machine',
+      "warning: `dev` is not listed under `environments`. It works only because this machine still has the embedded server's data for `dev`",
     fix: 'add `dev: { vault: embedded }` under `environments`',
   },
   'project-unknown': {
@@ -57,7 +57,7 @@ export const COMMAND = {
   },
   'stores-unreadable': {
     happened:
-      "`.plenum/stores.json`, which records each environment's store, is damaged or was written by a newer version of Plenum",
+      '`.plenum/stores.json` is damaged, or was written by a newer version of Plenum. This file records which embedded store each environment uses',
     fix: 'restore the file from a backup, or use the version of Plenum that wrote it',
   },
   'environment-auth': {
@@ -75,34 +75,34 @@ export const COMMAND = {
   },
   'own-login': {
     happened:
-      'this machine has no credential folder for the project, so `plenum exec` or `plenum env` uses your personal login',
+      "`plenum exec` or `plenum env` is using your personal Vault token, because the project's credentials are not on this machine",
     fix: 'no action is needed on your own computer. For a deployed service, set up its [credential folder](../guides/services.md)',
   },
   'login-expired': {
-    happened: 'your login has expired or was revoked',
+    happened: 'your Vault session has expired or was revoked',
     fix: 'run `plenum login`',
   },
   'invite-unusable': {
     happened: 'the invite link has expired, was already used or replaced, or is for a different Vault',
-    fix: "ask the hub's operator for a new link (`plenum people link NAME`)",
+    fix: 'ask someone with the `operator` role for a new link (`plenum people link NAME`)',
   },
   'login-not-revoked': {
     happened: 'your saved token was deleted from this machine, but Vault did not revoke it',
-    fix: "wait for the token to expire, or ask the hub's operator to run `plenum people link NAME`, which revokes your sessions",
+    fix: 'wait for the token to expire. To revoke your sessions sooner, ask someone with the `operator` role to run `plenum people link NAME`',
   },
   'operator-credentials-missing': {
     happened:
-      'the operator credentials that Plenum uses to administer this embedded store are missing from the configuration folder',
+      "the credentials of the `operator` role are missing from Plenum's configuration folder. Plenum needs them to administer the embedded server",
     fix: 'run `plenum down`, then `plenum up` to issue new credentials. Alternatively, set `VAULT_TOKEN`',
   },
   'credentials-missing': {
     happened: "a role's credentials were not found on this machine",
-    fix: 'run `plenum up -e <environment>` to issue new credentials. If `VAULT_ADDR` points to a server other than the embedded server, unset it',
+    fix: 'run `plenum up -e <environment>` to issue new credentials. If you meant to use the embedded server but `VAULT_ADDR` points elsewhere, unset `VAULT_ADDR`',
   },
   'platform-token-missing': {
     happened:
-      "a role logs in with a token from its platform, such as a pod's service account token, but the token file does not exist on this machine",
-    fix: 'run the command where Airflow runs, for example in a pod with its service account',
+      "a role logs in to Vault with a token file, such as a pod's service account token, but the file does not exist on this machine",
+    fix: "run the command where Airflow runs, for example in a pod that uses Airflow's service account",
   },
   'role-missing': {
     happened: 'Plenum needs to issue credentials for a role that does not exist in Vault',
@@ -151,8 +151,8 @@ export const COMMAND = {
   },
   'python-backend-broken': {
     happened:
-      "the Airflow installation passed to `plenum verify --airflow` cannot create its secrets backend, so it would not read anything from Vault. The message shows which setting provides the backend's keyword arguments",
-    fix: 'pass a Python interpreter that has Airflow and the HashiCorp provider installed, and make sure that the setting in the message is a valid JSON object',
+      '`plenum verify --airflow` found that Airflow cannot create its secrets backend, and so cannot read from Vault. The message names the setting that holds the backend kwargs',
+    fix: 'pass a Python interpreter that has Airflow and the HashiCorp provider installed. Also make sure that the backend kwargs are a valid JSON object',
   },
   'file-not-regular': {
     happened: 'a file that Plenum wrote has been replaced by a pipe or device',

@@ -11,11 +11,12 @@ export const CREDENTIALS = {
   },
   'settings-changed-for-service': {
     happened:
-      'warning: the secret ID or another setting has changed since the settings file for a managed Airflow service was generated',
+      'warning: the settings file for Astro, MWAA or Composer is out of date. The secret ID or another setting changed after the file was generated',
     fix: 'run `plenum airflow config astro`, `mwaa` or `composer` again, then load the new file with the printed commands',
   },
   'credentials-remaining': {
-    happened: 'warning: the role still has other valid secret IDs, besides those that this machine replaced',
+    happened:
+      'warning: the role may still have other valid secret IDs. By default, `plenum credentials retire` revokes only the secret IDs that were replaced from this machine',
     fix: 'revoke each secret ID that is no longer needed with `plenum credentials retire --accessor ACCESSOR`',
   },
   'credentials-locked': {
@@ -23,7 +24,8 @@ export const CREDENTIALS = {
     fix: 'restart the clients that still use the old secret ID, then [unlock the role](credentials.md#lockout)',
   },
   'credentials-lockout-on': {
-    happened: 'warning: Plenum enabled the AppRole auth method, but could not disable its lockout after failed logins',
+    happened:
+      "warning: Plenum enabled the AppRole auth method, but could not turn off Vault's lockout feature for it. Repeated failed logins can lock a role",
     fix: 'ask a Vault administrator to [disable the lockout](credentials.md#lockout)',
   },
   'credentials-unknown': {
@@ -33,6 +35,6 @@ export const CREDENTIALS = {
   },
   'credentials-record': {
     happened: "`issued.json` in a role's credential folder is damaged, or was written by a newer version of Plenum",
-    fix: 'delete the file. Any replaced secret IDs that it listed are then treated as issued on another machine',
+    fix: 'delete the file. Plenum then forgets which secret IDs this machine replaced, and treats them as issued by another machine',
   },
 }

@@ -11,7 +11,7 @@ export const DAG_CODE = {
   },
   'secret-written-to-log': {
     happened:
-      'DAG code prints or logs a secret. Airflow does not mask unrecognised keys in `extra`, or a password that is encoded in a URL',
+      'DAG code prints or logs a secret. Airflow masks only some secrets. For example, it misses URL-encoded passwords, and `extra` values whose key does not look sensitive',
     fix: 'delete the line, and rotate the secret if it appears in existing logs',
   },
   'dag-replaces-connection-in-environment': {
@@ -31,7 +31,7 @@ export const DAG_CODE = {
   },
   'secret-variable-shown-in-clear': {
     happened:
-      'Airflow does not mask a secret variable in logs or on the Variables page, because its key contains none of the words that Airflow treats as sensitive',
+      'a variable holds a secret, but Airflow shows it unmasked in logs and on the Variables page. Airflow masks a variable only if its key contains a sensitive word, such as `password`',
     fix: 'add `_secret` to the key, or add a word from the key to `[core] sensitive_var_conn_names`',
   },
   'connection-used-but-not-defined': {
@@ -41,17 +41,17 @@ export const DAG_CODE = {
   },
   'secret-read-from-environment': {
     happened:
-      'DAG code reads a secret from an environment variable, so the secret is not masked in logs and changing it requires a restart',
+      'DAG code reads a secret from an environment variable. Airflow does not mask such a secret in logs, and must be restarted when the secret changes',
     fix: 'read an Airflow variable or connection inside the task instead. `plenum adopt` moves the value and updates the code where it is safe to do so',
   },
   'connection-kept-as-loose-values': {
     happened:
-      'the host, user and password are stored as separate values instead of one connection. A task may read a mix of old and new values, each value needs its own request, and hooks cannot use them',
+      'the host, user and password are stored as separate values instead of one connection. Hooks cannot use them, and each value costs a request. During an update, a task may read a mix of old and new values',
     fix: 'if the values belong together, combine them into one connection. `plenum adopt` does this when a single call in a task reads all of them',
   },
   'own-secret-client': {
     happened:
-      'DAG code queries a secret store directly, with its own login, caching and error handling. If it does so at parse time, its DAGs disappear while the store is unavailable',
+      "DAG code queries a secret store directly, so the code has to handle authentication, caching and errors itself. If the query runs at parse time, the file's DAGs disappear whenever the store is unavailable",
     fix: 'read an Airflow connection or variable instead, so that the secrets backend queries the store',
   },
 }

@@ -9,7 +9,8 @@ export const DATABASE = {
     fix: 'write each `%` as `%%`, or specify the database with `--dsn`',
   },
   'import-airflow-secret-setting': {
-    happened: "the database URL is stored in Airflow's secrets backend, which Plenum does not query for settings",
+    happened:
+      "Airflow reads its database URL from its secrets backend, and Plenum cannot read Airflow's settings from a secrets backend",
     fix: 'specify the database with `--dsn`, and the Fernet keys with `--fernet-key-file`',
   },
   'import-command': {
@@ -22,7 +23,7 @@ export const DATABASE = {
   },
   'import-database-host': {
     happened: "the database's host name cannot be resolved",
-    fix: "check the URL. Compose and Kubernetes service names resolve only inside their own network, so from outside, use the database's external address",
+    fix: "check the host in the URL. Compose and Kubernetes service names resolve only inside their own network. From outside that network, use the database's external address",
   },
   'import-database-refused': {
     happened: 'the connection was refused, because no server is listening at the database address',
@@ -34,7 +35,7 @@ export const DATABASE = {
   },
   'import-database-login': {
     happened: 'the database rejected the login',
-    fix: 'check the user and password in the URL (both must be percent-encoded), and that the server allows this user to connect from this machine',
+    fix: 'check that the user and password in the URL are correct and percent-encoded. Also check that the server allows this user to connect from this machine',
   },
   'import-database-unknown': {
     happened: 'the specified database does not exist on the database server',
@@ -42,12 +43,12 @@ export const DATABASE = {
   },
   'import-database-tls': {
     happened:
-      "the TLS connection to the database failed, because the URL's TLS settings do not match the server's or a certificate cannot be used",
+      'the TLS connection to the database failed. Either the TLS settings in the URL do not match the server, or a certificate cannot be used',
     fix: 'fix `sslmode` and `sslrootcert` in the URL (`ssl_mode` and `ssl_ca` for MySQL)',
   },
   'import-database-permission': {
     happened: "the database user does not have permission to read or change Airflow's tables",
-    fix: 'run the `GRANT` statement from the hint as the owner of the tables. For SQLite, run Plenum as the same user as Airflow',
+    fix: "ask the owner of the tables to run the `GRANT` statement that Plenum printed. For SQLite, run Plenum as Airflow's user",
   },
   'import-database-read-only': {
     happened: 'the database does not accept writes, because it is a replica or is set to read-only',
@@ -71,7 +72,7 @@ export const DATABASE = {
   },
   'import-database-python': {
     happened:
-      "Plenum needs `python3` with the `sqlite3` module to change an SQLite database while respecting Airflow's locks. Nothing was changed",
+      "`python3` with the `sqlite3` module was not found. Plenum writes to SQLite through Python, so that it respects Airflow's locks. Nothing was changed",
     fix: 'install python3, or run the command where Airflow runs',
   },
   'import-database-lost': {
@@ -100,8 +101,8 @@ export const DATABASE = {
     fix: "fix the connection's port in Airflow",
   },
   'import-row-id': {
-    happened: 'a row has no id, so it cannot be looked up',
-    fix: 'set an id for the row, or delete it',
+    happened: 'a connection has no `conn_id`, or a variable has no key, so Airflow cannot look it up',
+    fix: "set the row's `conn_id` or key, or delete the row",
   },
   'import-row-empty': {
     happened: 'a variable has no value, so Airflow treats it as missing',

@@ -14,8 +14,8 @@ export const ENTRIES = {
   },
   'checkout-outdated': {
     happened:
-      'the `teams` setting in your plenum.yaml differs from the one applied to Vault, so the entries are stored at different paths than your file expects',
-    fix: "pull the latest plenum.yaml. If you changed `teams` yourself, ask the hub's operator to run `plenum apply`",
+      'your plenum.yaml expects the entries at the wrong Vault paths, because its `teams` setting differs from the setting that was last applied',
+    fix: 'pull the latest plenum.yaml. If you changed `teams` yourself, ask someone with the `operator` role to run `plenum apply`',
   },
   'entry-denied': {
     happened: 'the token is not allowed to see, read or change the entry, or is no longer valid',
@@ -39,7 +39,7 @@ export const ENTRIES = {
   },
   'entry-race': {
     happened:
-      'another user changed the entry or its file at the same time. Their change was kept, and yours was not saved',
+      'while you were editing the entry, someone else changed it in Vault or in the file that defines it. Their change was kept, and yours was not saved',
     fix: 'review the entry with `plenum show`, then run the command again',
   },
   'entry-ambiguous': {
@@ -49,12 +49,12 @@ export const ENTRIES = {
   },
   'entry-decided-elsewhere': {
     happened:
-      "the change cannot be made with this command, because the value comes from an environment variable, a separate file, another entry, another hub or Airflow's database",
+      "this command cannot change the value, because the value comes from another source: an environment variable, a separate file, another entry, another hub or Airflow's database",
     fix: 'make the change at the source of the value',
   },
   'entry-no-env-file': {
     happened:
-      'there is no suitable env file for the value: Plenum does not write values to a sample file, or secrets to a file that git tracks',
+      'none of the env files can store the value. Plenum never writes to a sample file such as `.env.example`, and never writes a secret to a file that git tracks',
     fix: 'add a git-ignored file as the first item in `env_files`',
   },
   'entry-not-editable': {
@@ -68,13 +68,13 @@ export const ENTRIES = {
   },
   'entry-unfinished': {
     happened:
-      "the change was saved, but a follow-up step failed: updating Plenum's metadata, a copy of the entry, or the catalog of entries",
+      "the change was saved, but Plenum then failed to update related data: the entry's metadata, a copy of the entry, or the catalog that lists all entries",
     fix: 'run `plenum apply`',
   },
   'entry-history-lost': {
     happened:
-      'an entry was copied or moved without some of its older versions or settings, usually because the token is not allowed to set `max_versions`, `cas_required` or `delete_version_after`',
-    fix: 'the current value was transferred. Apply the missing settings with `vault kv metadata put`. Older versions remain at the original path (soft-deleted after a move). To avoid this, use the `operator` role for such entries',
+      'an entry was copied or moved, but some of its older versions or KV settings were not transferred. Usually, the token is not allowed to set `max_versions`, `cas_required` or `delete_version_after`',
+    fix: 'apply the missing settings with `vault kv metadata put`. The current value was transferred. Older versions remain at the old path, where they are soft-deleted if the entry was moved. Next time, use the `operator` role to copy or move such entries',
   },
   'export-incomplete': {
     happened:
@@ -88,7 +88,7 @@ export const ENTRIES = {
   },
   'export-refused': {
     happened:
-      'the export destination is a terminal, an existing file, a symbolic link, or a file that git tracks or does not ignore. Nothing was written',
+      'nothing was exported, because the destination is unsafe. By default, Plenum refuses to write to a terminal, an existing file or a symbolic link. Inside a git repository, the file must be untracked and ignored',
     fix: 'choose another destination, or pass `--reveal`, `--overwrite` or `--allow-tracked`',
   },
   'entry-editor': {

@@ -1,7 +1,7 @@
 /**
- * Converts any error into messages with hints and an exit status: 1 if the command failed or found a problem, 2 for a
- * usage error. Plenum's own errors have a stable kebab-case `code`. Any other error is reported as a bug, unless it
- * comes from the operating system.
+ * Converts any error into messages, hints and an exit status. The status is 1 if the command failed or found a problem,
+ * and 2 for a usage error. Plenum's own errors have a stable kebab-case `code`. Operating system errors are recognised
+ * too. Any other error is reported as a bug.
  */
 import { explain, type FilePosition, type FindingCode } from './index.ts'
 import { CodedError, type CodedErrorOptions } from './coded-error.ts'
@@ -29,7 +29,7 @@ export class CommandError extends CodedError<FindingCode> {
   }
 }
 
-/** Creates the error for invalid usage of a command or operation, which exits with status 2. */
+/** Creates the error for invalid usage of a command or operation. This error makes the CLI exit with status 2. */
 export function usageError(message: string, hint?: string): CommandError {
   return new CommandError('call-wrong', message, { hint, status: 2 })
 }

@@ -9,7 +9,7 @@ export const FILES = {
   },
   'import-compose-variable': {
     happened:
-      'a value in a compose or env file refers to an environment variable that is unset or empty, or contains a `${…}` expression that Compose does not support',
+      'Plenum cannot expand a `${…}` expression in a compose or env file. Either the environment variable is unset or empty, or Compose does not support the syntax',
     fix: 'set the variable in the environment or in `.env`. For a literal dollar sign, write `$$`, or use single quotes in an env file',
   },
   'import-compose-shape': {
@@ -18,7 +18,7 @@ export const FILES = {
   },
   'import-compose-file': {
     happened:
-      'a file that the compose file refers to cannot be read. This is a warning instead of an error if the file belongs to a Compose `config`, which is not imported',
+      'the compose file refers to a file that cannot be read. If that file is listed under `configs`, this is only a warning, because Plenum does not import Compose configs',
     fix: 'make the file available and import again. If a `config` contains a secret, write the secret to Vault manually',
   },
   'import-compose-external': {
@@ -53,7 +53,7 @@ export const FILES = {
   },
   'import-devcontainer-variable': {
     happened:
-      'a value in devcontainer.json was not imported, because only the editor can resolve it or it refers to an environment variable that is not set',
+      'a value in devcontainer.json was not imported. It refers either to an unset environment variable, or to a variable that only the IDE can resolve',
     fix: 'set the environment variable and import again, or write the value to Vault manually',
   },
   'import-export-shape': {
@@ -92,15 +92,15 @@ export const FILES = {
   },
   'import-helm-unused-key': {
     happened:
-      'a key of a Kubernetes Secret was not imported, because no container in the input uses it and its name does not look like an environment variable',
+      "a key of a Kubernetes Secret was not imported, because Plenum cannot tell what it is for. No container in the imported files uses the key, and the key's name does not look like an environment variable",
     fix: 'also pass the Helm values or workload manifests, so that Plenum can see which environment variable the key is used for',
   },
   'import-helm-replaced': {
-    happened: 'a value in one values file was skipped, because a later values file overrides or removes it',
-    fix: 'remove the value from the earlier file. If you still need it, add it to the later file',
+    happened: 'a setting in a Helm values file was skipped, because a later file overrides or removes it',
+    fix: 'remove the setting from the earlier file. If you still need it, add it to the later file',
   },
   'import-helm-differs': {
-    happened: 'the Helm values set the same name to different values in different places',
-    fix: 'if you need both values, rename one of them',
+    happened: 'the same name is defined more than once in the Helm configuration, with different values',
+    fix: 'if you need both definitions, give them different names',
   },
 }
