@@ -27,7 +27,7 @@ export async function warnOfExpiringCredentials(
   try {
     if (storeId !== undefined)
       check('the secret ID of the `operator` role', readRecord(hub.config.operator(storeId)).expiresAt, renew)
-    // Secret IDs expire only for the roles of the pipelines and of the scheduled `renew` job.
+    // Check only the pipeline roles and the role of the scheduled `renew` job. Other roles' secret IDs never expire.
     const pipelines = access.roles
       .filter(({ purpose, login }) => login === undefined && ['ci', 'team-ci'].includes(purpose.kind))
       .map(shortRoleName)

@@ -9,13 +9,15 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 
 export interface Lockout {
   /**
-   * The auth method's accessor. Undefined if this token may not read it, in which case lockout may or may not be
-   * enabled.
+   * The auth method's accessor. Undefined if this token may not read it. It is then unknown whether lockout is enabled.
    */
   readonly accessor: string | undefined
 }
 
-/** Returns undefined if lockout is known to be disabled or the auth method does not exist. */
+/**
+ * Reads the AppRole method's lockout setting. Returns undefined if the method does not exist, or if lockout is known to
+ * be disabled.
+ */
 export async function readLockout(
   { kind }: Pick<Endpoint, 'kind'>,
   client: VaultClient,

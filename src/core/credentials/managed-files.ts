@@ -1,7 +1,9 @@
 /**
- * Maintains the settings files for a managed Airflow service. `plenum airflow config` creates the files, and each
- * credential renewal updates them. Plenum cannot inspect the service to see whether it has loaded a change. A changed
- * file therefore stays flagged until `plenum airflow config` is run again and prints the instructions for loading it.
+ * Maintains the settings files for a managed Airflow service, such as MWAA. `plenum airflow config` creates the files,
+ * and each credential renewal updates them.
+ *
+ * Plenum cannot see which settings the service has loaded. After a file changes, Plenum therefore keeps warning until
+ * the user runs `plenum airflow config` again. That command prints how to load the file.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -48,7 +50,7 @@ export function managedFiles(files: CredentialFiles, service: ManagedService): M
   }
 }
 
-/** Returns the services for which this role's settings were written on this machine. */
+/** Returns the managed Airflow services, such as MWAA, that have a settings file for this role on this machine. */
 export function servicesOf(files: CredentialFiles): ManagedService[] {
   return MANAGED_SERVICES.filter((service) => existsSync(managedFiles(files, service).settings))
 }
@@ -102,7 +104,8 @@ export function updateManagedFiles(files: CredentialFiles, content: ManagedConte
       continue
     }
     const changed = textsOf(own, service, content).filter(isOutdated)
-    // Write the marker first, so that a crash cannot leave a change unflagged.
+    // The marker file triggers the warning that the settings have changed. Write it first, so that a crash cannot lose
+    // the warning.
     if (changed.length > 0) writePrivateFile(own.mark, '')
     write(changed)
   }
@@ -115,7 +118,7 @@ export function managedChanges(hub: OpenHub): { readonly text: string; readonly 
     .filter((service) => existsSync(managedFiles(files, service).mark))
     .map((service) => ({
       text: `the settings for ${SERVICE_TITLES[service]} have changed. The service uses the old settings and secret ID until you load the new file`,
-      hint: `run \`${commandLineFor(`airflow config ${service}`, hub)}\` and the commands that it prints, before the old secret ID is retired or expires`,
+      hint: `run \`${commandLineFor(`airflow config ${service}`, hub)}\`, then run the commands that it prints. Do this before the old secret ID expires or is retired`,
     }))
 }
 

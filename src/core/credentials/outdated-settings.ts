@@ -36,8 +36,8 @@ function problemOf(hub: OpenHub, role: HubRole): string | undefined {
   if (airflowCredentialsDir(hub) === undefined && !existsSync(named))
     return `${shown(file)} points to ${named}, which does not exist`
   if (realPath(named) !== realPath(kwargs)) return `${shown(file)} points to ${named}, not to ${kwargs}`
-  // Hub folders that share an embedded store also share its port, but `plenum up --port` rewrites the settings of only
-  // one folder.
+  // Several checkouts can share one embedded server. `plenum up --port` changes the port for all of them, but updates
+  // Airflow's settings only in the checkout where it runs.
   const port = hub.target.kind === 'embedded' ? readPort(hub.run) : undefined
   if (port === undefined || parseRecord(read(kwargs))?.['url'] === addressAt(port)) return undefined
   return `${shown(kwargs)} does not point to the embedded server at ${addressAt(port)}`

@@ -1,7 +1,6 @@
 /**
- * Plenum's page in Airflow's UI has its own AppRole credentials. This module copies them into the folders of the API
- * server's role, next to the backend's keyword arguments. The API server then gets the credentials without an extra
- * mount, file copy or Kubernetes Secret.
+ * Copies the AppRole credentials of Plenum's page in the Airflow UI to where Airflow's API server can read them. They
+ * are stored next to the API server's backend kwargs, so they need no extra mount, file copy or Kubernetes Secret.
  */
 import { existsSync, lchownSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -20,11 +19,14 @@ export function deliverPageLogin(hub: OpenHub, reader: HubRole): void {
   const { folder, pod, mounted } = hub.run.credentials(hub.environment, shortRoleName(reader))
   writePageLogin(hub, reader, folder)
   writePageLogin(hub, reader, pod)
-  // A container may run as any user. See core/runtime/container-folder.ts.
+  // Make the file world-readable, because a container may run as any user. See core/runtime/container-folder.ts.
   writePageLogin(hub, reader, mounted, 0o644)
 }
 
-/** Writes the page's credentials to `folder`. Removes the file if the page is disabled or does not use AppRole. */
+/**
+ * Writes the credentials of Plenum's page in the Airflow UI to `folder`. Removes the credential file if the page is
+ * disabled or does not use AppRole.
+ */
 export function writePageLogin(hub: OpenHub, reader: HubRole, folder: string, mode = 0o600): void {
   if (!existsSync(folder)) return
   const file = join(folder, PAGE_LOGIN_FILE)
@@ -35,7 +37,8 @@ export function writePageLogin(hub: OpenHub, reader: HubRole, folder: string, mo
   if (credentials === undefined) return rmSync(file, { force: true })
   const login = { role_id: credentials.roleId, secret_id: credentials.secretId.reveal() }
   writePrivateFile(file, `${JSON.stringify(login)}\n`, mode)
-  // Give the file the same owner as its folder. Root may have set that owner to the user of Airflow's containers.
+  // Give the file the same owner as its folder. Root may have assigned the folder to the user that Airflow's containers
+  // run as.
   const { uid, gid } = statSync(folder)
   if (process.getuid?.() === 0) lchownSync(file, uid, gid)
 }

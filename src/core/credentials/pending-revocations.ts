@@ -1,7 +1,9 @@
 /**
- * Tracks unfinished revocations for a hub with `confined: true`, where only Vault's administrator may change policies.
- * A revocation does not appear in any policy until the administrator has run the revocation script. Until then, it is
- * stored in a separate record in Vault. Of the hub's roles, only `operator` may write that record.
+ * Tracks revocations that are waiting for Vault's administrator.
+ *
+ * With `confined: true`, only the administrator may change policies, so `plenum revoke` prints a script for them. Until
+ * the script runs, the policies show no sign of the revocation, so Plenum keeps a separate record in Vault. Of the
+ * hub's roles, only `operator` may write that record.
  */
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'

@@ -10,10 +10,7 @@ export function liftHint(of: string): string {
   return `when the incident is over, run \`plenum revoke ${shellQuote(of)} --lift\``
 }
 
-/**
- * Removes a change from the plan if it affects a policy that contains a revocation's deny rules. Warns about each
- * revocation.
- */
+/** Drops planned changes to policies that contain deny rules from `plenum revoke`. Warns about each revocation. */
 export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: Observer): Plan {
   const held = new Map<string, string>()
   for (const one of actual) {
@@ -51,9 +48,11 @@ function mayBypassRevocation({ changes }: Plan, of: string): boolean {
 }
 
 /**
- * Checks whether the role is revoked. Returns false if the token may not read the role's policy, so the caller may end
- * up issuing a secret ID for a revoked role. That is safe: the secret ID grants no access, and the revocation cannot be
- * lifted while the secret ID exists.
+ * Checks whether the role is revoked.
+ *
+ * Returns false if the token may not read the role's policy. The caller may then issue a secret ID for a revoked role.
+ * That is safe: the revocation denies all access to the new secret ID, and cannot be lifted while that secret ID
+ * exists.
  */
 export async function isRoleRevoked(client: VaultClient, role: string, signal?: AbortSignal): Promise<boolean> {
   return denialsIn(await unlessDenied(() => readPolicy(client, role, signal))).some(({ isWhole }) => isWhole)

@@ -24,7 +24,7 @@ export interface HubSecretId extends SecretIdInfo, Issuer {
   readonly role: string
   /** The role's name in Vault. */
   readonly name: string
-  /** The maximum TTL of the role's tokens if they are batch tokens, which cannot be revoked. */
+  /** Set if the role issues batch tokens, which cannot be revoked. The value is their maximum TTL. */
   readonly batchSeconds: number | undefined
 }
 
@@ -46,8 +46,8 @@ export function rolesWithSecretIds(
 }
 
 /**
- * Lists the secret IDs of all roles. `hidden` contains the short names of the roles whose secret IDs this token may not
- * list.
+ * Lists the secret IDs of all roles. If this token may not list a role's secret IDs, the role's short name is returned
+ * in `hidden`.
  */
 export async function listHubSecretIds(
   at: Pick<OpenHub, 'hub' | 'target'> & Connected,
@@ -70,9 +70,10 @@ export async function listHubSecretIds(
 }
 
 /**
- * Revokes the service tokens created with these secret IDs, except the caller's own token. Tokens are matched by the
- * serial number of their secret ID. If a secret ID has no serial number, all of the role's tokens without a serial
- * number are revoked.
+ * Revokes the service tokens created with these secret IDs, except the caller's own token.
+ *
+ * A token is matched to its secret ID by the role name and a serial number in their metadata. A secret ID without a
+ * serial number matches every token of that role that also lacks one.
  */
 export async function revokeTokensOf(
   { client, signal }: Connected,

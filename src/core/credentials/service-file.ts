@@ -32,7 +32,7 @@ export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): Folde
 }
 
 /**
- * Returns the project `given`, or the hub's only project if none is given.
+ * Returns the project named by `given`. Defaults to the hub's project if there is exactly one.
  * @throws {CommandError} if the project is unknown or must be specified
  */
 export function chooseProject(hub: Hub, given: string | undefined): string {

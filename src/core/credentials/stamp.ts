@@ -7,8 +7,9 @@ export function stampOf(folder: string, files: readonly string[]): string {
 }
 
 /**
- * Returns the stamp of files that this process has read. If a file was modified after the process started, returns a
- * stamp that never matches.
+ * Returns a stamp of the modification times of files that this process has already read. If a file changed after the
+ * process started, the process may have read the old contents. The result is then `unknown`, which matches no real
+ * stamp.
  */
 export function stampAsRead(folder: string, files: readonly string[]): string {
   const stamp = stampOf(folder, files)

@@ -24,8 +24,8 @@ interface Access extends PreviewOptions {
 }
 
 /**
- * Writes the timer's role, issues a secret ID unless the role already has a valid one, and returns the role's
- * credential folder. Requires a token of the `operator` role.
+ * Sets up AppRole credentials for a scheduled job and returns the folder that contains them. Writes the job's role, and
+ * issues a secret ID unless the role already has a valid one. Requires a token of the `operator` role.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerLogin(
@@ -53,10 +53,10 @@ export interface AccountOptions {
 }
 
 /**
- * Lets a CronJob's service account log in with the scheduled job's policy, without issuing credentials.
+ * Lets a Kubernetes CronJob log in to Vault with its service account. No secret ID is issued.
  *
- * The job's AppRole role is written too, for two reasons. First, backups use that role to issue the credentials for a
- * restore test. Second, with `confined: true`, a plan expects the role to exist whenever the policy exists.
+ * An AppRole role is still written for the job, for two reasons. Backups use that role to issue the credentials for a
+ * restore test. And with `confined: true`, `plenum plan` expects the role to exist whenever the job's policy exists.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerAccount(
@@ -124,7 +124,7 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): P
   const { client, signal } = access
   const stored = await readPolicy(client, role.name, signal)
   if (hasDenial(stored))
-    throw new CommandError('revocation-in-force', `policy ${role.name} contains an active revocation`, {
+    throw new CommandError('revocation-in-force', `policy ${role.name} contains deny rules from an active revocation`, {
       hint: 'lift the revocation first (see `plenum revoke --help`)',
     })
   const pending = await pendingOfRole({ hub: open.hub, target: open.target, client, signal }, role.name)
@@ -146,8 +146,8 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): P
 }
 
 /**
- * Updates the timer's policy. Does nothing if the policy does not exist or contains a revocation. Returns false if an
- * update is needed but this token may not write the policy.
+ * Updates a scheduled job's policy. Skips a policy that is missing or that contains deny rules from `plenum revoke`.
+ * Returns false if an update is needed but this token may not write the policy.
  */
 export async function refreshTimerPolicy(role: TimerRole, access: Access): Promise<boolean> {
   const present = await unlessDenied(() => readPolicy(access.client, role.name, access.signal))

@@ -1,8 +1,9 @@
 /**
  * Defines the AppRole roles for unattended jobs: `backup`, `renew`, `monitor` and `rotate`. Pure.
  *
- * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` writes the last. Their policies omit
- * the hub's ownership comment. With that comment, an older release of `plenum apply` would delete them as undeclared.
+ * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` writes the last. Their policies
+ * deliberately omit the comment that labels a policy as belonging to the hub. Older releases of `plenum apply` do not
+ * know these policies, and would delete them if they had that comment.
  */
 import { backupPolicy, backupRole } from '../backups/policy.ts'
 import { statePath } from '../backups/vault-record.ts'
@@ -74,8 +75,8 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
 }
 
 /**
- * Returns the backup role. Like the sync role, it has a secret ID that never expires, so backups do not depend on
- * another scheduled job to renew it.
+ * Returns the backup role. Its secret ID never expires, so backups keep working without the scheduled `renew` job. The
+ * sync role works the same way.
  */
 export function backupTimerRole(hub: Hub): TimerRole {
   const name = backupRole(hub)
@@ -83,8 +84,8 @@ export function backupTimerRole(hub: Hub): TimerRole {
 }
 
 /**
- * Returns the monitor role, which cannot read secrets or change anything. The role has the same settings as Airflow's
- * role, because the monitor logs in often and its secret ID must outlast all other secret IDs.
+ * Returns the monitor role, which cannot read secrets or change anything. The monitor logs in often, and must keep
+ * working after other secret IDs expire. The settings of Airflow's role meet both needs, so they are reused.
  */
 export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): TimerRole {
   const { mount, connections, variables, projects } = hub.vault
@@ -129,9 +130,9 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
 }
 
 /**
- * Returns the rotation role. The role may write only entries that have a rotation rule. It may also read the admin
- * connections of those entries, and any entries that might use the same database user. Its secret ID never expires, so
- * rotations do not depend on another scheduled job to renew it.
+ * Returns the role of the scheduled rotation job. The role may write only entries that have a rotation rule. It may
+ * also read the admin connections that those rules use, and any entry that might share a database user with a rotated
+ * entry. Its secret ID never expires, so rotations keep working without the scheduled `renew` job.
  */
 export function rotateRole(hub: Hub): TimerRole {
   const { mount } = hub.vault
@@ -179,9 +180,9 @@ export function rotateRole(hub: Hub): TimerRole {
 }
 
 /**
- * Returns the `renew` timer's policy rules for one role. The timer may issue credentials only for roles whose secret
- * IDs expire. This limit matters because anyone who can issue credentials for a role effectively has that role's
- * permissions.
+ * Returns the policy rules that the scheduled `renew` job needs for one role. Anyone who can issue credentials for a
+ * role effectively has that role's permissions. The job may therefore issue credentials only for roles whose secret IDs
+ * expire.
  */
 function renewalRules({ name, settings }: Pick<HubRole, 'name' | 'settings'>): PolicyRule[] {
   const at = (below: string) => ({ exact: `auth/${AUTH_MOUNT}/role/${name}/${below}` })

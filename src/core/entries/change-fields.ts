@@ -98,9 +98,10 @@ export async function changeFields(
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
 
-  // Plenum overwrites the versions that it has recorded as its own, so the new version must not be recorded that way in
-  // two cases. If it includes a change made outside Plenum, the next apply would silently overwrite that change. If
-  // plenum.yaml does not define the entry's values, the next import or sync could restore the old value.
+  // `isOurs` records the new version as written by Plenum, which allows later commands to overwrite it. That is unsafe
+  // in two cases:
+  // - The version includes a change made outside Plenum. The next apply would silently undo that change.
+  // - plenum.yaml does not define the entry's values. The next import or sync could restore the old value.
   const isOurs =
     content === undefined ||
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))
@@ -289,8 +290,8 @@ async function revokedValueNotes(
 }
 
 /**
- * Returns notes that list the other places where the changed environment variables must be updated. If an apply still
- * reads a variable's old value, the apply skips the entry and fails.
+ * Returns notes that tell the user where else to update each changed environment variable. If `plenum apply` later runs
+ * with the variable's old value, it skips the entry and fails.
  */
 function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
   const { declared } = entry
@@ -319,8 +320,8 @@ function overwrittenValueNotes(
 }
 
 /**
- * Returns notes about other fields that get the same values through an environment variable, `${NAME}` or a `vault`
- * reference.
+ * Returns notes about other fields that this change also affects. Fields can share a value through an environment
+ * variable, `${NAME}` or a `vault` reference.
  */
 function dependentFieldNotes(before: OpenHub, after: OpenHub, entry: Entry, changed: readonly string[]): string[] {
   const layers = [before, after].map(({ hub, env, files }) => readEnvLayers(hub.envFiles, env, files))

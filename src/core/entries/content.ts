@@ -1,6 +1,7 @@
 /**
- * Represents an entry's fields by their dotted names, regardless of the format in which Vault stores them. If the token
- * may not read values, every field is `UNREAD`, so the same code can edit entries with or without read permission.
+ * Represents an entry as a flat map of fields with dotted names, such as `extra.region`, whatever its format in Vault.
+ * If the token may not read values, every field holds the placeholder `UNREAD`. The same code can therefore edit
+ * entries with or without read permission.
  */
 import { type JsonObject, providerOf, readStoredConnection, readStoredVariable } from '../../airflow/index.ts'
 import { unlessDenied } from '../apply/index.ts'
@@ -100,7 +101,10 @@ export function patchOf(before: Values, after: Values): SecretData {
   return sensitive(tree([...differences(before, after).keys()].map(splitFieldPath), 0))
 }
 
-/** Returns the reason why Airflow could not read the entry, if any. For `UNREAD` fields, only the names are checked. */
+/**
+ * Returns why Airflow would fail to read the entry, or undefined if the entry is valid. For `UNREAD` fields, only the
+ * names are checked.
+ */
 export function lossOf(
   hub: Hub,
   { kind, id }: Pick<Entry, 'kind' | 'id'>,

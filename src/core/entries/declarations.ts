@@ -21,9 +21,10 @@ export interface DeclarationFile extends YamlLocation {
 }
 
 /**
- * Returns every location where the entry could be declared. `isOnlyHere` means that the entry belongs to the current
- * environment alone, even if other environments use the same ID. Only the location in the current environment's
- * overrides is then returned.
+ * Returns every location in the hub's files where the entry could be declared.
+ *
+ * Pass `isOnlyHere` for an entry that exists only in the current environment. The result is then limited to that
+ * environment's overrides, even if other environments use the same ID.
  */
 export function possiblePlaces(open: OpenHub, entry: Named, isOnlyHere: boolean): DeclarationFile[] {
   const overrides = [...overridePaths(open.hub, entry)].map(([environment, place]) => ({ ...place, environment }))

@@ -33,8 +33,8 @@ export function declaredEntry(declared: DeclaredEntry, stored: SecretVersions | 
 }
 
 /**
- * Returns the undeclared entry at `path` as a one-item list. The list is empty if the path contains only a copy of a
- * shared entry.
+ * Returns the undeclared entry at `path` as a one-item list. Returns an empty list if the secret at `path` is a copy of
+ * a shared entry.
  */
 export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions): Entry[] {
   const located = locate(entryFoldersOf(hub, teamFolders(hub)), path)
@@ -48,7 +48,10 @@ export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions):
   return [usual.path === path ? { ...entry, ...usual } : entry]
 }
 
-/** Returns a message if a declared entry is stored at a different path, because an apply has not moved it yet. */
+/**
+ * Returns a message if the entry's path in Vault differs from its path in plenum.yaml. The paths differ until `plenum
+ * apply` moves the entry.
+ */
 export function notMoved(hub: Hub, entry: Entry, sameId: readonly Entry[]): string | undefined {
   if (entry.declared === undefined || isLive(entry.stored)) return undefined
   const original = sameId.find(({ stored }) => isLive(stored) && isMarkedFor(stored?.customMetadata ?? {}, hub.name))

@@ -1,9 +1,9 @@
 /**
- * Sets the variable of an `env` reference by editing a file in `env_files`. The edited file is the one with the highest
- * precedence for that variable.
+ * Changes the environment variable behind an `env` reference by editing one of the `env_files`. If several files set
+ * the variable, the file with the highest precedence is edited.
  *
- * Invariant: sample files are never modified, and secrets are never written to files that git tracks. In those cases
- * the value goes into another file with higher precedence, or the change fails.
+ * Invariant: sample files are never modified, and secrets are never written to files that git tracks. The value goes
+ * into a file with higher precedence instead. If no such file is suitable, the change fails.
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -29,7 +29,7 @@ export function assignVariable(
   if (bytes === undefined)
     throw notEditable(
       file,
-      `the edited file would not give ${name} the value you entered (check for an unclosed quote)`,
+      `after the edit, ${name} would not have the value you entered (check the file for an unclosed quote)`,
     )
   edits.replace(file, bytes)
   return file

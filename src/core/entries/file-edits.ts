@@ -64,7 +64,8 @@ export class FileEdits {
   }
 
   /**
-   * Returns the edited hub for each other environment. Empty if no environment has overrides.
+   * Returns the hub's configuration for each of the other environments, with the edits applied. Empty if no environment
+   * has overrides.
    * @throws {ProblemsError}
    */
   elsewhere(): Map<string, Hub> {

@@ -54,8 +54,8 @@ export function inSession<T>(
 }
 
 /**
- * Like `inSession` with the purpose `change`, but also passes `preview` to `work`. If `preview` is set, a stopped
- * embedded store is opened read-only.
+ * Runs `work` in a session that can change entries (see `inSession`), and passes `preview` on to `work`. If `preview`
+ * is set and the embedded server is stopped, the store is opened read-only.
  */
 export function inChangeSession<T>(
   hub: OpenHub,
@@ -67,7 +67,7 @@ export function inChangeSession<T>(
   return inSession(hub, options, 'change', (session) => work({ ...session, preview }), as)
 }
 
-/** Enables the KV engine if it is missing, as it is in a store where `plenum up` has never run. */
+/** Enables the KV engine if it is missing, for example because `plenum up` has never run. */
 async function ensureMount(client: VaultClient, mount: string, signal: AbortSignal): Promise<void> {
   if (!(await readMounts(client, signal)).has(`${mount}/`)) await enableKvMount(client, mount, signal)
 }
@@ -86,7 +86,10 @@ export function nameOf({ hub }: OpenHub, entry: Pick<Entry, 'kind' | 'id'>): str
   return entryName(hub.entries, entry)
 }
 
-/** Read-only commands pass `or-copy` to accept the team's copy of a shared entry. See `team-copies.ts`. */
+/**
+ * With `or-copy`, a user who may not see another team's shared entry gets their own team's copy instead. Only for
+ * read-only commands. See `team-copies.ts`.
+ */
 type CopyFallback = 'original' | 'or-copy'
 
 /**
@@ -106,7 +109,7 @@ export async function findEntry(session: Session, name: string, wanted?: CopyFal
 }
 
 /**
- * Returns the entry with this name, even if it is deleted or declared but not yet in Vault.
+ * Returns the entry with this name. Also finds deleted entries, and declared entries that are not in Vault yet.
  * @throws {CommandError | VaultError}
  */
 export async function entryNamed(
@@ -206,6 +209,6 @@ function requireUnambiguous<One extends Pick<Entry, 'kind' | 'id'>>(found: reado
   const hint =
     names.length > 1
       ? `specify ${names.join(' or ')}`
-      : 'several teams use this ID: declare the entry you mean as external in its project'
+      : 'several teams use this ID. To choose one entry, declare it as `external` in its project'
   throw usageError(`ambiguous ID: ${found.length} entries match`, hint)
 }

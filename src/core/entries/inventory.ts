@@ -23,11 +23,11 @@ type MetadataByPath = Map<string, SecretVersions | 'hidden' | undefined>
 
 export interface Survey {
   readonly entries: Entry[]
-  /** The declared or listed paths whose metadata the token may not read. */
+  /** The paths whose metadata the token may not read. They are known from plenum.yaml or from a folder listing. */
   readonly hidden: readonly string[]
   /** The paths that contain copies of shared entries. */
   readonly copies: readonly string[]
-  /** All metadata that was read, including that of copies, by path. */
+  /** All metadata that was read, keyed by path. Includes the copies of shared entries. */
   readonly stored: ReadonlyMap<string, SecretVersions | undefined>
   /** Checks whether the token may list this folder. If not, only the folder's declared entries are found. */
   isListed(folder: string): boolean
@@ -35,8 +35,8 @@ export interface Survey {
 
 interface SurveyOptions {
   /**
-   * Limits the survey to this project's folders. Entries in those folders are left out if another project declares
-   * them. Default: the whole hub.
+   * Reads only this project's folders, and skips any entry in them that another project declares. Default: the whole
+   * hub.
    */
   readonly project?: string | undefined
   /** Metadata that the caller already has, by path. These entries are not requested again individually. */
@@ -132,8 +132,8 @@ export async function surveyWithCopies(reading: Reading): Promise<Survey> {
 }
 
 /**
- * A server may reject a list request that asks for metadata, even though it allows listing names and reading single
- * entries. These are the error codes of such a rejection.
+ * The error codes with which a server may reject a list request that also asks for metadata. Such a server may still
+ * allow a plain list request and reads of single entries.
  */
 const NO_DETAILS: readonly string[] = [
   'vault-denied',
@@ -147,7 +147,7 @@ async function readFolder(reading: SurveyContext, folder: string): Promise<Metad
   const { hub, client, signal } = reading
   try {
     const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
-    // A server that does not support listing with metadata may respond as if the folder were empty.
+    // Trust only a non-empty result. A server that cannot list with metadata may respond as if the folder were empty.
     if (detailed.size > 0) return detailed
   } catch (error) {
     if (!(error instanceof VaultError) || !NO_DETAILS.includes(error.code)) throw error

@@ -9,9 +9,10 @@ import { type Entry, isLive, titleOf } from './entry.ts'
 import type { Session } from './find.ts'
 
 /**
- * Throws if several teams have an entry with this ID and the token may write more than one of those entries. Without
- * this check, team A could declare the ID of an undeclared entry of team B. The next value that someone enters for B's
- * entry would then go to A.
+ * Throws if the token may write entries with this ID in more than one team.
+ *
+ * This stops one team from capturing another team's secret. Suppose team B has an undeclared entry `db`, and team A
+ * adds `db` to plenum.yaml. Without this check, the next password meant for B's entry would be written to A's.
  * @throws {CommandError | VaultError}
  */
 export async function requireOneOwner({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
@@ -20,9 +21,9 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   const paths = teamFolders(hub)
     .map((team) => objectPath(hub.vault, kind, id, team))
     .filter((path) => path !== entry.path)
-  // Check the permissions on a made-up path below the entry, to learn whether the token may write to the whole team
-  // folder. The entry's own path would mislead: a pipeline may write the individual paths where it shares entries with
-  // another team.
+  // To learn whether the token may write to a team's whole folder, test a made-up path below the entry. Testing the
+  // entry's real path is not enough. A pipeline that shares entries with another team may write those exact paths in
+  // that team's folder.
   const beside = (path: string): string => `${mount}/data/${path}/any`
   const may = await capabilitiesOn(client, paths.map(beside), signal)
   const open = paths.filter((path) => may(beside(path), 'create', 'update', 'patch') !== false)

@@ -49,7 +49,7 @@ export async function roleFor(reading: Reading, project: string | undefined, wha
 }
 
 /**
- * Of the entries that the token may not see, returns those in projects where the current user has a role.
+ * Filters a list of entries that the token may not see. Keeps an entry if the current user has a role in its project.
  * @throws {VaultError}
  */
 export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
@@ -61,9 +61,11 @@ export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
 }
 
 /**
- * Throws if `teams` in the user's plenum.yaml differs from the value that was last applied. In that case, the entries
- * are not stored at the paths that plenum.yaml implies. A role limited to one project may not read the policies that
- * `readLayout` compares. For such a role, the applied value is read from the project's catalog.
+ * Throws if the `teams` setting in the local plenum.yaml differs from the setting last applied to Vault. Plenum would
+ * otherwise look for entries at the wrong paths.
+ *
+ * `readLayout` derives the applied setting from Vault's policies. A user who is limited to one project may not read
+ * those policies, so the project's catalog in Vault is the fallback.
  * @throws {CommandError | VaultError}
  */
 export async function requireCurrentCheckout(reading: Reading): Promise<void> {

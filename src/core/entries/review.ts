@@ -31,7 +31,7 @@ export interface EntryReview {
   readonly id: string
   readonly newId?: string
   readonly environment: string
-  /** The entry's current version, which the change is based on. 0 if it has none. */
+  /** The version of the entry that the change is based on. 0 if the entry has no versions yet. */
   readonly follows: number
   /** The changed fields. If a field is also changed outside Vault, for example in a file, `place` describes where. */
   readonly fields: readonly {
@@ -64,7 +64,10 @@ interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'no
   /** The entry's new path, for a rename. */
   readonly newPath?: string
   readonly edits: FileEdits
-  /** Makes the change in Vault and returns the newest version. Undefined if there is nothing to change. */
+  /**
+   * A function that makes the change in Vault and returns the newest version number. `save` is undefined if there is
+   * nothing to change.
+   */
   readonly save: (() => Promise<number>) | undefined
   /**
    * Returns the steps to run after saving: updating the entry's custom metadata and its copies in other teams' folders.
@@ -135,7 +138,7 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
   const marks = entry.stored?.customMetadata ?? {}
   if (isMarked(marks) && !isMarkedFor(marks, hub.name))
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
-      hint: 'change the entry from that hub',
+      hint: 'change the entry from the hub that manages it',
     })
   // A copy of a shared entry cannot be changed, because the next apply would overwrite it with the owner's value.
   if (isCopy(marks) && isLive(entry.stored))
@@ -198,9 +201,10 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
   const { hub, target, environment } = session
   const notes =
     stored?.customMetadata[SOURCE] === 'sync'
-      ? ["this entry was synced from Airflow's database, and its row in the database will not be changed"]
+      ? ["this entry was synced from Airflow's database. This change will not update the database"]
       : []
-  // After `plenum adopt` adds a compose service, the embedded store still exists, but Airflow does not read from it.
+  // Once `plenum adopt` has added a Vault service to Docker Compose, Airflow reads from that service. The embedded
+  // store still exists, so the user may be editing it by mistake.
   if (
     hub.environments.get('compose')?.kind === 'remote' &&
     target.kind === 'embedded' &&

@@ -1,4 +1,4 @@
-/** Applies `hub/field-secrecy.ts` to the entries that commands work with. Pure. */
+/** Decides which fields of an `Entry` are secret, using the rules in `hub/field-secrecy.ts`. Pure. */
 import { type FieldOfEntry, isPublishable, isShowable } from '../../hub/field-secrecy.ts'
 import { textOf } from '../../hub/index.ts'
 import { UNREAD, type Value, type Values } from './content.ts'

@@ -50,7 +50,8 @@ export interface SourceChange {
 }
 
 /**
- * Edits the source of each changed field, and returns a description of each source by field name.
+ * Writes each changed field to its source, such as plenum.yaml or an env file. Returns a description of each source,
+ * keyed by field name.
  * @throws {CommandError | ProblemsError}
  */
 export function changeSources(change: SourceChange, changes: Changes): Map<string, string> {
@@ -72,7 +73,7 @@ export function changeSources(change: SourceChange, changes: Changes): Map<strin
   if (wrong !== undefined || String(now?.sharedWith) !== String(declared.sharedWith))
     throw notEditable(
       edits.paths[0] ?? declared.at.file,
-      `the edited file would not give ${visible(wrong?.[0] ?? 'the entry')} the value you entered`,
+      `after the edit, ${visible(wrong?.[0] ?? 'the entry')} would not have the value you entered`,
     )
   return places
 }
@@ -93,8 +94,8 @@ export function agrees(open: OpenHub, declared: DeclaredEntry, field: string, va
 }
 
 /**
- * Resolves only the reference that defines `field`. Returns undefined if the reference is broken, which does not
- * prevent setting the field.
+ * Resolves only the reference that defines `field`. A broken reference returns undefined instead of throwing, so that
+ * the user can still set the field.
  */
 export function resolveOne(
   open: OpenHub,
@@ -167,8 +168,8 @@ function changeSource(
 }
 
 /**
- * Returns the value to write to YAML. If a variable's old value was written as a number or a mapping, the new value is
- * written in the same form. That form is used only if it serializes back to the exact string that the user entered.
+ * Returns the value to write to YAML. A variable that was written as a YAML number or mapping keeps that form, provided
+ * that it converts back to exactly the string that the user entered.
  */
 function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined): Json {
   const clear = JSON.parse(exactJsonText(value.reveal())) as Json

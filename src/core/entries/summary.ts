@@ -70,7 +70,7 @@ export function sourceOf(hub: Hub, { declared, stored }: Entry, field: string): 
   return declared.at.file === hub.file ? 'plenum.yaml' : relative(hub.folder, declared.at.file)
 }
 
-/** Checks whether the entry must be declared to keep an apply from deleting it. */
+/** Checks whether the next apply will delete the entry unless it is added to plenum.yaml. */
 export function needsDeclaration(hub: Hub, { stored }: Entry): boolean {
   return (
     stored !== undefined && isMarkedFor(stored.customMetadata, hub.name) && !isImportedOrSynced(stored.customMetadata)

@@ -1,7 +1,9 @@
 /**
- * With `teams: apart`, a shared entry is copied for the teams that use it, and those teams may not read the owner's
- * entry. Read-only commands therefore use the team's copy, just as the team's DAGs do. The resulting `Entry` has the
- * copy's path and versions, and must never be written to.
+ * Lets read-only commands show an entry that another team shares.
+ *
+ * With `teams: apart`, a team may not read another team's entries. It gets a copy of each shared entry instead.
+ * Read-only commands use that copy, just as the team's DAGs do. The resulting `Entry` has the copy's path and versions,
+ * and must never be written to.
  */
 import {
   type DeclaredEntry,
@@ -18,7 +20,7 @@ import { declaredEntry, type Entry, isLive } from './entry.ts'
 import type { Reading } from './refusals.ts'
 
 /**
- * Returns a copy of the shared entry that the token may see, or undefined if there is none.
+ * Searches the copies of a shared entry for one that the token may see. Returns undefined if there is none.
  * @throws {VaultError}
  */
 export async function visibleCopy(
@@ -50,8 +52,8 @@ export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry,
 }
 
 /**
- * Returns the entries that other projects share with `project`. Each entry's path is the one that the tasks of
- * `project` read. The entries' versions are not loaded.
+ * Returns the entries that other projects share with `project`, without their versions. Each `path` is where the tasks
+ * of `project` read the entry.
  */
 export function entriesSharedWith(hub: Hub, project: string): Entry[] {
   return hub.entries.flatMap((declared) => {

@@ -41,10 +41,11 @@ export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
 }
 
 /**
- * Returns the paths of entries that the user cannot find by listing folders. With `teams: together`, a user with a role
- * in one project may add entries to the common folders, but may not list those folders. The paths are therefore taken
- * from the project's index and its list of recent changes. Other users can write to both, so a path is accepted only if
- * it has the project's prefix.
+ * Returns the paths of entries that the user cannot find by listing folders.
+ *
+ * With `teams: together`, all projects use the same folders. A member of one project may add entries to those folders,
+ * but may not list them. The paths therefore come from the project's index and from its list of recent changes. Other
+ * users can write to both sources, so only paths with the project's prefix are trusted.
  * @throws {VaultError}
  */
 export async function unlistedPaths(reading: Reading): Promise<string[]> {

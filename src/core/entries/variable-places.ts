@@ -1,13 +1,16 @@
 /**
- * After the value of an `env` reference is changed in this checkout, lists the other locations that still have the old
- * value. Pure.
+ * Lists where else an environment variable must be updated after it was changed in this checkout, for example in a CI
+ * pipeline. Pure.
  */
 import { relative } from 'node:path'
 import { isSampleFile, pipelineName, pipelinesOf, readEnvLayers } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { Entry } from './entry.ts'
 
-/** Returns the locations as a phrase for messages. `except` lists the files that get the new value. */
+/**
+ * Returns a phrase that lists where else the variable `name` must be updated. Omits the files in `except`, which this
+ * command already updates.
+ */
 export function variablePlaces(open: OpenHub, entry: Entry, name: string, except: readonly string[] = []): string {
   const { hub, env, files, environment, target } = open
   const inFiles = readEnvLayers(hub.envFiles, env, files).files.flatMap(({ path, content }) =>

@@ -38,8 +38,8 @@ interface WriteSteps {
   /** Writes the value and returns the entry's newest version. @throws {CommandError | VaultError} */
   readonly save: () => Promise<number>
   /**
-   * Stores the change record. If `marks` is passed, it replaces the rest of the custom metadata. Call this after
-   * `save`.
+   * Records the change in the entry's custom metadata. If `marks` is passed, it replaces the rest of the custom
+   * metadata. Call this after `save`.
    */
   readonly mark: (marks?: CustomMetadata) => Promise<void>
 }
@@ -60,7 +60,9 @@ export function writeSteps(session: Session, entry: Entry, how: Write): WriteSte
   }
 }
 
-/** Adds the names of the fields that differ from `before`, for the change record. */
+/**
+ * Returns `how` with the names of the fields that differ from `before`. The names are recorded in the entry's history.
+ */
 export function withFieldNames(how: Write, before?: SecretData): Write {
   return 'data' in how ? { ...how, fields: changedFields(before, how.data) } : how
 }
@@ -98,8 +100,8 @@ export function raceLost(session: Session, now: Entry): CommandError {
 }
 
 /**
- * Returns Plenum's custom metadata for an entry's first version. If the entry's values exist only in Vault, the
- * metadata says so. An apply then never deletes the entry, even if it is undeclared.
+ * Returns Plenum's custom metadata for an entry's first version. The metadata flags an entry whose values exist only in
+ * Vault. `plenum apply` never deletes such an entry, even if it is missing from plenum.yaml.
  */
 export function firstMarks({ hub }: Session, { project = '', declared }: Entry): CustomMetadata {
   const marks = marksOf({ hub: hub.name, project, owner: hub.projects.find(({ name }) => name === project)?.owner })
@@ -112,8 +114,8 @@ export async function mark(session: Session, entry: Entry, version: number, mark
 }
 
 /**
- * Returns the entry with its `copies` limited to those that already exist in Vault. Only an apply may create a copy for
- * a team, because the local plenum.yaml may be older than the plenum.yaml that was last applied.
+ * Returns the entry with only those `copies` that already exist in Vault. An outdated checkout may still list a team
+ * that the entry is no longer shared with. Creating copies is therefore left to `plenum apply`.
  */
 export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
   const { stored, copies = [] } = entry
@@ -127,7 +129,7 @@ export async function withStoredCopies(session: Session, entry: Entry): Promise<
   return { ...entry, copies: kept }
 }
 
-/** Returns a separate step for updating each copy, so that one failure does not block the others. */
+/** Returns one update step for each copy of a shared entry, so that a failed update does not block the others. */
 export function copySteps(session: Session, entry: Entry, how: Write): (() => Promise<void>)[] {
   if (how.kind === 'none') return []
   const original = { hub: session.hub.name, path: entry.path }
@@ -138,8 +140,8 @@ export function copySteps(session: Session, entry: Entry, how: Write): (() => Pr
 }
 
 /**
- * Returns the paths of copies that an interrupted change left out of date. Copies that this token may not read are
- * skipped.
+ * Returns the paths of a shared entry's outdated copies. An interrupted command can leave such copies behind. Skips
+ * copies that this token may not read.
  */
 export async function outdatedCopies(session: Session, entry: Entry, data: SecretData | undefined): Promise<string[]> {
   const outdated: string[] = []

@@ -1,6 +1,7 @@
 /**
- * Determines who wrote or deleted a version, using Vault's version metadata and Plenum's change record. Vault stores
- * the token's display name, which is the same for every AppRole role. OpenBao stores nothing about the writer.
+ * Determines who wrote or deleted a version. The server's version metadata is not enough: Vault stores the token's
+ * display name, which is the same for every AppRole role, and OpenBao stores no writer at all. This module therefore
+ * also uses the change record that Plenum stores in custom metadata.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { attribute, type Attribution } from '../../hub/change-authors.ts'
@@ -14,11 +15,11 @@ export interface Writer {
   /** `role NAME`, a user name, or the token's display name. Null if unknown. */
   readonly writtenBy: string | null
   readonly writtenBySource: Attribution['source']
-  /** The writer's entity ID. Set if Vault's own record identifies only the auth method. */
+  /** The writer's Vault entity ID. Set if Vault's version metadata names only the auth method and not a user. */
   readonly writtenByEntity?: string
   /**
-   * The change record that the writer stored. Vault does not verify it. Null if there is no record, for example after a
-   * write outside Plenum.
+   * The writer's own description of the change, which Vault does not verify. Null if none was stored, for example after
+   * a write outside Plenum.
    */
   readonly reported: ChangeRecord | null
 }
@@ -28,7 +29,7 @@ export interface Trace {
   readonly actor?: string | undefined
   readonly entity?: string | undefined
   readonly record?: ChangeRecord | undefined
-  /** Set if `actor` comes from a change record rather than from Vault. */
+  /** Set if `actor` was self-reported by the writer rather than recorded by Vault. */
   readonly isReported?: true
 }
 
@@ -46,8 +47,8 @@ export function traceOfWrite({ customMetadata }: SecretVersions, one: SecretVers
 }
 
 /**
- * Returns when and by whom a version's value was first written. If the version was copied, for example by a rename,
- * this describes the write of the source version.
+ * Returns who first wrote a version's value, and when. For a version that was copied, for example by a rename, returns
+ * the author and time of the source version.
  */
 export function firstWrite(stored: SecretVersions, one: SecretVersion): { readonly at: number; readonly trace: Trace } {
   const trace = traceOfWrite(stored, one)

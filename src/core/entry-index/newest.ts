@@ -13,9 +13,10 @@ import type { Session } from '../entries/find.ts'
 import { traceOfNewest } from '../entries/writers.ts'
 
 /**
- * Returns the index data for an entry's newest version. A summary of the value is reused if the writer or an earlier
- * index provides one. Otherwise the value is read from Vault. Each version is therefore read at most once. Values of
- * other hubs are never read.
+ * Returns the index data for an entry's newest version, including a summary of its value.
+ *
+ * The value is read from Vault at most once per version. No read is needed if the command that wrote the version, or an
+ * earlier index, supplies the summary. Values that belong to other hubs are never read.
  * @throws {VaultError}
  */
 export async function newestOf(
@@ -40,7 +41,7 @@ export async function newestOf(
     record: record && shortRecord(record, version),
     isMarked: isInSync(stored),
     connection: readSummaryRecord(marks, { version, at }) ?? known?.connection,
-    // An applied entry needs no check, because a plan rejects values that Airflow cannot use.
+    // Skip validation for values that `plenum apply` wrote. It has already checked that Airflow can use them.
     loss: known?.loss ?? (kind === 'secret' || (isInSync(stored) && declared?.external === false) ? null : known?.loss),
   }
   // A connection that Airflow cannot read may have no summary.
@@ -55,9 +56,8 @@ export async function newestOf(
 }
 
 /**
- * Shrinks a change record by dropping the names of changed fields where no listing shows them. The names are always
- * dropped from the record's `origin`. For a first version they are also dropped from the record itself, because a first
- * version sets every field.
+ * Shrinks a change record by dropping the field names that listings never show. These are the names in `origin`, and
+ * the names for an entry's first version, which sets every field anyway.
  */
 function shortRecord({ origin, ...record }: ChangeRecord, version: number): ChangeRecord {
   return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }
@@ -68,7 +68,7 @@ function withoutFields<T extends ChangeRecord>(record: T): Omit<T, 'fields' | 'm
   return rest
 }
 
-/** Removes key names from the message, because a secret pasted in the wrong place may have become a key. */
+/** Removes key names from the error message. A user may have pasted a secret as a key by mistake. */
 function withoutKeyNames(loss: string): string {
   return loss.startsWith(UNKNOWN_KEYS) ? UNKNOWN_KEYS : loss
 }

@@ -1,6 +1,6 @@
 /**
- * Validates a stored part of an index. Stored parts are untrusted, because a team's pipeline may have written them.
- * Unknown keys are dropped. Pure.
+ * Validates one part of a project's entry index after it is read from Vault. The data is untrusted, because a team's
+ * pipeline may have written it. Unknown keys are dropped. Pure.
  */
 import { z } from 'zod'
 import { parseRecord } from '../../base/json/record.ts'

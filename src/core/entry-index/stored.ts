@@ -15,7 +15,10 @@ import type { Session } from '../entries/find.ts'
 import { parseChangeList } from '../store/index.ts'
 import { parsePart } from './schema.ts'
 
-/** An unchanged index or status is rewritten after this interval, so that its displayed age stays roughly accurate. */
+/**
+ * How often an index or status is rewritten even if nothing has changed. This keeps the displayed time of the last
+ * update recent.
+ */
 export const REFRESH_MS = 600_000
 const ATTEMPTS = 3
 
@@ -72,7 +75,7 @@ export async function readIndex(session: Session, vaultName: string): Promise<St
     parsed.push(part)
   }
   const [first] = parsed
-  // Parts with different timestamps mean that a writer was interrupted.
+  // All parts of an index are written with the same timestamp. A mismatch means that the write was interrupted.
   if (first?.parts !== parsed.length || parsed.some(({ at }) => at !== first.at))
     return { vaultName, index: undefined, parts }
   const { parts: _, ...head } = first
@@ -101,7 +104,8 @@ export async function updateIndex(
 ): Promise<void> {
   for (let stored = first, attempt = 1; ; attempt += 1) {
     const index = await make(stored.index)
-    // Rewrite an expiring version even if it is unchanged, to postpone its deletion.
+    // If Vault is set to delete the stored index, rewrite the index even when it is unchanged. This postpones the
+    // deletion.
     if (index === undefined || (isCurrent(stored.index, index) && !stored.parts.some((one) => one.isExpiring))) return
     try {
       return await writeParts(session, stored, index)

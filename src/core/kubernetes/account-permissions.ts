@@ -10,8 +10,8 @@ const controllers = (group: string, resources: readonly string[]) =>
   resources.flatMap((resource) => ['create', 'patch', 'update'].map((verb) => ({ verb, group, resource })))
 
 /**
- * The risky permissions. Anyone who can create a pod or a pod controller can choose its service account and mount any
- * Secret.
+ * The Kubernetes permissions that can expose another service account's credentials. For example, anyone who can create
+ * a pod or a pod controller can choose its service account and mount any Secret.
  */
 const PERMISSIONS = Object.entries({
   'create pods': [{ verb: 'create', resource: 'pods' }],
@@ -25,8 +25,8 @@ const PERMISSIONS = Object.entries({
 }).flatMap(([name, all]) => all.map((attributes) => ({ name, attributes })))
 
 /**
- * Returns each account's namespace-wide risky permissions, in the order of `accounts`. The access reviews store nothing
- * in the cluster.
+ * Returns the risky permissions that each service account has across the namespace, in the order of `accounts`. Uses
+ * Kubernetes access reviews, which store nothing in the cluster.
  * @throws {CommandError}
  */
 export async function riskyPermissions(

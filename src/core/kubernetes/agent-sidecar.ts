@@ -23,7 +23,9 @@ const HOME = '/tmp'
 /** Each pod has its own loopback interface, so all roles can use this port without an entry in `agent.ports`. */
 const DEFAULT_PORT = 8100
 
-/** The agent's volume is in memory, because it contains both the agent's store and the store's key. */
+/**
+ * The agent's volume is in memory, because it contains both the agent's encrypted store and the key that decrypts it.
+ */
 export const AGENT_VOLUME: Json = { name: NAME, emptyDir: { medium: 'Memory' } }
 
 /**
@@ -39,7 +41,7 @@ export function whyNoSidecar(
   if (roles.some(({ login }) => login === undefined || serviceAccountsOf(login).length === 0))
     return {
       text,
-      hint: "the sidecar logs in with the pod's service account: set airflow_auth, and team_auth for each team",
+      hint: 'the sidecar needs service account authentication: set airflow_auth in plenum.yaml, and set team_auth for each team',
     }
   if (target.agent.image !== undefined) return undefined
   return {
@@ -82,7 +84,7 @@ export function sidecarOf(
 }
 
 function containerOf(image: string, file: AgentFile): Json {
-  // Kubernetes expands `$(NAME)` in an argument, and turns `$$` into `$`.
+  // Escape `$` as `$$`. Otherwise Kubernetes would expand `$(NAME)` in the argument.
   const config = JSON.stringify(file).replaceAll('$', '$$$$')
   // Use an exec probe, because the kubelet's network probes connect to the pod's IP and the agent listens only on
   // loopback.
@@ -117,8 +119,8 @@ const CONTAINERS = 'extraInitContainers'
 const CELERY = ['workers', 'celery']
 
 /**
- * Extends `changes` so that they add these sidecars and remove the sidecars of an earlier run. `teams` is keyed by the
- * name of each team's worker set. The result may include changes that set a key to its current value.
+ * Extends the chart value `changes` to add the given agent sidecars and to remove any that Plenum added earlier.
+ * `teams` is keyed by the name of each team's worker set. Some of the resulting changes may be no-ops.
  */
 export function withSidecars(
   changes: readonly ValueChange[],
@@ -163,16 +165,16 @@ export function withSidecars(
 }
 
 /**
- * Like `listsOf`, but only for the lists that this layer of the worker values defines itself. The other lists are
- * inherited and already include the agent.
+ * Returns the updated init container and `env` lists for one level of the chart's worker values. Omits a list if this
+ * level inherits it, because the inherited list already includes the agent.
  */
 function ownListsOf(layer: Json | undefined, sidecar: Sidecar | undefined): Mapping {
   return Object.fromEntries(Object.entries(listsOf(layer, sidecar)).filter(([key]) => hasItems(valueAt(layer, [key]))))
 }
 
 /**
- * Returns the component's updated list of init containers and its updated `env` list. A list is omitted if it has no
- * item for the agent and does not need one.
+ * Returns the component's init container list and `env` list, with the agent's items added or removed. Omits a list if
+ * there is nothing to add or remove.
  */
 function listsOf(component: Json | undefined, sidecar: Sidecar | undefined): Mapping {
   const variables = envItems(sidecar?.settings ?? [])

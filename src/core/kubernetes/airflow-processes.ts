@@ -33,13 +33,16 @@ export interface AirflowWorkload {
 
 /** The component name for a container that has Airflow's image or variables, but runs an unrecognized command. */
 export const UNKNOWN = 'unknown'
-/** A pod annotation for containers that look like Airflow but do not run it. Its value lists those containers. */
+/**
+ * A pod annotation that lists containers to skip. Users set it for containers that look like Airflow but run something
+ * else.
+ */
 export const NOT_AIRFLOW = 'plenum/not-airflow'
 
 const COMPONENTS = 'scheduler|api-server|webserver|dag-processor|triggerer|worker|flower'
 const COMMAND = new RegExp(String.raw`\bairflow[\s\\]+(?:(?:celery|edge)\s+)?(${COMPONENTS})\b`)
 const INIT_COMMAND = /\bairflow[\s\\]+(?:db|users|connections|variables|pools|sync-perm)\b/
-/** Helper commands that the official chart runs in Airflow's image. They read no entries. */
+/** Helper commands that the official chart runs in Airflow's image. They need no connections or variables. */
 const HELPER_COMMAND = /^(?:airflow bash \/clean-logs$|airflow kerberos\b|chown )/
 /** Helper images, such as `apache/airflow:airflow-pgbouncer-2025.03.05`, do not contain Airflow. */
 const HELPER_IMAGE = /pgbouncer|exporter|statsd|git-sync/
@@ -55,8 +58,8 @@ function componentOf(container: Container): string | undefined {
 }
 
 /**
- * Returns the Airflow containers in `all`, the workloads of one namespace. For a workload with a custom start script,
- * the component is taken from the chart's labels.
+ * Finds the Airflow containers among the workloads of one namespace (`all`). If a workload has a custom start script,
+ * the chart's labels identify its component.
  */
 export async function airflowWorkloads(
   all: readonly Workload[],
@@ -66,8 +69,7 @@ export async function airflowWorkloads(
   const ofAirflow = all
     .flatMap(({ spec }) => spec.template.spec.containers.filter(componentOf))
     .flatMap(variableSources)
-  // Read a Secret only if a container that is known to run Airflow uses it. Never read the Secrets of other
-  // applications.
+  // Never read the Secrets of other applications. Allow only the Secrets that known Airflow containers use.
   const read: ReadData = (kind, name) =>
     kind === 'configmap' || ofAirflow.some((one) => one.kind === kind && one.name === name)
       ? readData(kind, name)

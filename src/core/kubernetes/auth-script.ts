@@ -2,8 +2,8 @@
  * Generates a shell script for the one-time setup of Vault's Kubernetes or JWT auth method. `auth-setup.ts` performs
  * the same steps directly. Pure.
  *
- * Invariant: without `reconfigure`, the script changes a method only if Vault reports that it is not configured. The
- * reviewer's token is never printed or passed as a command-line argument.
+ * Invariant: unless `reconfigure` is set, the script changes only methods that Vault reports as unconfigured. The token
+ * reviewer JWT is never printed or passed as a command-line argument.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -39,8 +39,8 @@ export const SERVER_OF_CONTEXT: readonly string[] = [
 ]
 
 /**
- * The service account that Vault uses to review tokens. It has its own namespace, so that permission to read Airflow's
- * Secrets does not expose the reviewer's token.
+ * The service account with which Vault calls the Kubernetes TokenReview API. It is in a separate namespace, so that
+ * users who may read Airflow's Secrets cannot read its token.
  */
 export const REVIEWER = { namespace: 'plenum-vault-auth', name: 'reviewer' } as const
 
@@ -56,8 +56,8 @@ export const REVIEWER_CLUSTER_OBJECTS: readonly Json[] = [
 ]
 
 /**
- * The reviewer's token is stored in a Secret. A token from `kubectl create token` would expire, and all logins would
- * then fail.
+ * The Kubernetes objects for Vault's token reviewer account. They include a Secret with a long-lived token. A token
+ * from `kubectl create token` would expire, and all logins would then fail.
  */
 export const REVIEWER_OBJECTS: readonly Json[] = [
   ...REVIEWER_CLUSTER_OBJECTS,
@@ -74,7 +74,7 @@ export const REVIEWER_SECRET: readonly string[] = [`--namespace=${REVIEWER.names
 export const WAIT_FOR_TOKEN: readonly string[] = ['wait', '--for=jsonpath={.data.token}', ...REVIEWER_SECRET]
 
 export const PINNED_KEYS =
-  "Vault cannot fetch the issuer's keys, so it was configured with a static copy. When the cluster rotates its keys, logins will fail until you run the setup again with --overwrite"
+  "Vault cannot fetch the cluster's token signing keys, so it was given a static copy of them. When the cluster rotates its keys, logins will fail until you run the setup again with --overwrite"
 
 export function manifestOf(objects: readonly Json[]): string {
   return objects.map(kubernetesYaml).join('---\n')

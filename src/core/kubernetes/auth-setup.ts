@@ -116,7 +116,9 @@ async function stateOf(client: VaultClient, method: AuthMethod, signal: AbortSig
 }
 
 interface SetUpOptions extends AuthSetupOptions, OperationOptions, PreviewOptions {
-  /** Opens kubectl. Not called for the Kubernetes method if Vault runs inside the cluster. */
+  /**
+   * Opens kubectl on demand. Setting up the Kubernetes auth method needs no kubectl if Vault runs inside the cluster.
+   */
   readonly kubectl: () => Promise<Kubectl>
 }
 
@@ -144,7 +146,7 @@ export async function setUpAuthMethod(hub: OpenHub, method: MethodState, options
     if (state === 'not-enabled') await enableAuth(client, mount, { type: kind }, signal)
     // Vault has no check-and-set for auth configuration, so check again right before writing.
     if (!replaces && (await isAuthConfigured(client, mount, signal)))
-      throw refused(`auth/${mount} was configured by another user in the meantime and was not changed`)
+      throw refused(`another user has just configured auth/${mount}, so Plenum left it unchanged`)
     try {
       await writeAuthConfig(client, mount, config, signal)
     } catch (error) {
@@ -207,15 +209,16 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
       `Vault cannot reach the Kubernetes API address of context ${kubectl.context}`,
       'pass an API address that Vault can reach with --kubernetes-host',
     )
-  // The dry run covers only cluster-scoped objects, because the namespace may not exist yet. A user who may bind a
-  // cluster role can usually create the namespaced objects too.
+  // Check the user's permissions with a dry run. It includes only cluster-scoped objects, because the namespace may not
+  // exist yet. A user who may bind a cluster role can usually create the namespaced objects too.
   await kubectl.run(['apply', '--filename=-', '--dry-run=server'], { public: manifestOf(REVIEWER_CLUSTER_OBJECTS) })
   const about = `${host}, using service account ${REVIEWER.namespace}/${REVIEWER.name} in context ${kubectl.context}`
   if (options.preview !== undefined) {
     options.preview(
       `apply the namespace ${REVIEWER.namespace}, with the service account ${REVIEWER.name}, its token Secret and its ClusterRoleBinding, in context ${kubectl.context}`,
     )
-    // The reviewer's token does not exist until its Secret is created, so the configuration is unknown.
+    // A dry run cannot build the configuration. It needs the token reviewer JWT, which exists only once the Secret is
+    // created.
     return { about, config: sensitive({}) }
   }
   await kubectl.run(['apply', '--filename=-'], { public: manifestOf(REVIEWER_OBJECTS) })

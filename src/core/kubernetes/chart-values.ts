@@ -1,8 +1,8 @@
 /**
- * Computes the changes that the values of Airflow's official chart need. Pure.
+ * Computes the changes to make to the values of Airflow's official Helm chart. Pure.
  *
- * Central settings go into `config`, and a team's settings go into the `env` of its worker set. The global `env` is not
- * used, because Helm 4 rejects a variable that is in both the global `env` and a component's `env`.
+ * Release-wide settings go into `config`, and a team's settings go into the `env` of its worker set. The global `env`
+ * is not used, because Helm 4 rejects a variable that is in both the global `env` and a component's `env`.
  */
 import { objectName, POD_FILES } from '../../airflow/index.ts'
 import { BACKEND_VARIABLE } from '../../airflow/settings.ts'
@@ -59,8 +59,8 @@ export function setNameOf(queue: string, values: Json): string {
 }
 
 /**
- * Returns the service account of a team's worker set. An inherited account is ignored, because all other workers would
- * share it.
+ * Returns the service account of a team's worker set. The team needs a dedicated account, so this never falls back to
+ * the account that all workers inherit.
  */
 export function teamAccount(queue: string, release: Pick<Release, 'name' | 'values'>): string {
   const name = setNameOf(queue, release.values)
@@ -73,8 +73,8 @@ export function routed(team: TeamPods, release: Pick<Release, 'name' | 'values'>
 }
 
 /**
- * Returns the worker sets to keep. If a team no longer needs its own workers, its set is dropped, because the set's
- * Vault role was removed or has no entries left to read.
+ * Returns the worker sets to keep. Drops the set of any team that no longer needs dedicated workers. That happens when
+ * the team's Vault role is removed or has no entries left to read.
  */
 export function currentSets(values: Json, queues: readonly string[]): Json[] {
   const isOfTeam = (set: Json): boolean =>

@@ -29,10 +29,7 @@ export const BUILT_IN_OPTIONS: readonly string[] = [
 /** The minimum chart version for each feature that Plenum uses. */
 export const CHART_VERSIONS = { volumes: '1.9.0', workerSets: '1.19.0' } as const
 
-/**
- * A key in the chart's values. Under it, one boolean for each built-in variable controls whether the chart sets that
- * variable.
- */
+/** The chart value that turns each of the chart's built-in environment variables on or off. */
 export const BUILT_IN_VARIABLES_KEY = 'enableBuiltInSecretEnvVars'
 
 /** Returns an option's environment variable, such as `AIRFLOW__CORE__FERNET_KEY` for `core.fernet_key`. */
@@ -53,7 +50,9 @@ export function executorOf(values: Json): string {
   return textAt(values, ['executor']) ?? 'CeleryExecutor'
 }
 
-/** Checks whether task pods use a custom template, which lacks the global volumes of the chart's own template. */
+/**
+ * Checks whether task pods use a custom pod template. The chart adds its global volumes only to the default template.
+ */
 export function hasOwnPodTemplate(values: Json): boolean {
   const named = JSON.stringify([valueAt(values, ['config']), valueAt(values, ['env'])])
   const files = [...named.matchAll(/pod_template_file"(?:,"value")?:"((?:[^"\\]|\\.)+)/gi)].map(([, file = '']) => file)
@@ -85,7 +84,7 @@ export function centralAccounts(release: Release, teamSets: readonly string[]): 
   const isOld = airflowVersion.startsWith('2')
   const hasWorkers = /Celery|Kubernetes/.test(executorOf(values))
   const isOn = (key: string, usual: boolean): boolean => (valueAt(values, [key, 'enabled']) ?? usual) === true
-  /** Whether each component is enabled by default, by its key in the values. */
+  /** Maps each component's key in the chart values to whether the chart enables it by default. */
   const components = {
     [isOld ? 'webserver' : 'apiServer']: true,
     scheduler: true,

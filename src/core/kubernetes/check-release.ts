@@ -123,7 +123,7 @@ function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
         severity: 'error',
         kind: 'account',
         name: accountName(account),
-        text: `role ${scheduler.role.name} does not accept this service account, so the job that uses the account cannot read Airflow's options from Vault`,
+        text: `role ${scheduler.role.name} does not accept this service account. The Helm job that runs with this account cannot read Airflow's options from Vault`,
         hint: ADD_ACCOUNT,
       }
   }
@@ -149,7 +149,7 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
           kind: 'account',
           name: accountName(account),
           text: `this service account belongs to team ${purpose.project}, but role ${central.name} also accepts it`,
-          hint: "the role can read only shared entries. To stop it from accepting the team's service account, replace the pattern in airflow_auth with a list of the non-team accounts",
+          hint: "the role can read only shared entries. To exclude the team's service account, list the accounts of the non-team pods by name in airflow_auth instead of using a pattern",
         }
   }
   const shared = workloads.filter(({ role }) => role.purpose.kind === 'shared')
@@ -177,7 +177,7 @@ function missingWorkers(
         ? undefined
         : {
             severity: 'warning',
-            text: `the team's task pods mount the Secret ${team.secret}, but Plenum did not check that it works for them`,
+            text: `the team's task pods mount the Secret ${team.secret}, but Plenum did not test the credentials in it`,
           }
     return localSettings.includes('PLENUM_TEAMS')
       ? {
@@ -196,7 +196,7 @@ function missingWorkers(
       text: `the team's tasks go to queue ${queue}, but none of the team's workers listens on that queue`,
     }
   if (workers.length > 0) return undefined
-  // With AppRole, the team's workers may run on other machines.
+  // If the role lists no service accounts, as with AppRole, only warn. The team's workers may run outside this cluster.
   const severity = accountsNamedBy(role).length === 0 ? 'warning' : 'error'
   return {
     severity,
@@ -205,8 +205,8 @@ function missingWorkers(
 }
 
 /**
- * Returns the logins to test. They must be tested against Vault, because a role in Vault may have been changed and may
- * no longer match plenum.yaml.
+ * Returns the logins to try against Vault. Checking plenum.yaml is not enough, because someone may have changed a role
+ * in Vault.
  */
 export function admissionsToTry(facts: ReleaseFacts): Admission[] {
   const users = new Map<string, { account: ServiceAccount; roles: HubRole[] }>()

@@ -1,6 +1,6 @@
 /**
- * Finds connections and variables that a container gets from environment variables, which bypass the teams' roles.
- * Pure.
+ * Finds Airflow connections and variables that are set in a container's environment. Vault's policies cannot restrict
+ * which teams read them. Pure.
  */
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -43,14 +43,14 @@ export function exposedVariables(
     ...problem(
       'error',
       refused,
-      "which the container's Vault role is not allowed to read",
-      'remove the variable from the workload, or share the entry',
+      'which the container would not be allowed to read from Vault',
+      'remove the environment variable from the workload, or share the matching entry in plenum.yaml',
     ),
     ...problem(
       'warning',
       purpose.kind === 'team' ? own.filter((name) => !byName.has(name)) : [],
       'which no project declares',
-      'import the variable into Vault if it is still needed, then remove it from the workload. If it is set on every worker, every team can read it',
+      'import the value into Vault if it is still needed, then remove the environment variable from the workload. A variable that is set on every worker is readable by every team',
     ),
   ]
 }

@@ -18,7 +18,10 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { sidecarOf, whyNoSidecar } from './agent-sidecar.ts'
 import type { PodReader, PodSetup } from './pod-setup.ts'
 
-/** Returns the projects that need their own workers, because they read entries that are not shared with all teams. */
+/**
+ * Returns the projects that need dedicated workers. A project needs them if it reads any entry that is not shared with
+ * all teams.
+ */
 export function teamsWithWorkers({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): string[] {
   if (hub.teams === undefined) return []
   const readers = new Set([
@@ -31,8 +34,10 @@ export function teamsWithWorkers({ hub, target }: Pick<OpenHub, 'hub' | 'target'
 }
 
 /**
- * Returns the role of the pods that belong to no team, such as the scheduler. With `teams: moving`, returns the role
- * that they will have after the move, because a single Helm upgrade changes all pods at once.
+ * Returns the Vault role for pods that belong to no team, such as the scheduler.
+ *
+ * During a migration (`teams: moving`), returns the role that the pods will have afterwards. They need no interim role,
+ * because one Helm upgrade switches all pods at once.
  */
 export function centralPodRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): HubRole {
   return roleOf(accessOf(hub, target), { kind: hub.teams === undefined ? 'airflow' : 'shared' })
@@ -71,8 +76,8 @@ export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole):
   const reader = (role: HubRole, folder: string): PodReader => {
     const { login } = role
     const options = inPod(settingsOptions(hub, role, endpoint))
-    // If the JWT's subject is not a service account, the token comes from an external issuer and stays at the path in
-    // plenum.yaml.
+    // Only service account logins use a projected token. A JWT from an external issuer keeps the path that plenum.yaml
+    // specifies.
     const token = tokens.find(({ audience }) => projected.some((one) => one === login) && audience === login?.audience)
     const platform: BackendOptions['platform'] =
       options.platform && token

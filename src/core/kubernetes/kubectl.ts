@@ -1,7 +1,7 @@
 /**
  * Runs the user's `kubectl` with the user's kubeconfig. Callers must get the user's consent first.
  *
- * The output of kubectl may contain tokens and Secrets, so the error line is the only part of it that is ever shown.
+ * The output of kubectl may contain tokens and Secrets, so Plenum shows only kubectl's final error line.
  */
 import { realpathSync } from 'node:fs'
 import { dirname } from 'node:path'

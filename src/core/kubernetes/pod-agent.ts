@@ -18,8 +18,8 @@ export function isAgentContainer({ name, image = '', command, args = [] }: Conta
 }
 
 /**
- * Returns the pod's agent that listens at `url`. Returns a problem if no agent listens there. `url` comes from the
- * container's keyword arguments.
+ * Finds the agent sidecar that listens at `url`, the Vault address in the container's backend kwargs. Returns a problem
+ * if the pod has no such sidecar.
  */
 export function findAgent(view: ContainerView, url: Json | undefined): PodAgent | ReleaseProblem {
   const port = typeof url === 'string' ? /^http:\/\/(?:127\.0\.0\.1|localhost):(\d+)\/?$/.exec(url)?.[1] : undefined

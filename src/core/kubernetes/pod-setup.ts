@@ -12,7 +12,7 @@ export const TEAM_VOLUME = 'plenum-team'
 /** The setup of the pods that share one Vault role. */
 export interface PodReader {
   readonly settings: readonly AirflowSetting[]
-  /** The Kubernetes Secret with the role's credentials, if it has any. */
+  /** The name of the Kubernetes Secret with the role's credentials. Undefined if the role needs no Secret. */
   readonly secret: string | undefined
   /** The pods' agent sidecar. Default: none. */
   readonly sidecar?: Sidecar | undefined
@@ -56,8 +56,8 @@ export interface Mounted {
 }
 
 /**
- * Returns the projected volume with the tokens, the CA and the central Secret. `caSource` is the volume source that
- * provides the CA file.
+ * Returns the projected volume that all of Airflow's pods mount. It combines the service account tokens, Vault's CA and
+ * the credentials for non-team pods. `caSource` is the volume source that provides the CA file.
  */
 export function commonFolder({ tokens, ca, central }: PodSetup, caSource: Json): Mounted {
   const sources = [

@@ -54,7 +54,10 @@ interface Roles {
   readonly stored: StoredOption
 }
 
-/** These components must never use a team's role, because they pass the entries that they read to every team. */
+/**
+ * These components serve all teams, so they must never use a team's role. They would expose that team's entries to the
+ * other teams.
+ */
 const CENTRAL: ReadonlySet<string> = new Set(['api-server', 'webserver', 'scheduler', 'flower', 'task'])
 
 /** Reads a release's workloads and checks each one. @throws {CommandError} if the workloads cannot be listed. */
@@ -135,7 +138,7 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
     if (one === NO_SETTINGS && workload.component === UNKNOWN)
       return {
         severity: 'unchecked',
-        text: "the container has Airflow's image or variables, but runs an unrecognised command and has none of Plenum's settings",
+        text: "cannot tell whether this container runs Airflow. It has Airflow's image or environment variables, but an unrecognised command and none of Plenum's settings",
         hint: ifNotAirflow(update, workload.main),
       }
     return one.hint === UPGRADE ? { ...one, hint: update } : one
@@ -184,7 +187,8 @@ function wantedRole(
       purpose.kind === 'team' && workload.queues.includes(vaultNameOf(hub.hub, purpose.project)),
   )
   const team = ofQueue ?? (named?.role.purpose.kind === 'team' ? named : teamOfAccount(workload, roles))
-  // With `teams: moving`, the role that reads for all teams is still valid.
+  // During a migration (`teams: moving`), a workload may still use the `airflow` role, which reads every team's
+  // entries.
   if (named?.role.purpose.kind === 'airflow') return named
   if (team !== undefined && !CENTRAL.has(workload.component)) return team
   const central = all.find(({ role }) => role.name === centralPodRole(hub).name)
@@ -193,9 +197,10 @@ function wantedRole(
 }
 
 /**
- * Returns the team role that accepts the workload's service account. In the release's namespace (`home`), the role must
- * list the account by its exact name. A pattern is not enough there, because it could also match workloads that belong
- * to no team, such as the scheduler.
+ * Returns the team role that accepts the workload's service account.
+ *
+ * In the release's namespace (`home`), only an exact account name counts as a match. A wildcard pattern could also
+ * match non-team workloads in that namespace, such as the scheduler.
  */
 function teamOfAccount({ account }: AirflowWorkload, { all, home }: Roles): RoleSettings | undefined {
   return all.find(

@@ -1,6 +1,6 @@
 /**
- * Matches a Helm release to the hub's roles: determines its name and namespace, and finds service accounts that their
- * roles do not accept. Pure.
+ * Determines a Helm release's name and namespace, and checks that the hub's Vault roles accept the release's service
+ * accounts. Pure.
  */
 import { usageError } from '../../base/findings/failure.ts'
 import { admitsAccount, type HubRole, serviceAccountsOf } from '../../hub/index.ts'
@@ -37,8 +37,8 @@ export function resolveReleaseName(
 }
 
 /**
- * Returns the service accounts of the pods that belong to no team. Excludes the worker accounts of the teams that use
- * these `queues`, and of former teams.
+ * Returns the service accounts of the pods that belong to no team. Excludes the workers of both current and former
+ * teams. `queues` lists the current teams' queues.
  */
 export function nonTeamAccounts(release: Release, queues: readonly string[]): string[] {
   const central = currentSets(release.values, []).filter((set) => !queues.includes(textAt(set, ['queue']) ?? ''))
@@ -59,10 +59,7 @@ export function accountsOfRoles({ teams }: Pick<HubPods, 'teams'>, release: Rele
   ]
 }
 
-/**
- * Returns each service account that is meant to use a role but is not accepted by that role. Pods with these accounts
- * cannot log in.
- */
+/** Returns the service accounts that their intended Vault role would reject. Pods with these accounts cannot log in. */
 export function unadmittedAccounts(
   pods: HubPods,
   release: Release,

@@ -102,7 +102,8 @@ function podOverride(team: RoutedTeam): Readonly<Record<string, Json>> {
 }
 
 /**
- * Returns the team-specific settings as environment variables. The other settings come from the central configuration.
+ * Returns the team-specific settings as environment variables. All other settings come from the release-wide Airflow
+ * configuration.
  */
 export function teamEnv({ settings }: TeamPods): ReturnType<typeof envItems> {
   return envItems(settings.filter(({ key }) => /^(?:secrets_backend|backend_kwargs)/.test(key)))

@@ -10,8 +10,8 @@ const WORKER = /\bcelery\s+worker\b/
 const QUEUE = /(?:^|\s)(?:-q|--queues)[\s=]+["']?([^\s"']+)/
 
 /**
- * Returns the `command` or `args` that the set needs, or an empty mapping if no change is needed. Returns undefined if
- * the queue cannot be added to its start command.
+ * Returns the `command` or `args` that make a worker set listen to `queue`. Returns an empty mapping if no change is
+ * needed, and undefined if the queue cannot be added to the start command.
  */
 export function queueSettings(set: Mapping, values: Json, queue: string): Mapping | undefined {
   const own = ['command', 'args'].flatMap((key) => {

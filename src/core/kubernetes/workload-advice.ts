@@ -48,9 +48,10 @@ function patchHint(
 }
 
 /**
- * Reports a container setting that overrides an Airflow option stored in Vault. The advice depends on whether the two
- * values are equal. For example, if the setting has a Fernet key that Vault lacks, removing the setting would make
- * Airflow's encrypted data unreadable.
+ * Reports a container setting that overrides an Airflow option stored in Vault.
+ *
+ * The setting is safe to remove only if Vault has the same value, so the hint depends on a comparison. For example,
+ * switching to a different Fernet key would make Airflow's encrypted data unreadable.
  */
 export async function hiddenOption(
   { isOfChart }: Pick<AirflowWorkload, 'isOfChart'>,
@@ -62,14 +63,20 @@ export async function hiddenOption(
   const remove = hasSwitch ? `set ${BUILT_IN_VARIABLES_KEY}.${given.from}: false` : 'remove that setting'
   const problem = (result: string, hint: string): ReleaseProblem => ({
     severity: 'error',
-    text: `${given.from} overrides the option ${option} in Vault (${result})`,
+    text: `${given.from} takes precedence over Vault for Airflow option ${option} (${result})`,
     hint,
   })
   const inCluster = given.form === '' ? await given.read() : undefined
   const inVault = inCluster === undefined ? undefined : await stored(option)
   if (inVault === undefined)
-    return problem('the values could not be compared', `make sure that Vault has the cluster's value, then ${remove}`)
+    return problem(
+      'the values could not be compared',
+      `make sure that Vault has the value that the container uses now, then ${remove}`,
+    )
   return inVault.reveal() === inCluster
     ? problem('the values are equal', remove)
-    : problem('the values differ', `store the cluster's value in Vault and verify again. After that, ${remove}`)
+    : problem(
+        'the values differ',
+        `store the container's current value in Vault and verify again. After that, ${remove}`,
+      )
 }

@@ -21,11 +21,11 @@ type Kwargs = Readonly<Record<string, Json | undefined>>
 export interface RoleSettings {
   readonly role: HubRole
   readonly settings: readonly AirflowSetting[]
-  /** The expected keyword arguments of a container that reads from Vault directly. */
+  /** The expected backend kwargs for a container that reads from Vault without an agent. */
   readonly kwargs: Kwargs
   /** The valid addresses of this Vault. */
   readonly addresses: readonly (Json | undefined)[]
-  /** The addresses of the other nodes, which only an agent uses. */
+  /** The addresses of the remaining nodes of the Vault cluster. Only `plenum agent` uses them. */
   readonly otherNodes: readonly string[]
   readonly ca: string | undefined
   /** This machine's AppRole credentials for the role. */
@@ -61,7 +61,7 @@ export async function namedRole(view: ContainerView, all: readonly RoleSettings[
 }
 
 /**
- * Identifies the role from keyword arguments. With AppRole they contain no role name, so the role is identified by its
+ * Identifies the Vault role from the backend kwargs. AppRole kwargs contain no role name, so they are matched by
  * `connections_path`.
  */
 function roleOfKwargs(kwargs: Kwargs, all: readonly RoleSettings[]): RoleSettings | undefined {
@@ -90,7 +90,8 @@ export async function settingsProblems(
   // In Airflow 3, tasks use the `[workers]` backend in preference to the `[secrets]` backend.
   const ofTasks = await (await view.option('workers.secrets_backend'))?.read()
   if (ofTasks === backend) problems.push(...(await kwargsProblems(view, 'workers.secrets_backend_kwargs', wanted, all)))
-  else if (ofTasks) problems.push(error('[workers] secrets_backend sets a backend other than Vault for tasks'))
+  else if (ofTasks)
+    problems.push(error('the Airflow option `[workers] secrets_backend` makes tasks use a backend other than Vault'))
   else if (problems.length === 0 && wanted.settings.some(({ section }) => section === 'workers'))
     problems.push(error('[workers] secrets_backend is not set, but tasks need it'))
   return [...problems, ...(await optionProblems(view, wanted, hidden))]
@@ -119,7 +120,8 @@ async function optionProblems(
     const option = `${section}.${key.replace(/_secret$/, '')}`
     const given = await view.option(option)
     if (given !== undefined && given.form !== '_secret') problems.push(await hidden(option, given))
-    else if ((await given?.read()) !== value) problems.push(error(`the option ${option} is not read from Vault`))
+    else if ((await given?.read()) !== value)
+      problems.push(error(`the container does not read Airflow option ${option} from Vault`))
   }
   return problems
 }
@@ -162,8 +164,8 @@ function differingKeys(wanted: Kwargs, kwargs: Kwargs, isAddress: (url: Json | u
 }
 
 /**
- * The keyword arguments that select what to read. If a container uses an agent, the other arguments do not matter,
- * because the agent handles the connection and the login.
+ * The backend kwargs that select which secrets to read. Only these matter for a container that uses `plenum agent`,
+ * because the agent connects and logs in to Vault.
  */
 const WHAT_TO_READ = /^(?:mount_point|kv_engine_version|(?:connections|variables|config|use_team_secrets)_path)$/
 
@@ -207,7 +209,7 @@ async function agentFileProblems(
 }
 
 function otherRole(name: string, { role }: RoleSettings): ReleaseProblem {
-  return error(`the settings are for role ${visible(name)}, expected ${role.name}`)
+  return error(`the container is configured for role ${visible(name)}, but should use role ${role.name}`)
 }
 
 function outdated(keys: readonly string[]): ReleaseProblem {
@@ -284,8 +286,8 @@ function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
 }
 
 /**
- * Compares the pod's AppRole credentials with those on this machine. Plenum does not try to log in with the pod's
- * secret ID. A secret ID may have a limited number of uses, and failed logins can lock the role.
+ * Checks the pod's AppRole credentials by comparing them with those on this machine. A test login would be risky: the
+ * secret ID may have a limited number of uses, and failed logins can lock the role.
  */
 function credentialProblems(kwargs: Kwargs, { role, credentials }: RoleSettings): ReleaseProblem[] {
   if (kwargs['auth_type'] !== 'approle') return []

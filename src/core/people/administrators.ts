@@ -11,7 +11,10 @@ import type { PeopleVault } from './context.ts'
 export interface Administrator {
   readonly name: string
   readonly policies: readonly string[]
-  /** False after a revocation, until `plenum cluster harden` sets a new password. */
+  /**
+   * False if the administrator's access was revoked. Becomes true again when `plenum cluster harden` sets a new
+   * password.
+   */
   readonly canSignIn: boolean
 }
 

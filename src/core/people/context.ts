@@ -1,6 +1,6 @@
 /**
- * Types shared by the access changes in this folder. Both `plenum people` and the web UI run these changes, so nothing
- * here depends on Node.
+ * Types shared by the modules that change a person's or a group's access. The web UI runs those modules too, not just
+ * `plenum people`, so they must not depend on Node.
  */
 import type { PeopleHub } from '../../hub/index.ts'
 import type { VaultRequester } from '../../vault/index.ts'
@@ -17,8 +17,8 @@ export interface PeopleVault extends OperationOptions {
 export type LogRemoval = (removal: Revocation) => Promise<void>
 
 /**
- * Runs `log` right before the last step rather than after it. If the command is interrupted before logging, a step is
- * still left to do, so repeating the command also writes the log entry.
+ * Runs `log` right before the last step. If logging came last, an interruption could lose the log entry for good: a
+ * second run would find no steps left, and would log nothing.
  */
 export function withLog(steps: readonly AccessStep[], log: () => Promise<void>): AccessStep[] {
   const last = steps.findLast(({ says }) => says.length > 0)

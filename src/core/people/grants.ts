@@ -48,8 +48,8 @@ export async function decidePolicies(
     if (wanted.includes(name) || !isGrantPolicy(hub, name)) continue
     const held = grantNamed(hub, name)
     if (change.kind === 'add' && !grants.some(({ project }) => held !== undefined && held.project === project)) continue
-    // Check the policy's text as well as its name. The policy could belong to another hub whose name starts with this
-    // hub's name.
+    // A matching name does not prove that the policy belongs to this hub, so check its text too. For example, hubs
+    // `data` and `data-eu` can have colliding policy names.
     const text = await readPolicy(client, name, signal)
     if (text === undefined || isMarkedPolicy(hub, text)) taken.push(name)
   }
@@ -132,7 +132,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
   if (uncovered.length === 0) return
   warn(
     observer,
-    `this role gives no access to ${uncovered.join(' or to ')}: there are too many to list in a policy`,
+    `this role gives no access to ${uncovered.join(' or to ')}: there are too many such entries to list in a policy`,
     'grant the role with --all-projects, or set `teams: apart` to give each project its own folders',
     'people-project-too-large',
   )

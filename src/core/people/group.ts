@@ -1,10 +1,11 @@
 /**
- * Grants, changes and revokes access for a group from Vault's OIDC provider. The hub's OIDC role lets the group's
- * members log in, and an external identity group has the policies.
+ * Grants, changes and revokes access for a group from Vault's OIDC provider. Members log in through the hub's OIDC
+ * role, and get their policies from an external identity group in Vault.
  *
- * Vault allows only one identity group per provider group, and someone other than Plenum may already have created it.
- * In that case, Plenum adds or removes this hub's policies and changes nothing else in the group. Anyone who may write
- * groups can grant any policy to any user, so the `operator` policy does not allow writing groups.
+ * Vault allows only one identity group per provider group. If someone else has already created that identity group,
+ * Plenum only adds or removes this hub's policies.
+ *
+ * The `operator` role may not write groups, because anyone who may write groups can grant any policy to any user.
  */
 import { HUB, isMarkedFor, MANAGED_BY, namePrefix, oidcRole } from '../../hub/index.ts'
 import {
@@ -133,8 +134,8 @@ async function decide(found: GroupState, change: AccessChange, callback: string)
 }
 
 /**
- * Returns the step that adds the group to the OIDC role. Like the other steps, this step reads the current state again
- * right before writing, because Vault has no check-and-set for roles.
+ * Returns the step that adds the group to the OIDC role. Vault has no check-and-set for roles, so the step reads the
+ * role again right before writing it.
  */
 async function admissionStep(
   { hub, client, signal, mount, alias, who, role }: GroupState,
@@ -161,8 +162,8 @@ async function admissionStep(
 }
 
 /**
- * Returns the step that removes the group from the OIDC role. The role is not deleted when its last group is removed,
- * so that an administrator's settings are preserved. A role without groups accepts no logins.
+ * Returns the step that removes the group from the OIDC role. After the last group is removed, the role accepts no
+ * logins. It is still kept, to preserve any settings that an administrator made.
  */
 function dismissalStep({ hub, client, signal, mount, alias, who }: GroupState): AccessStep {
   const name = oidcRole(hub)

@@ -28,7 +28,8 @@ export interface Holder {
 export interface People {
   readonly holders: readonly Holder[]
   /**
-   * The auth methods whose groups or administrators this token may not see. `*` if it may not list auth methods at all.
+   * The auth methods for which this token may not list groups or administrators. Contains `*` if the token may not even
+   * list the auth methods.
    */
   readonly hidden: readonly string[]
 }

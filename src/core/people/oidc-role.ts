@@ -1,9 +1,11 @@
 /**
  * The settings of the hub's OIDC role. Pure.
  *
- * The role grants no policies, because permissions come from groups. It accepts only members of the groups that have
- * access, so it also serves as the list of those groups. A new role copies its claims and restrictions from the
- * method's default role, so a user maps to the same entity with either role.
+ * The role grants no policies, because permissions come from groups. It limits logins to the groups that have access to
+ * the hub, and Plenum reads the list of those groups from the role.
+ *
+ * A new role copies its claims and restrictions from the auth method's default role. A user therefore gets the same
+ * Vault entity with either role.
  */
 import { SESSION } from '../../hub/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'

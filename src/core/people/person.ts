@@ -45,7 +45,7 @@ import {
 /** `link` creates a new single-use link, to reset a forgotten password. */
 export type PersonChange = AccessChange | { readonly kind: 'link' }
 
-/** Plans the removal of the administrator called `name`. `all` lists every administrator, including that one. */
+/** Plans the removal of the administrator called `name`. `all` lists every administrator, including `name`. */
 export type AdministratorSteps = (all: readonly Administrator[], name: string) => Promise<AccessStep[]>
 
 export interface PersonSettings {
@@ -64,8 +64,8 @@ export interface PersonOutcome {
     | { readonly url: Sensitive<string>; readonly expiresAt: number; readonly vaultAddress: string }
     | undefined
   /**
-   * Whether the person's sessions were revoked. `left` means that the token may not revoke them. In that case, a
-   * warning has told the user how long the sessions remain valid.
+   * `ended`: the person's sessions were revoked. `left`: this token may not revoke them, and a warning has said how
+   * long they remain valid.
    */
   readonly sessions: 'ended' | 'left' | undefined
 }
@@ -94,8 +94,8 @@ export async function planPerson(
   const person = new PersonSteps(at, name, Math.ceil(validMs / 1000))
   const logRemoval = () => log({ kind: 'removed-person', name })
   const steps = await person.decide(change, administratorSteps).catch(async (error: unknown) => {
-    // Log the removal even if Vault does not know the person. Vault may have been restored from an old backup, and a
-    // more recent backup may still contain the person.
+    // Log the removal even if the person does not exist in Vault. Vault may have been restored from an old backup, and
+    // restoring a newer backup could bring the person back.
     const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
     if (isUnknown && change.kind === 'remove') await logRemoval()
     throw error
@@ -112,7 +112,10 @@ export async function planPerson(
   }
 }
 
-/** Returns the steps of a removal that is already in the revocation log. @throws {CommandError | VaultError} */
+/**
+ * Returns the steps that remove a person, for a removal that the revocation log already records.
+ * @throws {CommandError | VaultError}
+ */
 export function planLoggedRemoval(
   at: PeopleVault,
   name: string,
@@ -232,8 +235,8 @@ class PersonSteps {
     const policies =
       change.kind === 'link' ? { given: [], taken: [] } : await decidePolicies(this.#at, present ?? [], change)
     const permissions = describePolicies(hub, name, policies)
-    // Read the policies again, because Vault has no check-and-set for users and the confirmation prompt may have been
-    // open for a long time.
+    // Read the user's policies again, in case they changed while the confirmation prompt was open. Vault has no
+    // check-and-set for users.
     const settings = async (): Promise<JsonRecord> => {
       const now = await readUserPolicies(client, this.#user, signal)
       if (now?.join() !== present?.join()) throw accessConflictError(name)
@@ -245,7 +248,7 @@ class PersonSteps {
       return { says: [`add the user ${name} and create a single-use invite link`, ...permissions], take: invite }
     if (change.kind === 'link')
       return this.#endingSessions(
-        [`invalidate the password and any earlier link of ${name}, and create a new single-use link`],
+        [`invalidate the password and any earlier invite link for ${name}, and create a new single-use link`],
         invite,
       )
     return this.#endingSessions(permissions, async () =>

@@ -47,7 +47,10 @@ export function desiredState(
   ]
 }
 
-/** Returns the custom_metadata that marks an entry as managed by Plenum, without the version key. */
+/**
+ * Returns the custom_metadata that labels an entry as managed by Plenum. Omits the key that records which version
+ * Plenum wrote.
+ */
 export function entryMarks(hub: Hub, { entry, metadata }: Pick<ResolvedEntry, 'entry' | 'metadata'>): CustomMetadata {
   const owner = hub.projects.find(({ name }) => name === entry.project)?.owner
   return { ...metadata, ...marksOf({ hub: hub.name, project: entry.project, owner, source: sourceOf(metadata) }) }
@@ -74,8 +77,8 @@ function desiredEntry(hub: Hub, one: ResolvedEntry, key: FingerprintKey): Desire
 }
 
 /**
- * Returns the declared fields. Known values are converted to the stored format and back. The stored format omits or
- * normalizes some values, and without this round trip those values would show up as differences.
+ * Returns the declared fields as they would be read back from Vault. Storing an entry omits or normalizes some values,
+ * so known values are converted to the stored format and back. Otherwise the plan would report false differences.
  */
 function desiredFields(
   kind: DesiredEntry['kind'],

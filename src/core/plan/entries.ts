@@ -1,7 +1,8 @@
 /**
- * Compares all declared entries with Vault. A field may be declared as a copy of another entry's field, and the same
- * plan may change that other entry. Each entry is therefore compared after the entries that it copies from, so that a
- * single apply is enough.
+ * Compares all declared entries with Vault.
+ *
+ * Entry A may copy a field from entry B, and the same plan may change B. B is therefore compared first, so that one
+ * apply gives both entries the new value.
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { type Expected, entryVerdict } from './entry.ts'
@@ -25,8 +26,8 @@ export interface EntryChanges {
 }
 
 /**
- * A field's expected value, or the reason why it cannot be determined. `circle`: the references form a cycle.
- * `nothing`: the source field of the reference does not exist and will not be created.
+ * A field's expected value, or the reason why it is unknown. `circle` means that the references form a cycle. `nothing`
+ * means that the referenced field does not exist and this plan will not create it.
  */
 type Resolved = Expected | { readonly kind: 'lost'; readonly because: 'circle' | 'nothing' }
 

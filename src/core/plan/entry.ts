@@ -6,8 +6,10 @@
  * | missing or deleted               | -                      | create            |
  * | ours, at the version we wrote    | unchanged              | update            |
  * | ours, at another version         | mark (finish an apply) | drift `changed`   |
- * | not marked by any hub            | mark (adopt)           | drift `foreign`   |
- * | marked by another hub            | drift `other-hub`      | drift `other-hub` |
+ * | not managed by any hub           | mark (adopt)           | drift `foreign`   |
+ * | managed by another hub           | drift `other-hub`      | drift `other-hub` |
+ *
+ * "Ours" means that Plenum manages the entry for this hub. `mark` updates only the entry's custom metadata.
  *
  * Drift becomes an update only if the caller asks to overwrite. A change is blocked if Vault would reject its
  * custom metadata.

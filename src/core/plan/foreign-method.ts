@@ -14,7 +14,10 @@ export function foreignMethodVerdict(desired: DesiredSettings, actual: ActualSet
   const mount = idOf(address)
   const type = typeOf(settings)
   const blocked = (text: string, hint: string): Verdict => {
-    return { kind: 'blocked', blocked: { kind, address, text: `${text}, so its roles cannot be planned`, hint } }
+    return {
+      kind: 'blocked',
+      blocked: { kind, address, text: `${text}, so Plenum cannot plan the roles of this auth method`, hint },
+    }
   }
   if (actual === undefined)
     return blocked(
@@ -33,7 +36,7 @@ export function foreignMethodVerdict(desired: DesiredSettings, actual: ActualSet
 }
 
 const SETUP =
-  '. For Airflow on Kubernetes, `plenum airflow config helm` prints all commands, and runs them with --setup'
+  '. For Airflow on Kubernetes, `plenum airflow config helm` prints all setup commands. Add --setup to run them'
 
 function typeOf({ type }: Settings): string {
   return typeof type === 'string' ? type : 'unknown'

@@ -37,7 +37,7 @@ export function heldDeletions(deletions: readonly Change[], drifted: readonly Dr
   return deletions.flatMap(({ kind, address }) => {
     const successor = successors.get(address)
     if (successor === undefined) return []
-    const text = `no longer declared, but not deleted because its replacement, ${idOf(successor)}, cannot be written yet`
+    const text = `this entry is no longer declared, but is kept until its replacement, ${idOf(successor)}, can be written`
     return { kind, address, text, hint: "run `plenum rename` to change an entry's ID and keep its value" }
   })
 }
@@ -63,8 +63,8 @@ export function revertsText(returns: readonly RevertedField[]): string {
 
 export function revertsHint(returns: readonly RevertedField[]): string {
   if (returns.some(({ isAfterDeletion }) => isAfterDeletion))
-    return 'the newest version is deleted and may have a different value: run `plenum restore` to recover it, or pass --overwrite to write the declared value'
+    return 'the newest version in Vault is deleted, and may differ from the declared value. Run `plenum restore` to recover that version, or pass --overwrite to write the declared value'
   return returns.every(({ reason }) => reason === 'set')
     ? 'your files are missing a change made with `plenum set`: commit or pull that change, or pass --overwrite to undo it'
-    : "update the value's source, or revert deliberately with `plenum restore` or --overwrite"
+    : 'update the value at its source. To revert to the old value on purpose, run `plenum restore` or pass --overwrite'
 }

@@ -50,7 +50,7 @@ function renamed(
   const heir = hub.entries.find(({ id, project }) => fresh.includes(project) && left.has(id))?.project
   if (heir === undefined) return undefined
   return {
-    text: `project ${gone} appears to have been renamed to ${heir}: its roles and credentials would be deleted, and its secrets created from scratch`,
+    text: `project ${gone} appears to have been renamed to ${heir}. This plan would delete the project's roles and credentials, and create its secrets from scratch`,
     hint: `to keep the project's roles, credentials and secrets, set \`vault_name: ${gone}\` for project ${heir} in plenum.yaml`,
   }
 }
@@ -68,8 +68,8 @@ function ownerRemoved(hub: Hub, changes: readonly Change[], gone: string): Inter
 }
 
 /**
- * Detects a plan that replaces the copies in each team's folder with one copy in `shared`, which happens after a
- * provider upgrade.
+ * Detects a plan that would cut off workers that still have old settings. After an upgrade of Airflow's HashiCorp
+ * provider, a plan replaces the per-team copies of a shared entry with one copy in the `shared` folder.
  */
 function listNeeded(
   hub: Hub,
@@ -77,9 +77,8 @@ function listNeeded(
   gone: readonly string[],
   updatedPolicies: readonly string[],
 ): Interruption | undefined {
-  // Use the owning team's policy to confirm that the copies are real. That policy lists the copies of the team's
-  // entries, so it changes whenever copies are removed. If it does not change, the supposed copy is another team's own
-  // entry with metadata that claims to be a copy.
+  // Metadata alone does not prove that an entry is a copy, because any team can forge it. The owning team's policy
+  // lists the real copies. If the plan removes a real copy, it therefore changes that policy too.
   const hadCopies = (project: string): boolean =>
     hub.teams !== 'apart' || updatedPolicies.includes(teamCiName(hub, vaultNameOf(hub, project)))
   const forAll = new Set(

@@ -2,9 +2,9 @@
  * Builds the plan by comparing what the hub declares with what is in Vault. Pure and synchronous: the same inputs
  * always produce an identical plan.
  *
- * An undeclared entry, policy or role is deleted if Plenum manages it for this hub, and is otherwise only listed. A
- * managed entry is still kept if a declared entry copies a value from it, or if an import or sync created it. Mounts
- * and auth methods are never deleted, because others may use them.
+ * The plan deletes undeclared entries, policies and roles that Plenum manages for this hub. Unmanaged ones are only
+ * listed. Two kinds of undeclared entry are always kept: those that a declared entry copies a value from, and those
+ * that an import or sync created. Mounts and auth methods are never deleted, because other applications may use them.
  */
 import { isImportedOrSynced, restoreHint, parseRoleLocation } from '../../hub/index.ts'
 import { SOURCE, UI_SOURCE } from '../../hub/marks.ts'
@@ -127,7 +127,8 @@ function allVerdicts(
   const blocked = new Set(
     pick(settings, ({ verdict }) => (verdict.kind === 'blocked' ? verdict.blocked.address : undefined)),
   )
-  // If a mount or auth method has the wrong type, nothing under it was read, so its contents cannot be compared.
+  // Skip resources under a mount or auth method of the wrong type. They were not read from Vault, so they cannot be
+  // compared.
   const reachable = settings.filter(({ one }) => one.kind !== 'role' || !blocked.has(authOf(one)))
   if ([...blocked].some((address) => address.startsWith('mount:'))) return reachable
   const found: EntryChanges = {
@@ -168,17 +169,16 @@ function undeclared(
 }
 
 /**
- * Checks whether Plenum may delete the resource if it is not declared. An entry created by an import or sync is kept,
- * because Vault may have the only copy.
+ * Checks whether Plenum may delete this undeclared resource. An entry created by an import or sync is kept, because
+ * Vault may have the only copy.
  */
 function isRemovable(one: ActualEntry | ActualSettings): boolean {
   return one.managed && !(isEntry(one) && isImportedOrSynced(one.metadata))
 }
 
 /**
- * Returns the roles that are moving to another auth method but do not exist there yet. These roles are kept in their
- * old auth method, so that running clients retain access until they get the new settings. The next plan deletes them
- * from the old auth method.
+ * Returns the old roles to keep during a switch to another auth method. The plan that creates a role in the new method
+ * keeps the old role, so that running clients have time to get the new settings. The next plan deletes the old role.
  */
 function rolesInUse(
   desired: readonly Desired[],
@@ -213,7 +213,7 @@ function userOf(one: ActualEntry | ActualSettings, users: ReadonlyMap<string, Ad
 
 function stillUsed({ kind, address }: ActualEntry | ActualSettings, user: Address | undefined): Blocked | undefined {
   if (user === undefined) return undefined
-  const text = `no longer declared, but not deleted because ${user} copies a value from it`
+  const text = `this entry is no longer declared, but is kept because ${user} copies a value from it`
   return { kind, address, text, hint: 'declare the entry again, or first change the reference to another source' }
 }
 

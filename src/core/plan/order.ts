@@ -1,7 +1,9 @@
 /**
- * Defines the order of resources in a plan: dependencies first (a mount before its entries), then by `kind:id` in
- * code-unit order. Deletions use the reverse order of kinds. A role must be deleted before its policy, because Plenum
- * recognises its own roles by their policies.
+ * Defines the order of resources in a plan. Dependencies come first, such as a mount before its entries. Resources of
+ * one kind are sorted by ID in code-unit order.
+ *
+ * Deletions use the reverse order of kinds, so a role is deleted before its policy. Plenum recognises its own roles by
+ * their policies, and would lose track of a role whose policy was already gone.
  */
 import type { Change, ResourceKind } from './plan.ts'
 

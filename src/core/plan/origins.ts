@@ -1,6 +1,6 @@
 /**
- * Annotates a plan with where each changed value is declared. A new entry is annotated in only two cases: the
- * environment has overrides, or the entry has references that are declared in a project's own file.
+ * Annotates a plan with the file position of each changed value. Updates are always annotated. A new entry is annotated
+ * only if the environment has overrides, or if the entry is in a separate project file and uses references.
  */
 import {
   type DeclaredEntry,

@@ -2,8 +2,8 @@
  * Plans the moves, copies and deletions that put an entry at the right paths. An entry is stored once for its owner
  * (the original), and may have identical copies for other teams. Pure.
  *
- * The rest of the plan sees only the original, and treats it as if it had already been moved. A generated password is
- * therefore preserved when its entry moves.
+ * The rest of the planner sees only the original, as if it were already at its new path. A moved entry therefore does
+ * not look new, and keeps its generated password.
  *
  * Invariant: this module overwrites or deletes data in only two cases. Either the data equals the original, or the data
  * is a copy that has not changed since Plenum wrote it.
@@ -12,8 +12,8 @@ import { type EntryPaths, isCopy, isMarked, MOVED, writtenVersion, isUnchangedCo
 import type { ActualEntry, Change, ChangePlace, Drift } from './plan.ts'
 
 /**
- * Among stored entries with the same kind and ID, finds the one that the others are copied from. An entry transferred
- * with `--hand-over` takes precedence, followed by the entry at `path`.
+ * Finds the owner's entry, as opposed to its copies, among stored entries with the same kind and ID. Prefers an entry
+ * that was transferred with `--hand-over`, then the entry at `path`.
  */
 export function originalOf(found: readonly ActualEntry[], path: string | undefined): ActualEntry | undefined {
   const originals = found.filter((one) => !one.deleted && !isCopy(one.metadata))

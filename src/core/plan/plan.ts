@@ -19,9 +19,10 @@ export type ResourceKind = SettingsKind | EntryKind
 export type Address = `${ResourceKind}:${string}`
 
 /**
- * One field of a desired entry. `keep`: any existing value is accepted, and a value is created if there is none.
- * `same`: the field copies a field of another entry, using the value that the source field has after this plan is
- * applied.
+ * One field of a desired entry.
+ *
+ * `keep` accepts any existing value, and creates a value if there is none. `same` copies a field of another entry. If
+ * this plan changes that source field, the new value is copied.
  */
 export type DesiredField =
   | { readonly kind: 'exact'; readonly fingerprint: Fingerprint }
@@ -37,7 +38,8 @@ export interface DesiredSettings {
   readonly address: Address
   readonly settings: Settings
   /**
-   * Set for an auth method that an administrator must enable and configure, because doing so requires platform details.
+   * Set for an auth method that Plenum does not create, such as Kubernetes or JWT. An administrator must enable it and
+   * configure it for the platform.
    */
   readonly isForeign?: true
 }
@@ -49,7 +51,7 @@ export interface DesiredEntry {
   readonly path: string
   /** Additional paths that must have the same data. Default: none. */
   readonly copies?: readonly string[] | undefined
-  /** With `teams: apart`, the Vault name of the entry's project. */
+  /** With `teams: apart`, the name that the entry's project has in Vault paths. */
   readonly team?: string | undefined
   readonly external: boolean
   readonly fields: ReadonlyMap<string, DesiredField>
@@ -100,23 +102,22 @@ export interface ActualEntry {
    */
   readonly digest?: Fingerprint | undefined
   /**
-   * The correct paths of an undeclared entry, based on the project that an import or sync assigned to the entry.
-   * `nowhere`: Airflow currently reads the entry, but the entry will not be moved to any team's folder.
+   * Where an undeclared entry should be stored, based on the project that an import or sync assigned to it. `nowhere`
+   * means that the entry has no project, so the migration to team folders will leave it behind.
    */
   readonly belongs?: EntryPaths | 'nowhere' | undefined
-  /** With `teams: apart`, the Vault name of the team that owns the entry, based on its path. */
+  /** With `teams: apart`, the team that owns the entry, as named in the entry's Vault path. */
   readonly team?: string | undefined
   /**
-   * Set if the operator uses `--hand-over` to transfer this entry to another team. This entry then takes precedence
-   * over any entry that the new owner already has with the same ID.
+   * Set if the operator transfers this entry to another team with `--hand-over`. If the receiving team already has an
+   * entry with the same ID, the transferred entry wins.
    */
   readonly isHandedOver?: boolean | undefined
   /**
-   * Set if the entry has the ID of a declared entry but belongs to another team.
-   * - `mayBeCopy`: it lacks Plenum's metadata and is at the path of the declared entry's copy.
-   * - `mayBeGivenUp`: the team seems to have stopped declaring it, but only according to data that the team itself can
-   *   write.
-   * - `isOutsider`: it is in the common folder, and the hub never managed or declared it there. `team` is then empty.
+   * Set if this stored entry belongs to one team, but a different team declares the same ID.
+   * - `mayBeCopy`: the entry lacks Plenum's metadata, and is stored where a copy of the declared entry belongs.
+   * - `mayBeGivenUp`: the owning team seems to have stopped declaring the entry, but could have forged the evidence.
+   * - `isOutsider`: the entry is in the common folder, where the hub never managed or declared it. `team` is empty.
    */
   readonly keptBy?:
     | { readonly team: string; readonly mayBeCopy: boolean; readonly mayBeGivenUp: boolean; readonly isOutsider?: true }
@@ -124,8 +125,8 @@ export interface ActualEntry {
 }
 
 /**
- * The values that a declared entry's `vault` references currently point to, converted to that entry's stored format.
- * These values are used only for comparison, and the plan never changes them.
+ * The current values behind a declared entry's `vault` references, in the format in which the declared entry would
+ * store them. The plan only compares these values and never changes them.
  */
 export interface ActualSource {
   readonly kind: 'source'
@@ -151,14 +152,13 @@ export type Actual = ActualSettings | ActualEntry | ActualSource | ActualHidden
 export type FieldChange = { readonly field: string; readonly change: 'added' | 'removed' | 'changed' }
 
 /**
- * The path that a change applies to, if teams have their own folders. The original is the owning team's entry, from
- * which the copies for other teams are made.
+ * The path that a change applies to, if teams have their own folders. "The original" is the owning team's entry, as
+ * opposed to the copies made for other teams.
  *
- * - `move`: the original moves to `path`, and what remains at `from` becomes a copy. `version` is the version at
- *   `from`.
- * - `copy`: `path` gets the data of the original at `from`.
- * - `surplus`: the copy at `path` is deleted. With `endsMove`, it is the old original left by an interrupted move.
- * - `original`: an undeclared original is deleted.
+ * - `move`: moves the original from `from` to `path`, leaving a copy at `from`. `version` is the version at `from`.
+ * - `copy`: copies the original from `from` to `path`.
+ * - `surplus`: deletes the copy at `path`. `endsMove` means that an interrupted move left the data there.
+ * - `original`: deletes an original that is no longer declared.
  */
 export type ChangePlace =
   | { readonly kind: 'move'; readonly path: string; readonly from: string; readonly version: number }
@@ -192,7 +192,10 @@ export type RevertedField = {
   readonly reason: 'replaced' | 'revoked' | 'set'
   /** The newest version that had the value. Null if no readable version has it. */
   readonly version: number | null
-  /** The entry that `version` belongs to. Set only if that is a different entry, which the same plan would delete. */
+  /**
+   * Set if `version` belongs to a different entry that this plan would delete, as happens when an ID changes. The value
+   * is that entry's `kind:id`.
+   */
   readonly of?: Address
   /** Set if the newest version is deleted and could therefore not be compared. */
   readonly isAfterDeletion?: true
@@ -222,7 +225,7 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   readonly place?: ChangePlace
   /**
    * Where the changed values are declared. Always set for updates. For a new entry, set only if the environment has
-   * overrides or a project's own file declares references.
+   * overrides, or if the entry is in a separate project file and uses references.
    */
   readonly origins?: readonly Origin[]
   /** The fields that the change reverts. Set only if the caller asked to overwrite. */
@@ -247,6 +250,7 @@ export interface Drift {
   readonly kind: ResourceKind
   readonly address: Address
   /**
+   * Why the resource counts as drifted:
    * - `changed`: it was modified after Plenum wrote it.
    * - `foreign`: it existed before Plenum and differs from the declaration.
    * - `other-hub`: Plenum created it for another hub, so two hubs declare the same resource.
@@ -255,7 +259,7 @@ export interface Drift {
   readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back'
   /** The fields that an overwrite would revert to earlier values. Can be set with any `reason`. */
   readonly returns?: readonly RevertedField[]
-  /** Set if a copy of the entry has drifted rather than the entry itself: the path of that copy. */
+  /** The path of the drifted copy. Set only if the drift is in a copy of a shared entry. */
   readonly path?: string
   /** The newest version. 0 for policies and roles, which have no versions. */
   readonly version: number
@@ -311,18 +315,18 @@ export interface Plan {
   /** The projects that were skipped because of a broken reference, which is reported in `blocked`. Default: none. */
   readonly leftOut?: readonly string[]
   /**
-   * The teams that have stopped declaring an entry that cannot be moved to its new owner yet. Plenum keeps its record
-   * of what these teams declared before (see `apply/applied-catalog.ts`). Not displayed.
+   * The teams with an unfinished transfer: they no longer declare an entry, but it cannot move to its new owner yet.
+   * Plenum keeps these teams' previous declarations for the next run (see `apply/applied-catalog.ts`). Not displayed.
    */
   readonly handingOver?: readonly string[]
   /**
-   * Entries that were changed with `plenum set`, where the files being applied now contain the same change. Not
-   * displayed, because the apply only records that fact in the entries' metadata.
+   * Entries whose `plenum set` change has now reached the files being applied. The apply only notes this in their
+   * metadata, so they are not displayed.
    */
   readonly arrivals?: readonly Pick<ActualEntry, 'address' | 'path' | 'version'>[]
   /**
-   * The paths where a declared copy should be stored, but where another team already has its own entry. Policies must
-   * not grant access to these paths as if they contained copies. Not displayed.
+   * The paths where a shared entry cannot be copied, because the receiving team already has its own entry there. The
+   * sharing team's policies must not grant access to these paths. Not displayed.
    */
   readonly occupied?: readonly string[]
   /**

@@ -1,9 +1,9 @@
 /**
  * Prevents a plan from undoing `plenum rename`. Pure.
  *
- * Applying a plenum.yaml that still has the old ID would delete the renamed entry and recreate the old ID with a new or
- * outdated value. Applying a plenum.yaml with the new ID after an interrupted rename would delete the old entry before
- * its current value is copied.
+ * There are two risks. An outdated plenum.yaml may still have the old ID. Applying it would delete the renamed entry
+ * and recreate the old one with a wrong value. Or the rename may have been interrupted after it updated plenum.yaml. An
+ * apply would then delete the old entry before its value is copied.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { interruptedHistory, isCopy, RENAMED_FROM } from '../../hub/index.ts'
@@ -28,8 +28,8 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
     const address = addressOf(kind, oldId)
     if (!declared.has(address)) {
       if (!declared.has(renamed) || interruptedHistory(metadata, version) === undefined) continue
-      // Both entries must belong to the same team. A team can write its own entries' metadata, so it could otherwise
-      // fake a rename to prevent the deletion of another team's entry.
+      // Honour the rename only if the old and new entries belong to the same team. Otherwise a team could forge rename
+      // metadata to block the deletion of another team's entry.
       if (live.some((one) => one.address === address && one.team === team && !isCopy(one.metadata)))
         leftAlone.add(address)
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {

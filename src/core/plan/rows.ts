@@ -137,7 +137,7 @@ function markText(fields: readonly FieldChange[]): string {
   if (fields.some(({ field }) => field === MANAGED_BY))
     return 'already matches plenum.yaml: marked as managed by Plenum'
   if (fields.some(({ field, change }) => field === SOURCE && change === 'removed'))
-    return 'already matches plenum.yaml, which manages it from now on'
+    return 'already matches plenum.yaml: now managed through that file'
   if (fields.every(({ field }) => field === WRITTEN_VERSION)) return 'completes an interrupted apply'
   return fieldsText(
     fields.filter(({ field }) => field !== WRITTEN_VERSION),

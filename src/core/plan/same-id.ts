@@ -20,7 +20,9 @@ export interface Separation {
   readonly blocked: readonly Blocked[]
   /** The paths where a declared copy cannot be created, because a team has its own entry there. */
   readonly occupied: readonly string[]
-  /** The teams that have stopped declaring an entry that cannot be moved to its new owner yet. */
+  /**
+   * The teams with an unfinished transfer: they no longer declare an entry, but it cannot move to its new owner yet.
+   */
   readonly handingOver: readonly string[]
 }
 
@@ -79,9 +81,10 @@ function isOutsider({ keptBy }: ActualEntry): boolean {
 }
 
 /**
- * Checks whether a stored entry is another team's own entry rather than a copy of the declared entry. An entry without
- * Plenum's metadata counts as a copy if the values are equal. A copy can lack the metadata, because a write with a
- * user's token stores the data first and the metadata afterwards.
+ * Checks whether a stored entry is another team's own entry rather than a copy of the declared entry.
+ *
+ * Plenum's metadata normally identifies a copy. But with a user's token, the metadata is written after the data and may
+ * be missing. An entry without the metadata therefore counts as a copy if the values are equal.
  */
 function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly ActualEntry[]): boolean {
   if (one.keptBy === undefined) return false
@@ -90,8 +93,8 @@ function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly 
 }
 
 /**
- * Detects a transfer between teams in which the new owner's pipeline ran before the entry was moved, and created an
- * entry with a different value. Returns the previous owner's entry in that case.
+ * Detects a race during a transfer between teams. The new owner's pipeline may run before the entry is moved, and
+ * create the entry with a different value. If that happened, returns the previous owner's entry.
  */
 function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly ActualEntry[]): ActualEntry | undefined {
   const originals = all.filter(({ deleted, metadata, keptBy }) => !deleted && !isCopy(metadata) && keptBy === undefined)
@@ -107,8 +110,8 @@ function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly Actu
 }
 
 /**
- * Several teams may each have an undeclared entry with the same ID. Returns those entries, except for the first team's.
- * Copies are ignored.
+ * Takes undeclared entries that have the same ID, and returns those that belong to a different team than the first
+ * entry. Ignores deleted entries and copies.
  */
 function originalsOfOtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
   const originals = all.filter(({ deleted, metadata }) => !deleted && !isCopy(metadata))
@@ -116,8 +119,8 @@ function originalsOfOtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
 }
 
 /**
- * Checks whether the declaration may be meant to take over the other team's entry. If so, the user would not expect
- * Plenum to create a new value.
+ * Checks whether the user probably declared this entry to take over another team's entry with the same ID. Such a user
+ * expects the existing value, not a new one.
  */
 function wantsValueOf({ external, fields }: DesiredEntry, { keptBy }: ActualEntry): boolean {
   return external || (keptBy?.mayBeGivenUp === true && [...fields.values()].some(({ kind }) => kind === 'keep'))
@@ -146,7 +149,7 @@ function notGivenUp(one: ActualEntry): Blocked {
   const { kind, address, path } = one
   if (isOutsider(one)) {
     const text = visible(
-      `not moved from ${path}: this hub never wrote or declared the entry at that path, and it may be in use elsewhere`,
+      `the entry at ${path} was not moved: this hub never wrote or declared it, so another application may be using it`,
     )
     const hint = `choose a different ID. If nothing else needs the entry at that path, ask the hub's operator to move it with ${handOverCommand(address)}`
     return { kind, address, text, hint }
@@ -161,7 +164,9 @@ function notGivenUp(one: ActualEntry): Blocked {
 }
 
 function notMoved({ kind, address, path }: ActualEntry, entry: DesiredEntry): Blocked {
-  const text = visible(`not moved from ${path}, because ${entry.path} already exists with a different value`)
+  const text = visible(
+    `the entry at ${path} was not moved, because ${entry.path} already exists with a different value`,
+  )
   const hint = `to keep the old value, ask the hub's operator to run ${handOverCommand(address, true)}. To keep the new value, ask them to run that command without --hand-over`
   return { kind, address, text, hint }
 }
@@ -173,7 +178,7 @@ function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
     kind,
     address,
     text,
-    hint: `choose a different ID, or ask the hub's operator to transfer that entry with ${handOverCommand(address, true)}`,
+    hint: `choose a different ID, or ask the hub's operator to transfer the other team's entry with ${handOverCommand(address, true)}`,
   }
 }
 

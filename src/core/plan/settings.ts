@@ -2,9 +2,9 @@
  * Compares a declared mount, auth method, policy or role with Vault. Their settings are not secret, and are compared
  * individually.
  *
- * Only declared settings are compared, because Vault returns more settings than were written. A resource with the same
- * name that Plenum did not create is drift, and is overwritten only on request. A mount of a different type is never
- * overwritten.
+ * Only declared settings are compared, because Vault returns more settings than were written. If a resource with the
+ * declared name exists but Plenum did not create it, the plan reports drift. Drift is overwritten only on request. A
+ * mount of a different type is never overwritten.
  */
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'

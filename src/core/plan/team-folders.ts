@@ -24,8 +24,8 @@ export function groupsOf(desired: readonly DesiredEntry[], actual: readonly Actu
 }
 
 /**
- * Returns the single entry that represents the group in the rest of the plan. If only copies are left, the entry counts
- * as deleted.
+ * Reduces an entry and its copies to the single entry that the rest of the planner sees. If only copies are left, the
+ * entry counts as deleted.
  */
 export function standInOf({ declared, found }: Group): ActualEntry[] {
   const original = originalOf(found, declared?.path)
@@ -43,7 +43,8 @@ export function withPlaces(plan: Plan, groups: readonly Group[], overwrite: bool
   const blocked = [...plan.blocked]
   for (const { kind, address, declared, found: all } of groups) {
     if (untouched.has(address)) continue
-    // Undeclared entries written outside Plenum are unrelated, even if they have the same ID in two teams' folders.
+    // For an undeclared ID, group only the entries that Plenum wrote. Other entries are unrelated to each other, even
+    // if two teams use the same ID.
     const found = declared === undefined ? all.filter(({ managed }) => managed) : all
     const original = originalOf(found, declared?.path)
     const belongs = declared ?? original?.belongs

@@ -13,8 +13,8 @@ import { checkoutId, PENDING_SET, settledSet } from '../replaced/index.ts'
 import { writeMarks } from '../store/index.ts'
 
 /**
- * Adds `arrivals` to the plan: the entries that were changed with `plenum set`, and whose value in Vault will match the
- * local files once the plan is applied. Pure.
+ * Fills in the plan's `arrivals`: the entries whose `plenum set` change has reached the local files. An entry qualifies
+ * if Vault will match the files once the plan is applied. Pure.
  */
 export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: readonly ResolvedEntry[]): Plan {
   const left = new Set([...plan.drifted, ...plan.blocked].map(({ address }) => address))
@@ -30,9 +30,10 @@ export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: re
 }
 
 /**
- * After an apply, records in each entry's metadata that the files now contain its `plenum set` change. The metadata is
- * left alone if the token lacks permission or the entry has changed since. That is harmless: the field just stays
- * protected against being reverted.
+ * After an apply, notes in each entry's metadata that the files now include the change made with `plenum set`.
+ *
+ * Skips an entry if the token lacks permission or the entry has changed again. Skipping is harmless: Plenum just keeps
+ * refusing to revert the field.
  * @throws {VaultError}
  */
 export async function settleArrivals(

@@ -9,14 +9,14 @@ import type { VaultClient } from '../../vault/index.ts'
 import { exceededLimit } from '../../vault/size-limits.ts'
 
 /**
- * The size, in characters, above which an entry counts as large. A catalog is split into parts at entry boundaries, so
- * a part can only be too large if a single entry is large.
+ * The size, in characters, above which an entry might not fit in its project's catalog in Vault. A long catalog is
+ * split between entries, so only a single large entry can exceed the size limit.
  */
 const LARGE_ENTRY_CHARS = 200_000
 
 /**
- * Throws if a catalog would exceed Vault's size limit. Catalogs are written last, so this check runs up front, before
- * anything is saved.
+ * Throws if a project's catalog (its published list of entries) would exceed Vault's size limit. Runs before any write.
+ * Catalogs are written last, so the error would otherwise come after the entries were saved.
  * @throws {CommandError | VaultError}
  */
 export async function requireCatalogsFit(

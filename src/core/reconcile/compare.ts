@@ -52,8 +52,8 @@ export interface ComparisonOptions extends ExecuteOptions, Pick<ConfinedOptions,
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const plan = await compareSafely(hub, options)
   await requireCatalogsFit(options.client, hub.hub, options.resolved, options.signal)
-  // A policy change could give a team read access to the source of a new `vault` reference, so check the new references
-  // before any policy changes.
+  // Policies grant read access to the paths in `vault` references. If this plan changes a policy, first check that
+  // every new reference is allowed.
   if (options.partial === true && (plan.administrator ?? plan).changes.some(({ kind }) => kind === 'policy'))
     await refuseNewReferences(hub, ({ reference }) => reference.kind === 'vault', options)
   warnOfMalformedValues(plan, options.resolved, options.observer)
@@ -61,8 +61,8 @@ export async function compareWithVault(hub: OpenHub, options: ComparisonOptions)
 }
 
 /**
- * Builds the plan. If only one project's file was loaded, the plan could delete an entry by mistake. When such a plan
- * has deletions, this function therefore loads the other files and compares again.
+ * Builds the plan. A plan based on a single project's file could delete an entry that another project needs. If such a
+ * plan has deletions, this function loads the other projects' files and compares again.
  */
 async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const { onlyFor } = hub.hub
@@ -163,8 +163,9 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
 }
 
 /**
- * Returns `Plan.occupied` for the entries that are not being imported: the paths where a shared copy would collide with
- * another team's entry. An import rewrites the team policies, and must exclude these paths from them.
+ * Returns the paths where a copy of a shared entry would collide with another team's own entry (`Plan.occupied`).
+ * Covers the entries that are not part of the import. An import rewrites the teams' policies in full, so it must know
+ * every such path in order to exclude it.
  */
 async function occupiedPathsOfOtherEntries(
   { hub }: OpenHub,

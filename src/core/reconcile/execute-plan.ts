@@ -50,9 +50,9 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
 }
 
 /**
- * Saves digests of the older secrets of each entry that is about to move, because the move leaves the older versions
- * behind. Plenum needs the digests to detect a later write that would bring back one of those secrets. If the token
- * cannot save them, the user still gets the warning about the lost history.
+ * Saves digests of the earlier secret values of each entry that is about to move. A move loses the entry's version
+ * history, so Plenum needs the digests to notice when a later write restores an old secret. If the token may not save
+ * them, the user still gets the warning about the lost history.
  */
 async function recordHistoryOfMovedEntries(
   { hub }: OpenHub,

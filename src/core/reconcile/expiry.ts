@@ -27,8 +27,8 @@ export function expiryDate(time: number): string {
 }
 
 /**
- * Returns the hint on how to turn off expiry. An entry's setting can shorten the mount's limit but cannot remove it,
- * and neither setting affects existing versions.
+ * Returns a hint on how to turn off `delete_version_after`. It must be turned off on the mount, because an entry's own
+ * setting can only shorten the mount's limit. Changing either setting has no effect on existing versions.
  */
 export function expiryHint({ vault: { mount }, name }: Hub): string {
   return [
@@ -62,16 +62,17 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
     ),
     ...(apart.length === 0
       ? []
-      : [`copies that expire at a different time than the entry they were copied from: ${abridged(apart, 3)}`]),
+      : [`these copies expire at a different time than their source entry: ${abridged(apart, 3)}`]),
   ]
   warn(observer, visible(`delete_version_after: ${parts.join('; ')}`), expiryHint(hub), CODE)
 }
 
 /**
- * Warns if entries that were just written will expire. Every command that writes entries calls this function. The hub's
- * roles cannot read the mount's settings, so the function reads back the first entry to see whether it expires. If the
- * first entry expires, the other entries are read too. A failed read causes a warning rather than an error, because the
- * write succeeded.
+ * Warns if `delete_version_after` will delete the entries that were just written. Every command that writes entries
+ * calls this.
+ *
+ * The hub's roles may not read the mount's settings, so the first entry is read back as a sample. If it expires, the
+ * rest are read too. A failed read is only a warning, because the write succeeded.
  */
 export async function warnOfWrittenExpiry(
   hub: Hub,

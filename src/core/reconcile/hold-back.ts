@@ -1,7 +1,8 @@
 /**
  * Finds the entries that a plan must not write. An entry is skipped if the write would revert to an old value, replace
- * an expired value, exceed the size limit, or take a secret from a sample file. The plan is then rebuilt, so that
- * entries that copy a value from a skipped entry stay unchanged too.
+ * an expired value, exceed the size limit, or take a secret from a sample file.
+ *
+ * Other entries may copy values from a skipped entry. The plan is rebuilt so that those stay unchanged too.
  */
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -113,7 +114,7 @@ async function refusalOf(
     (await hasExpired(client, mount, stored.path, signal))
   )
     return {
-      text: `expired on ${expiryDate(stored.changedAt)} (delete_version_after); applying would set a new value for ${kept.join(', ')}`,
+      text: `this entry expired on ${expiryDate(stored.changedAt)} (delete_version_after). Applying the plan would set a new value for ${kept.join(', ')}`,
       hint: `restore the expired version with \`vault kv undelete -mount=${mount} -versions=${stored.version} ${stored.path}\`, or pass --overwrite to set a new value`,
     }
   const limit = await exceededLimit(client, knownData(resolved), signal)
@@ -174,8 +175,8 @@ async function check(
 }
 
 /**
- * Returns the fields that the entry will have after the apply. Generated, prompted and copied fields keep their stored
- * value here. A copied field is checked as part of the entry that it copies from.
+ * Returns the fields that the entry will have after the apply. For `generate`, `prompt` and `vault` references, the
+ * result has the currently stored value. The new value of a `vault` reference is checked with its source entry instead.
  */
 function fieldsAfter(resolved: ResolvedEntry, present: Fields | undefined): Fields {
   const { entry, fields } = resolved

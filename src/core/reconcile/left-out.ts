@@ -37,9 +37,10 @@ export function resolveIncluded(open: OpenHub): ResolvedEntry[] {
 }
 
 /**
- * Queries Vault to find broken references, and returns a hub in which the affected projects are skipped. The broken
- * references and any newly shared copies are removed from each skipped project, so that no policy grants access to
- * their paths.
+ * Queries Vault for broken references, and returns the hub with the affected projects set to be skipped.
+ *
+ * A skipped project must gain no new access through its policies. Its broken references and newly shared copies are
+ * therefore removed from the result.
  * @throws {ProblemsError | VaultError}
  */
 export async function withoutBrokenReferences(
@@ -74,7 +75,7 @@ export function warnOfUnlisted(hub: Hub, observer: Observer): void {
   if (projects.length === 0) return
   warn(
     observer,
-    `no allow list for ${abridged(projects, 5)}: these projects can read any environment variable or file that no other project uses`,
+    `these projects have no \`allow\` list: ${abridged(projects, 5)}. They can reference arbitrary environment variables and files. Only those that another project uses are protected`,
     `list what each project may use in plenum.yaml:  ${projects[0]}: { file: …, allow: { env: [PREFIX_*] } }`,
     'plan-reference-unlisted',
   )
@@ -150,7 +151,7 @@ export function withoutLeftOut(hub: Hub, desired: readonly Desired[], actual: re
         ...[...leaving, ...arriving].map(({ kind, address, path }) => ({
           kind,
           address,
-          text: `not moved from ${path}, because its old or new project is skipped`,
+          text: `the entry at ${path} was not moved, because this plan skips its old or new project`,
           hint: "fix the skipped project's references, then apply again",
         })),
       ],

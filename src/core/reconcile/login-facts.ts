@@ -22,7 +22,7 @@ interface LoginFactsOptions {
 }
 
 /**
- * Reads the state of a role whose login failed. `refused` is the credentials that were sent, if they are stored on this
+ * Reads the state of a role whose login failed. `refused` holds the rejected credentials, if they are stored on this
  * machine.
  */
 export async function readLoginFacts(

@@ -1,6 +1,8 @@
 /**
- * Rejects a project's new reference if another project already uses the same source. A reference counts as existing if
- * it was part of an earlier apply of the whole hub, or if the project already has the referenced value.
+ * Stops a project from adding a reference to an environment variable, file or Vault path that another project uses.
+ *
+ * Existing references stay allowed. A reference counts as existing if an earlier apply of the whole hub included it, or
+ * if the project already has the value in Vault.
  *
  * Invariant: a team's custom metadata and catalog are never enough to prove that a reference already existed, because
  * the team can forge both.
@@ -53,8 +55,8 @@ export async function refuseNewReferences(
   const { hub } = open
   const uses = unlistedUses(hub).filter(isChecked)
   if (uses.length === 0 || (hub.onlyFor === undefined && contestsOf(open, uses).length === 0)) return
-  // Skip the check for a team's token, which cannot read the list of previously applied references. That is safe
-  // because the command then runs in the team's own environment, where the team supplies the values itself.
+  // A team's token may not read the list of previously applied references, so the check is skipped for it. That is
+  // safe: a team that runs the command supplies the environment variables and files itself.
   const record = catalogPath(hub.name, appliedCatalogName(vaultNameOf(hub, uses[0]?.entry.project ?? '')))
   if ((await unreadablePaths(reading.client, hub, [record], reading.signal)).size > 0) return
   const refused = await findNewReferences(open, uses, reading)
@@ -80,7 +82,8 @@ export async function requireAllowedReferences(
 }
 
 /**
- * Returns the references that are new and point to a source of another project. `uses` must come from `unlistedUses`.
+ * Returns the new references whose environment variable, file or Vault path is already used by another project. `uses`
+ * must come from `unlistedUses`.
  * @throws {ProblemsError | VaultError}
  */
 export async function findNewReferences(
@@ -118,14 +121,15 @@ async function isEstablished(contest: Contest, history: History): Promise<boolea
   const isOfRival = rivals.some((rival, index) => has(others[index], rival.reference))
   // Reject before comparing any values, so that a team cannot use this check to test guesses of a secret.
   if (own !== undefined && isOfRival && !has(own, reference)) return false
-  // The reference may have been applied with --project, or before applied references were recorded.
+  // An unrecorded reference is not necessarily new: runs with --project and older Plenum releases record nothing. Check
+  // whether the entry already has the value in Vault.
   const stored = await history.stored(contest)
   if (stored === undefined) return false
   if (isSame(await history.current(contest), stored)) return true
   if ([own, ...others].some((one) => one !== undefined)) return false
-  // Ownership of the source is still unclear: this is the first run after a Plenum upgrade, and the source's value has
-  // changed. Allow the project whose catalog listed the source first. A team can add a reference to its catalog, but
-  // cannot backdate it.
+  // Neither the records nor the values show which project owns the source. This happens on the first run after a Plenum
+  // upgrade, if the value has also changed. Allow the project whose catalog listed the source first. A team can add a
+  // reference to its catalog, but cannot backdate it.
   const first = await history.firstClaim([contest, ...rivals])
   if (first === undefined) return false
   return first.entry.project === entry.project ? !isIndirect : isSame(await history.stored(first), stored)
@@ -167,7 +171,7 @@ class History {
     return read
   }
 
-  /** Returns the reference that was published first, based on when each project's catalog first listed it. */
+  /** Returns the reference in `uses` that appeared earliest in its project's catalog in Vault. */
   async firstClaim(uses: readonly ReferenceUse[]): Promise<ReferenceUse | undefined> {
     const { client, signal } = this.#reading
     const dated = await Promise.all(

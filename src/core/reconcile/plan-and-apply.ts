@@ -31,7 +31,8 @@ export interface PlanHubOptions extends OperationOptions {
   /** Allows a change of team isolation even if running tasks would lose access to their secrets. Default false. */
   readonly atOnce?: boolean | undefined
   /**
-   * The IDs of declared entries to take from another team, even though that team has not released them. Default: none.
+   * The IDs of entries to transfer to the team that now declares them, even if the current owner has not given them up.
+   * Default: none.
    */
   readonly handOver?: readonly string[] | undefined
   /**

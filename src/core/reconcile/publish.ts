@@ -1,7 +1,8 @@
 /**
- * Updates the projects' catalogs and the user policies after an apply. Missing permissions cause a warning rather than
- * an error. In a hub that was set up before the web UI existed, the CI role lacks these permissions, and its jobs must
- * keep working. The warning says what the operator must apply.
+ * Updates the projects' catalogs and the user policies after an apply.
+ *
+ * If the token lacks permission, this module only warns and says what the operator must apply. In hubs that predate the
+ * web UI, the CI role lacks these permissions, and an error would break their pipelines.
  */
 import { publishCatalogs, publishPolicies, capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import {
@@ -39,7 +40,7 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
   const catalogs = await unlessDenied(() => publishCatalogs(client, hub, options))
   // With `confined: true`, the user policies are part of the plan and a Vault administrator writes them.
   const writesPolicies = !isConfined(options.target)
-  // With `teams: apart`, the user policies do not depend on a project's entries.
+  // With `teams: apart`, a single-project run skips the user policies, because a project's entries do not affect them.
   const taken =
     !writesPolicies || (project !== undefined && hub.teams === 'apart')
       ? []
@@ -68,26 +69,28 @@ export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal
 }
 
 /**
- * Publishes the hub after an apply. Does nothing if the apply failed or was interrupted, because the apply reports that
- * itself.
+ * Updates the catalogs and user policies after an apply. Silently does nothing if the apply failed or was interrupted,
+ * because the apply reports its own failure.
  * @throws {VaultError}
  */
 export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
   if (!isComplete(plan, applied, options.signal)) return
   await settleArrivals(hub, plan, applied, options)
-  // Update the record of what each team declared only if all moves succeeded. The next run needs the old record to see
-  // that a team has given up an entry.
+  // Plenum stores what each team last declared, to detect when a team gives up an entry. If a move failed, keep the old
+  // declarations, so that the next run can retry the move.
   const done = new Set(applied.done.map(({ address }) => address))
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
   await publishHub(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
 }
 
 /**
- * Removes a policy change from the plan if this token cannot write the policy and the change only adds rules from a
- * newer Plenum release. The operator applies such changes later.
+ * Keeps a Plenum upgrade from breaking runs whose token may not write policies.
  *
- * These rules include the additions for the CI and operator roles. They also include the rules for revoked values, the
- * index, the `read` role, and shared entries that a team copies from.
+ * A new release can add rules to existing policies. If that is a policy's only change and this token may not write it,
+ * the change is dropped from the plan. The operator applies it later.
+ *
+ * This covers rules appended to the CI and operator policies. It also covers the rules for revoked values, the index,
+ * the `read` role, and shared entries that a team copies from.
  */
 export async function withoutOperatorsPart(
   hub: Hub,

@@ -30,7 +30,7 @@ export async function queryRealBackend(options: RealBackendOptions): Promise<Ext
     'python-backend-broken',
     `${options.python}: cannot create the secrets backend: ${reason}${kwargs}`,
     {
-      hint: 'specify an interpreter that has apache-airflow and apache-airflow-providers-hashicorp installed, for example --airflow ~/airflow/venv/bin/python, and check that the keyword arguments of the backend are a JSON object',
+      hint: 'specify an interpreter that has apache-airflow and apache-airflow-providers-hashicorp installed, for example --airflow ~/airflow/venv/bin/python. Also check that the backend kwargs are a JSON object',
     },
   )
 }

@@ -20,8 +20,8 @@ import { type OperationOptions, warn } from '../runtime/observer.ts'
 const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --project"
 
 /**
- * Throws if the `teams` layout in plenum.yaml has not been applied to Vault. A run for only part of the hub does not
- * move entries. It would overlook the entries at their old paths and create them again.
+ * Throws if the `teams` setting in plenum.yaml has not been applied to Vault yet. Only an apply of the whole hub moves
+ * entries to their new paths. A partial run would find nothing at those paths and create the entries again.
  * @throws {CommandError | VaultError}
  */
 export async function requireLayoutApplied(hub: Hub, client: VaultClient, signal: AbortSignal): Promise<void> {
@@ -56,7 +56,7 @@ export async function requireSameIsolation(
     if (hasOriginals)
       warn(
         observer,
-        `policy ${name} allows reading versions that were written before an entry was shared`,
+        `policy ${name} lets a team read old versions of a shared entry, from before the entry was shared`,
         WHOLE_HUB,
         'teams-older-versions',
       )

@@ -29,8 +29,8 @@ export interface UpReport {
     /** A conn_id that Airflow can read, shown as an example to try. */
     readonly example: string | undefined
     /**
-     * Set if `airflow_credentials_dir` is configured: the parent of the roles' credential folders on this machine
-     * (`from`) and on the Airflow machine (`to`).
+     * Where to copy the roles' credential folders: `from` is their parent folder on this machine, and `to` is their
+     * parent folder on the Airflow machine. Set only if `airflow_credentials_dir` is configured.
      */
     readonly copy?: { readonly from: string; readonly to: string } | undefined
   }

@@ -90,7 +90,8 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     hub,
     observer,
     signal,
-    // The real backend connects over HTTP, so it cannot use the in-memory server of a read-only run.
+    // A read-only run uses an in-memory server with no HTTP listener. Airflow's Python backend needs HTTP, so that mode
+    // is off when `python` is set.
     readOnly: python === undefined,
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),
@@ -115,9 +116,8 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
 }
 
 /**
- * Adds a failed check for each role whose Airflow settings file is outdated. With an external Vault, an outdated file
- * causes a warning instead. In that setup the local folder may be just a copy, and the settings on Airflow's machines
- * may be correct.
+ * Adds a failed check for each role whose Airflow settings file is outdated. With an external Vault, only warns:
+ * Airflow may run on other machines, where the settings may be correct.
  */
 function withSettings(
   report: VerifyReport,

@@ -76,8 +76,8 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
 }
 
 /**
- * Returns a function that reads an Airflow option from Vault as Airflow would. Options are read on demand, because the
- * stored value is needed only when a setting overrides it.
+ * Returns a function that reads an Airflow option from Vault as Airflow would. Reads are lazy, because Vault's value is
+ * needed only for comparison with a container setting that overrides it.
  */
 function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOption {
   const { kubectl, endpoint, roles, signal } = options
@@ -93,7 +93,7 @@ function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOptio
       )
       return found.kind === 'found' ? found.data.map((data) => data['value']) : sensitive(undefined)
     } catch (error) {
-      // Ignore the error here: the role's own lookups report it.
+      // Ignore the error here. It is reported when the role's lookups are verified.
       if (error instanceof VaultError || error instanceof CommandError) return undefined
       throw error
     }
@@ -127,15 +127,15 @@ async function loginFindings(
       findings.push({
         ...own,
         severity: 'error',
-        text: `cannot log in as ${role.name}: ${refusal.message}`,
+        text: `this account cannot log in as ${role.name}: ${refusal.message}`,
         hint: refusedAccountHint(hub),
       })
     else if (!isWanted && refusal === undefined)
       findings.push({
         ...own,
         severity: 'error',
-        text: `can log in as ${role.name} and read that team's entries`,
-        hint: "bind each team's role only to service accounts that no one else uses; run `plenum plan` to see whether the role was changed in Vault",
+        text: `this account can log in as ${role.name} and read that team's entries`,
+        hint: "give each team's role dedicated service accounts. Run `plenum plan` to see whether the role was changed in Vault",
       })
     else if (refusal !== undefined && !['vault-denied', 'vault-bad-request'].includes(refusal.code))
       findings.push({
@@ -183,7 +183,7 @@ async function permissionFindings(facts: ReleaseFacts, kubectl: Kubectl): Promis
         // Permissions in a namespace that only this team uses are harmless.
         const isOwn =
           namespace === account.namespace && namespace !== facts.release.namespace && isOfOneRole(namespace, facts)
-        const text = `runs DAG code and is allowed to ${may.join(', ')} in namespace ${namespace}, which breaks team isolation`
+        const text = `this account runs DAG code and is allowed to ${may.join(', ')} in namespace ${namespace}, which breaks team isolation`
         if (may.length > 0 && !isOwn)
           findings.push({
             severity: 'warning',
@@ -213,4 +213,4 @@ function isOfOneRole(namespace: string, { release, roles }: ReleaseFacts): boole
 }
 
 const RESTRICT_PERMISSION_HINT =
-  "this permission lets a DAG obtain any team's token or credentials. Remove it (in the chart: allowPodLaunching: false, unless the executor needs it), or restrict it with an admission policy"
+  "this permission lets a DAG obtain any team's token or credentials. Remove the permission, or restrict it with an admission policy. With the Helm chart, set `allowPodLaunching: false` unless your executor launches pods"

@@ -10,10 +10,12 @@ import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
- * Throws if a revocation is pending. The roles of Airflow and the services cannot read the list of pending revocations,
- * and `verify` may run without a token. This function therefore tries the operator's credentials, then the local
- * credentials of the `ci` role, and warns if neither works. If `project` is set, revocations of other projects are
+ * Throws if a revocation is waiting for Vault's administrator. If `project` is set, revocations of other projects are
  * ignored.
+ *
+ * `verify` may run without a token, and the roles that it tests may not read the list of pending revocations. This
+ * function therefore tries the operator's credentials, then the local credentials of the `ci` role. It warns if neither
+ * works.
  * @throws {ProblemsError | VaultError}
  */
 export async function requireNonePending(

@@ -32,8 +32,8 @@ export interface VerificationOptions extends OperationOptions {
 const NO_RESPONSE_CODES: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeout', 'vault-tls'])
 
 /**
- * Throws if the server does not respond, so that the user gets one error instead of one per role. An error response
- * does not make this function throw. The checks of each role report such errors.
+ * Throws if Vault is unreachable, so that the user gets one error instead of one per role. An error response counts as
+ * reachable, and is left for the per-role checks to report.
  */
 export async function requireVaultReachable(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
   try {
@@ -120,8 +120,8 @@ export async function rolesWithOutdatedCa(
 }
 
 /**
- * If a role's token or credentials are not on this machine, returns where the role can be verified instead. This
- * applies only if Airflow uses Kubernetes or JWT auth, because no single machine needs all credentials in that setup.
+ * Explains where to verify a role whose token or credentials are not on this machine. Applies only if Airflow uses
+ * Kubernetes or JWT auth. In that setup, it is normal for a machine to lack some credentials.
  */
 export function elsewhereOf(
   hub: OpenHub,

@@ -1,11 +1,12 @@
 /**
- * Marks the fields that `plenum set` changed in Vault and in the files of one checkout. Other checkouts, such as a
- * pipeline's, may not have the change yet and would otherwise undo it.
+ * Keeps an outdated checkout from undoing `plenum set`. That command changes a field in Vault and in the local files,
+ * but other checkouts, such as a pipeline's, still have the old value. The field is therefore flagged in the entry's
+ * custom metadata:
  *
  *   plenum-set: {"host":"3fa91c07"}            set in checkout 3fa91c07
  *   plenum-set: {"host":"3fa91c07 applied"}    that checkout has since applied it, and may change it again
  *
- * The first apply from another checkout that has the change removes the mark. The mark contains field names, never
+ * The flag is removed once another checkout applies files that include the change. It contains field names, never
  * values.
  */
 import { createHash } from 'node:crypto'

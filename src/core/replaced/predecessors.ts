@@ -9,8 +9,8 @@ import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 
 /**
- * Returns a function that checks a new entry against the history of the `deleted` entries. The function reports a
- * secret of the new entry if one of the deleted entries once had that secret and later replaced it.
+ * Returns a function that checks a new entry against the history of the `deleted` entries. It reports any secret that a
+ * deleted entry used to have and had already replaced.
  * @throws {VaultError}
  */
 export async function readPredecessors(

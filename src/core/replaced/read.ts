@@ -1,6 +1,6 @@
 /**
- * Reads the data that `returns.ts` needs to detect a reverted value in one entry. The history is read only if a secret
- * changes, or a field that was changed with `plenum set`.
+ * Reads the data that `returns.ts` needs to detect a write that would restore an old value. The entry's history is read
+ * only if the write changes a secret, or changes a field that `plenum set` wrote.
  */
 import { RENAMED_FROM } from '../../hub/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'

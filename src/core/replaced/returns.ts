@@ -37,9 +37,11 @@ export function guardedFields({ entry, present, after, isPending }: Write): stri
 }
 
 /**
- * Returns the fields that a write would revert. `earlier` lists the readable versions before the newest one, from newer
- * to older. `revoked` names the fields of `write.after` whose value was revoked. `leftBehind` names those whose value
- * was replaced before the entry moved.
+ * Returns the fields that a write would revert to an old value.
+ *
+ * `earlier`: the entry's readable older versions, newest first.
+ * `revoked`: the fields whose new value was revoked in the past.
+ * `leftBehind`: the fields whose new value is an old secret from before the entry moved to this path.
  */
 export function findReturns(
   write: Write,
@@ -66,10 +68,12 @@ export function findReturns(
 }
 
 /**
- * Decides whether recreating a deleted entry would revert a secret. A user may declare the entry again with the values
- * that it had when it was deleted. However, Plenum cannot read the deleted version to confirm those values. The write
- * therefore counts as a revert in only two cases. Either the last readable version has a different secret, or all of
- * the new values match a single version that precedes the deleted version.
+ * Decides whether recreating a deleted entry would bring back an old secret.
+ *
+ * Recreating the entry with its final values is fine, but Plenum cannot read the deleted version to compare them. It
+ * uses the earlier versions instead, and reports a revert in either of these cases:
+ * - The newest readable version has a different secret than the write.
+ * - One of the earlier versions matches every field of the write.
  */
 function wasReplacedBeforeDeletion(
   after: Fields,

@@ -7,8 +7,8 @@
  * The optional `replaced` key has the same format as `entries`. It contains the earlier secrets of entries that moved
  * without their history.
  *
- * Invariant: anyone who can read a record can test guesses against it. It is therefore stored as a secret, and only
- * roles that can read the values themselves can read it.
+ * Invariant: a record is stored as a secret, because its digests let a reader test guesses of the values. A role may
+ * read a record only if it may also read those values.
  */
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
@@ -57,7 +57,10 @@ interface Vault {
   readonly signal?: AbortSignal | undefined
 }
 
-/** A record of revoked values, indexed so that `entries` maps each digest to the entries that had it. */
+/**
+ * A list of revoked values, indexed for lookup. `entries` maps the digest of each value to the entries that had that
+ * value.
+ */
 interface RevokedIndex {
   readonly key: string
   readonly entries: ReadonlyMap<string, readonly string[]>
@@ -71,8 +74,8 @@ interface RevokedIndex {
  */
 export class RevokedValues {
   /**
-   * The entries, as `kind:id`, that could not be checked because this token cannot read their project's list of revoked
-   * values.
+   * The entries (`kind:id`) that were not checked for revoked values. This token may not read the list of revoked
+   * values for their project.
    */
   readonly unchecked: Set<string> = new Set()
   readonly #vault: Vault
@@ -104,9 +107,10 @@ export class RevokedValues {
   }
 
   /**
-   * Returns whether the entry had this secret in a version that was lost when the entry moved. `formerId` comes from
-   * custom metadata that the entry's team could forge. With `teams: apart`, `formerId` is therefore looked up only
-   * among that team's own digests.
+   * Checks whether the entry had this secret before it moved and lost its version history.
+   *
+   * `formerId` comes from custom metadata, which the entry's team could forge. With `teams: apart`, the lookup by
+   * `formerId` is therefore limited to that team's own digests.
    * @throws {CommandError | VaultError}
    */
   async wasLeftBehind(entry: EntryName, formerId: string | undefined, value: Sensitive<Json>): Promise<boolean> {
@@ -139,7 +143,10 @@ export class RevokedValues {
   }
 }
 
-/** Records the secrets in all readable versions of these entries. @throws {CommandError | VaultError} */
+/**
+ * Records the secrets of these entries as revoked. Covers every readable version.
+ * @throws {CommandError | VaultError}
+ */
 export function recordRevoked(vault: Vault, entries: readonly Versioned[]): Promise<void> {
   return addDigests(vault, entries, 'entries')
 }
@@ -199,8 +206,8 @@ export async function readRevokedRecords(vault: Vault): Promise<RevokedRecords> 
 }
 
 /**
- * Merges digests into the records in Vault without removing any. Returns the paths that could not be merged because
- * their record uses a different key.
+ * Adds the digests in `records` to Vault's lists of revoked values, and removes none. A list with a different HMAC key
+ * cannot be merged. Returns the paths of such lists.
  */
 export async function mergeRevokedRecords(vault: Vault, records: RevokedRecords): Promise<string[]> {
   const { hub, client, signal } = vault
@@ -225,8 +232,8 @@ function leftBehindIn(record: RevokedRecord | undefined): { replaced?: RevokedRe
 }
 
 /**
- * Returns a digest truncated to 128 bits. At this length, one record can hold about 15,000 values from up to 10,000
- * entries without exceeding Vault's limits.
+ * Returns a digest truncated to 128 bits. This lets one Vault secret hold the digests of about 15,000 values from up to
+ * 10,000 entries.
  */
 function digestOf(value: Sensitive<Json>, key: string): string {
   return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)
@@ -252,7 +259,8 @@ async function readRecord(
 ): Promise<{ readonly version: number; readonly record?: RevokedRecord }> {
   const read = await readSecret(client, hub.vault.mount, path, { signal })
   if (read.kind === 'deleted' && read.isExpired === true && !read.destroyed) {
-    // Treating an expired record as empty would allow revoked values to be written again.
+    // If the list of revoked values has expired, undelete it or fail. Treating it as empty would allow revoked values
+    // to be written again.
     const undelete = () => undeleteSecretVersion(client, hub.vault.mount, path, read.version, signal)
     if (mayUndelete && (await unlessDenied(undelete)) !== 'hidden') return readRecord({ hub, client, signal }, path)
     throw new CommandError('vault-versions-expire', `the record of revoked values at ${visible(path)} has expired`, {

@@ -1,6 +1,6 @@
 /**
- * Finds the secrets that a write would take from a sample file. Sample values are allowed in an embedded environment.
- * Pure.
+ * Finds the secrets that a write would take from a sample file, such as `.env.example`. Sample values are allowed on
+ * the embedded server. Pure.
  */
 import type { ValueSource, VaultTarget } from '../../hub/index.ts'
 import type { Hold } from '../plan/index.ts'

@@ -21,7 +21,8 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
   const verdict = classify(entry, field, value)
   if (entry.kind === 'variable') {
     if (isSensitiveName(entry.id)) return verdict !== 'configuration'
-    // A JSON document of settings may legitimately switch back to an earlier value, even if it includes a secret.
+    // Do not treat a JSON document of settings as a secret, even if it contains one. Users may legitimately revert such
+    // a document.
     const clear = value.reveal()
     return verdict === 'secret' && typeof clear === 'string' && !isDocument(clear)
   }
@@ -33,8 +34,8 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
 }
 
 /**
- * Returns the fields to revoke when this entry is revoked individually. If no field is recognised as a secret, returns
- * `value` or `host`, because the entry may contain a secret that Plenum does not recognise.
+ * Returns the fields to revoke when a user revokes this one entry. These are normally its secret fields. If Plenum
+ * recognises none, it assumes that the secret is in `value` or `host`.
  */
 export function revocableFields(entry: EntryName, fields: Fields): string[] {
   const secrets = [...fields.keys()].filter((field) => isSecretValue(entry, fields, field))
@@ -42,8 +43,8 @@ export function revocableFields(entry: EntryName, fields: Fields): string[] {
 }
 
 /**
- * Returns whether the field's value is unique enough that an equal value in another entry must be the same secret.
- * False for fields such as the `user` or `region` of a service secret.
+ * Checks whether finding this field's value in another entry would mean that the same secret was reused. False for
+ * fields that often match by chance, such as a service secret's `user` or `region`.
  */
 export function isDistinctive(entry: EntryName, fields: Fields, field: string): boolean {
   const value = fields.get(field)

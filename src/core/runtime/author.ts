@@ -1,4 +1,7 @@
-/** Determines the author for a change record: the token's identity, the command, and where the command runs. */
+/**
+ * Determines the author that Plenum records with each change: who owns the token, which command is running, and where
+ * it runs.
+ */
 import { hostname, userInfo } from 'node:os'
 import type { Author } from '../../hub/change-records.ts'
 import type { EnvSource } from '../../hub/index.ts'
@@ -13,7 +16,7 @@ import { addWritten } from './written.ts'
 
 const tokens = new WeakMap<VaultClient, Promise<TokenInfo | undefined>>()
 
-/** Returns the hub's KV mount, set up so that every write gets a change record. */
+/** Returns the hub's KV mount, set up so that every write also records its author. */
 export function authoredMount(hub: OpenHub, client: VaultClient, options: KvMountOptions = {}): KvMount {
   return kvMount(client, hub.hub.vault.mount, { ...recordingOf(hub, client), ...options })
 }

@@ -21,7 +21,7 @@ import { inTurn, isTurnWanted } from './turn.ts'
  */
 const IDLE_MS = 3000
 const POLL_MS = 25
-/** While waiting for the store, how often to check whether the command that holds it has started a server. */
+/** While another command has the store locked, how often to check whether that command has started a server. */
 const RECHECK_MS = 250
 /** How long to wait for a server that is shutting down to release the store. */
 const STORE_RELEASE_TIMEOUT_MS = 15_000
@@ -78,8 +78,8 @@ export class BorrowedStore {
       await waitUntil({ waitMs: Infinity, intervalMs: POLL_MS }, () => (loan.isEnding = this.#shouldEnd(loan)))
     }).finally(() => (this.#loan = undefined))
     const server = Promise.race([started, served.then(() => undefined)])
-    // Callers see a startup failure through `server`. By the time of the shutdown no caller is waiting, so a shutdown
-    // failure is reported as a warning.
+    // A startup failure reaches callers through the `server` promise. Nobody awaits the shutdown, so report a shutdown
+    // failure as a warning.
     const ended = served.catch((error: unknown) => {
       if (loan.isEnding)
         warn(this.#observer, `the store was not closed cleanly: ${describeFailure(error).problems[0]?.message}`)

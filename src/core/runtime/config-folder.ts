@@ -22,8 +22,8 @@ export interface ConfigFolder {
   readonly trusted: string
   readonly knownStores: string
   /**
-   * The parent folder of the stores named by the `store` setting. It is in the user's data folder, separate from the
-   * keys.
+   * The folder for stores that are configured with `store: NAME`. It is in the user's data folder, separate from the
+   * unseal keys.
    */
   readonly namedStores: string
   unsealKey(storeId: string): string
@@ -48,7 +48,8 @@ export function configFolder({ env, home = homeOf(env) }: ConfigFolderOptions): 
     trusted: join(path, 'trusted'),
     knownStores: join(path, 'hubs'),
     namedStores: join(below(env['XDG_DATA_HOME'], '.local/share'), 'stores'),
-    // The ID comes from `.plenum`, which could be committed to a repository, so encode it to prevent path traversal.
+    // Encode the store ID to prevent path traversal. The ID is read from `.plenum`, which could come from an untrusted
+    // repository.
     unsealKey: (storeId) => join(path, 'unseal', `${encodeURIComponent(storeId)}.json`),
     operator: (storeId) => credentialFiles(join(path, 'credentials', encodeURIComponent(storeId), 'operator')),
   }

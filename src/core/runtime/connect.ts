@@ -67,8 +67,8 @@ export interface ConnectOptions {
   readonly as: 'operator' | Job | HubRole
   readonly endpoint: Endpoint
   /**
-   * Credentials to use instead of the stored ones. They must have been issued by this server, so the server check is
-   * skipped.
+   * Credentials to use instead of the stored ones. Pass only credentials that this server issued, because the server's
+   * identity is then not checked.
    */
   readonly issued?: Credentials | undefined
   /** For a role that uses Kubernetes or JWT auth: the token to use instead of the role's token file. */
@@ -162,7 +162,7 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
   const mount = jobPlatform(hub.target, job)?.mount
   if (tokenFile && mount !== undefined && job !== 'sync') {
     const role = timerRoleName(hub.hub, job)
-    const hint = `the role ${role} was moved, revoked or deleted: run the job's command again with \`--schedule kubernetes\` and this namespace, then apply the manifests\nif Airflow's logins also fail, run \`${commandLineFor('verify', hub)} --kubectl\` to check auth/${mount}`
+    const hint = `the role ${role} was moved, revoked or deleted: schedule the job again with \`--schedule kubernetes\` for this namespace, then apply the manifests\nif Airflow's logins also fail, run \`${commandLineFor('verify', hub)} --kubectl\` to check auth/${mount}`
     const isRefusal = ({ code }: VaultError): boolean => code === 'vault-denied' || code === 'vault-bad-request'
     return guarded(hub, endpoint, withHint(platformToken({ mount, role, tokenFile, now: Date.now }), isRefusal, hint))
   }
@@ -188,9 +188,11 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
 }
 
 /**
- * Returns the folder in which to record a rejected login, so that repeated attempts do not lock the role. Only `sync`
- * and `monitor` need such a folder, because they run again within minutes. The other jobs run at most once an hour, and
- * Vault resets its count of failed logins sooner than that.
+ * Returns the folder in which a job records a rejected login. Later runs then avoid retrying so often that Vault locks
+ * the role.
+ *
+ * Only `sync` and `monitor` need this, because they run every few minutes. The other jobs run at most hourly, and Vault
+ * resets its count of failed logins between their runs.
  */
 function refusalFolderFor({ env }: OpenHub, as: 'operator' | Job): string | undefined {
   return as === 'sync' || as === 'monitor' ? refusalFolderOf(env.all()) : undefined

@@ -1,12 +1,12 @@
 /**
- * The user's consent to use a server or command that is specified in a folder's files. The files may come from an
- * untrusted source, so Plenum asks before sending any of the user's data or credentials. `endpointOf` checks consent
+ * Asks for consent before Plenum uses a server or command that a project's files specify. The files may come from an
+ * untrusted repository, and could otherwise send the user's data or credentials anywhere. `endpointOf` checks consent
  * for Vault, and `features/import/database-consent.ts` checks it for Airflow's database.
  */
 
 /**
- * What the user is asked to accept. The folder's files control every field, so the user is asked again if any field
- * changes.
+ * What the user is asked to accept. Every field comes from files that may be untrusted, so the user is asked again if
+ * any field changes.
  */
 export interface ConsentRequest {
   readonly folder: string
@@ -31,7 +31,10 @@ export interface Consent {
 }
 
 export interface ConsentOptions {
-  /** How to obtain consent. If omitted, the files are trusted. The command line always sets it. */
+  /**
+   * How to ask the user before using a server or command from the hub's files. If omitted, the files are trusted. The
+   * CLI always sets this option.
+   */
   readonly consent?: Consent | undefined
 }
 

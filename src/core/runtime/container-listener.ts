@@ -1,8 +1,10 @@
 /**
- * Makes an environment's embedded server reachable from containers through a second listener, in addition to the one on
- * loopback. The second listener uses TLS, because other users of the container network could otherwise read the
- * traffic. Invariant: the private keys of the listener and of its CA are never written to disk. Both keys are generated
- * at each start. The CA certificate is written next to the clients' credentials.
+ * Adds a second listener to the embedded server, so that containers can reach it. This listener uses TLS, because other
+ * users of the container network could otherwise read the traffic. The CA certificate is written next to the clients'
+ * credentials.
+ *
+ * Invariant: the private keys of the listener and of its CA are never written to disk. Both keys are generated at each
+ * start.
  */
 import { randomBytes } from 'node:crypto'
 import type { VaultTarget } from '../../hub/index.ts'

@@ -268,9 +268,10 @@ function rootOf(server: EmbeddedServer, { serverErrors, auditLog, newToken }: Ro
 }
 
 /**
- * Initialises the store and returns its first root token. If this environment used to share another environment's
- * store, the new store starts as a copy of the shared one. The copy is written in the same commit as the
- * initialisation, so a crash cannot leave a partial copy.
+ * Initialises the store and returns its first root token.
+ *
+ * If this environment used to share a store with another environment, the new store starts as a copy of the shared
+ * store. Copying and initialising are one atomic write, so a crash cannot leave a partial copy.
  */
 async function initialize(hub: OpenHub, core: Core, observer: Observer): Promise<Sensitive<string>> {
   const content = sharesFirst(hub) ? await readStored(firstRun(hub).vault) : []

@@ -30,22 +30,22 @@ import { requireStoreConsent } from './store-location.ts'
 import { requireVaultConsent, vaultRequest } from './vault-consent.ts'
 
 /**
- * The hint for a denied request on the embedded server. The operator's permissions reflect plenum.yaml as of the last
- * server start.
+ * The hint for a denied request on the embedded server. It suggests a restart, because the operator's permissions are
+ * updated from plenum.yaml only when the server starts.
  */
 const EMBEDDED_DENIED =
   "the embedded server needs no token: unset VAULT_TOKEN, or use a token whose policies allow this request\nto refresh the operator's permissions, run `plenum down`, then `plenum up`"
 
 const JOB_TLS =
-  "this CronJob has its own copy of Vault's CA and address: if either changed, run the job's command again with `--schedule kubernetes` and apply the manifests, or update the volume claim plenum-hub"
+  "this CronJob has its own copy of Vault's CA and address. If either has changed, schedule the job again with `--schedule kubernetes` and apply the manifests. Alternatively, update the files on the volume claim plenum-hub"
 
 /** The address and connection settings of a Vault. Contains no token. */
 export interface Endpoint {
   readonly kind: 'embedded' | 'remote'
   readonly address: string
   /**
-   * The address for Airflow, if it differs from `address`. It comes from `airflow_address`. If an embedded server is
-   * running only for this command, it is the address at which that server normally runs.
+   * The Vault address for Airflow, if it differs from `address`. Usually this is `airflow_address`. For an embedded
+   * server that was started just for this command, it is the server's regular address.
    */
   readonly airflowAddress?: string | undefined
   /** The source of the address: `plenum.yaml`, `VAULT_ADDR` or `plenum up`. */
@@ -134,8 +134,8 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
 }
 
 /**
- * Returns false if plenum.yaml does not list the address in VAULT_ADDR. That address may still lead to the same Vault:
- * see own-server.ts.
+ * Returns false if VAULT_ADDR is set to an address that plenum.yaml does not list. Such an address may still lead to
+ * the hub's Vault: see own-server.ts.
  */
 export function isDeclared({ target }: Pick<OpenHub, 'target'>, { kind, address }: Endpoint): boolean {
   if (target.kind === 'embedded') return kind === 'embedded'

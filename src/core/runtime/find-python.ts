@@ -1,6 +1,6 @@
 /**
- * Finds the Python interpreter behind a command and detects its Airflow version. Only the user's PATH and active
- * virtualenv are searched, so a virtualenv is never run just because it is in a repository.
+ * Finds the Python interpreter behind a command and detects its Airflow version. Searches only the user's PATH and
+ * active virtualenv. A virtualenv that is merely present in a repository is untrusted and is never run.
  */
 import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync } from 'node:fs'
 import { basename, delimiter, dirname, isAbsolute, join } from 'node:path'
@@ -43,8 +43,8 @@ export function pythonOf(program: string, env: NodeJS.ProcessEnv): string | unde
   if (interpreter === undefined) return undefined
   const named = basename(interpreter) === 'env' ? argument : interpreter
   if (PYTHON.test(basename(named))) return findProgram(named, env)
-  // `airflow` can be a shell script in the same folder as the Python interpreter. pyenv's shims are such scripts. pip
-  // also writes such a script if the interpreter's path is long or contains a space.
+  // If `airflow` is a shell script, look for Python in the same folder. pyenv's shims are shell scripts. pip also
+  // writes one if the interpreter's path is long or contains a space.
   return basename(path) === 'airflow' ? [join(dirname(realpathSync(path)), 'python')].find(isExecutable) : undefined
 }
 
@@ -113,8 +113,8 @@ function versionsFromDistInfo(python: string): InstalledAirflow {
 }
 
 /**
- * Returns the environment for running Python. Removes Airflow's variables (except provider options) and any import
- * paths inside the repository.
+ * Returns the environment variables for running Python. Removes import paths that point into the repository. Also
+ * removes Airflow's variables, but keeps provider options.
  */
 export function pythonEnv(env: NodeJS.ProcessEnv, hubFolder: string): NodeJS.ProcessEnv {
   const paths = (env['PYTHONPATH'] ?? '').split(delimiter)

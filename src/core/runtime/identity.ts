@@ -1,6 +1,6 @@
 /**
- * Identifies who is logged in. Plenum knows where the token came from, but must request every other detail from Vault.
- * An expired or revoked token therefore causes an error.
+ * Identifies who is logged in by looking up the token in Vault. Only the token's source is known locally, so an expired
+ * or revoked token causes an error.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS, type Grant, grantPolicy, grantsOf, type Hub, namePrefix } from '../../hub/index.ts'
@@ -18,7 +18,7 @@ export interface Identity {
   readonly source: LoginSource
   /** The roles granted through `plenum people`. */
   readonly grants: readonly Grant[]
-  /** Access to the whole hub that does not come from `plenum people`. */
+  /** Hub-wide access that was granted by some means other than `plenum people`. */
   readonly privilege: 'root' | 'administrator' | 'operator' | undefined
   readonly policies: readonly string[]
   /** Unix ms. Undefined if the token does not expire. */
@@ -63,9 +63,10 @@ export function holderOf(
 ): Pick<Identity, 'kind' | 'name' | 'method'> {
   const { username, role_name: appRole, role } = metadata
   const oidcMount = /^auth\/(.+)\/oidc\/callback$/.exec(path)?.[1]
-  // Vault prefixes the user's claim with the mount name, so strip it.
+  // Vault's display name for an OIDC user starts with the mount name. Strip that prefix.
   if (oidcMount !== undefined) return { kind: 'person', name: displayName.slice(oidcMount.length + 1), method: 'oidc' }
-  // Do not trust the metadata of a token that was created directly, because its creator can set any values.
+  // Trust only metadata that an auth method set. Whoever creates a token through `auth/token/` can give it any
+  // metadata.
   if (!path.startsWith('auth/token/')) {
     if (username !== undefined) return { kind: 'person', name: username.toLowerCase(), method: 'password' }
     const name = (appRole ?? role)?.replace(namePrefix(hub), '')

@@ -1,8 +1,8 @@
 /**
- * Reads and writes `issued.json` in a role's folder. The file records which Vault issued the role's secret ID, when the
- * secret ID expires, and which secret IDs it replaced. Plenum tracks the replaced secret IDs because Vault cannot
- * distinguish them from those of another machine. Because the expiry is stored, a command can warn about it without
- * logging in to Vault. The file contains no secrets.
+ * Reads and writes `issued.json` in a role's credential folder. The file contains no secrets. It records:
+ * - which Vault issued the role's secret ID
+ * - when the secret ID expires, so that commands can warn without logging in to Vault
+ * - which older secret IDs this machine has replaced, because Vault cannot tell them from those of other machines
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -43,7 +43,7 @@ export function readRecord(files: CredentialFiles): IssueRecord {
       'credentials-record',
       `${shown(file)} is damaged or was written by a newer version of Plenum`,
       {
-        hint: 'delete the file. Plenum will then treat the old secret IDs that the file listed as if another machine had issued them',
+        hint: 'delete the file. Plenum will then forget which old secret IDs this machine issued, and treat them as issued by another machine',
         cause,
       },
     )

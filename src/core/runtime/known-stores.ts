@@ -15,7 +15,7 @@ import { realPath } from './consent-records.ts'
 
 export interface KnownStores {
   /**
-   * The name of the hub. A different hub may later use the same folder, and must not be told that it has lost its
+   * The name of the hub. If a different hub later uses the same folder, the name prevents a false report of a missing
    * store.
    */
   readonly hub: string

@@ -1,8 +1,10 @@
 /**
- * Reports an embedded store that used to exist on this machine and is now missing, before an empty store replaces it.
+ * Detects that an embedded store has disappeared from this machine, so that Plenum does not silently create an empty
+ * one.
  *
- * This is an error if the store still exists elsewhere. It is also an error if plenum.yaml sets `store` and some values
- * existed only in that store. In all other cases Plenum only warns, because scripts delete `.plenum` to start over.
+ * Plenum usually only warns, because scripts delete `.plenum` to start over. It fails in two cases:
+ * - The store still exists in another location.
+ * - plenum.yaml sets `store`, and some values existed only in the missing store.
  */
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'
@@ -67,7 +69,7 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
       stored.filter(({ external }) => external),
     ),
     ...listed(
-      'values that a new store will regenerate, prompt for or reset',
+      'values that Plenum will regenerate, prompt for or reset in a new store',
       stored.filter(({ external }) => !external),
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,

@@ -1,9 +1,8 @@
 /**
- * The interface through which an operation reports progress and prompts for secret values. The command line shows the
- * events in the terminal. Other programs pass their own `Observer`, or `silent`.
+ * The interface through which an operation reports progress and prompts for secret values. The CLI shows the events in
+ * the terminal. Other programs pass their own `Observer`, or `silent`.
  *
- * Invariant: events and prompts never contain a secret value. An answer may contain one, and is then wrapped in
- * `Sensitive`.
+ * Invariant: events and prompts never contain a secret value. Secrets that the user enters are wrapped in `Sensitive`.
  */
 import type { FilePosition } from '../../base/findings/index.ts'
 import type { Plan } from '../plan/index.ts'

@@ -4,7 +4,8 @@
  * The `started-by` file next to the store records which command starts the server for Airflow: `run` (on demand) or
  * `up` (permanently). If the file is missing, plenum.yaml decides.
  *
- * Invariant: `run` is never recorded if an earlier command may have given the server's address to Airflow.
+ * Invariant: once Airflow may have been given the server's address, `run` is never recorded. Airflow would then expect
+ * the server to stay up.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -34,7 +35,7 @@ export function recordStarter(open: OpenHub, starter: Starter): void {
   writePrivateFile(fileOf(open), `${starter}\n`)
 }
 
-/** Deletes the `started-by` file if the command that it records is `starter`. */
+/** Deletes the `started-by` file, but only if it names the command `starter`. */
 export function forgetStarter(open: OpenHub, starter: Starter): void {
   if (starterOf(open) === starter) rmSync(fileOf(open), { force: true })
 }
