@@ -1,6 +1,6 @@
 /**
- * Drafts the fixes for `plenum doctor` findings that do not need Vault. Skips any fix that would change a lookup's
- * result.
+ * Drafts fixes for the `plenum doctor` findings that can be fixed without Vault. Skips a fix if Airflow would then get
+ * a different value for a connection or variable.
  */
 import { randomBytes } from 'node:crypto'
 import { applyFixes } from './model/fixes.ts'
@@ -14,9 +14,7 @@ import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import { isInside } from '../../base/system/programs.ts'
 
-/**
- * The error message that compose prints if `.env` lacks a value that adopt moved there. This happens in a fresh clone.
- */
+/** Adopt moves some values into `.env`. If one is missing, as in a fresh clone, docker compose prints this message. */
 export const WHEN_UNSET = 'run plenum adopt'
 
 export interface SafeEditOptions {

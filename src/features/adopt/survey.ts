@@ -75,7 +75,7 @@ export interface Survey {
   readonly early: OpenHub
   /** The stores that Airflow's lookups currently read from. */
   readonly stores: Stores
-  /** The external entries in plenum.yaml that have no value in this Vault, for example in a fresh clone. */
+  /** The entries that plenum.yaml declares as `external` and that have no value in this Vault, as in a fresh clone. */
   readonly valueless: readonly DeclaredEntry[]
   /** The entries whose value was deleted from Vault, as `kind:id`. */
   readonly deleted: ReadonlySet<string>
@@ -187,7 +187,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
         target.kind === 'remote'
           ? { address: target.airflowAddress ?? target.address, vault: early.hub.vault }
           : undefined,
-      // If an entry is already in Vault, assume that Airflow's previous secrets backend has the same value.
+      // The values in Airflow's previous secrets backend are unknown. If the hub's Vault has the same entry, assume
+      // that the two values match.
       otherBackend: new Map(
         seededIds(
           facts,
@@ -204,8 +205,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
 const WRITES_VAULT = /\/v1\/\S*data\/|\b(?:vault|bao) +(?:kv +put|write)\b|create_or_update_secret/
 
 /**
- * Returns the entries that scripts write to a Vault, as `kind:id`. Doctor cannot analyse every script, so any known ID
- * that appears in such a script is included.
+ * Returns the entries that the project's scripts write to a Vault, as `kind:id`. `plenum doctor` cannot analyse every
+ * script. So if a script writes to Vault, every known ID in its text counts as written.
  */
 function seededIds(
   { definitions }: Facts,
@@ -267,13 +268,13 @@ export async function readEntryOrNothing(
 }
 
 /**
- * Rejects VAULT_ADDR if plenum.yaml uses the embedded server. The variable usually points to a dev server, which would
- * lose the secrets and the undo record when it stops.
+ * Rejects VAULT_ADDR if plenum.yaml uses the embedded server. VAULT_ADDR usually points to a dev server. When a dev
+ * server stops, it loses the secrets and the data that `plenum adopt --undo` needs.
  */
 export function requireOwnVault({ target, env }: OpenHub): void {
   if (target.kind === 'remote' || (env.get('VAULT_ADDR') ?? '') === '') return
   throw usageError(
-    'VAULT_ADDR is set, but this environment in plenum.yaml does not use that Vault',
-    'unset VAULT_ADDR, or add that Vault as an environment in plenum.yaml and select it with -e',
+    'VAULT_ADDR is set, but plenum.yaml configures a different Vault for this environment',
+    'unset VAULT_ADDR, or add an environment with that address to plenum.yaml and select it with -e',
   )
 }

@@ -8,8 +8,8 @@ import type { ImportedEntry } from '../../sources/read/index.ts'
 import { readEntryOrNothing, type Survey, type SurveyOptions } from './survey.ts'
 
 /**
- * Returns the IDs that pods would not find in Vault. Excludes `imported`, because this run writes those entries and
- * their copies.
+ * Returns the IDs that Airflow's pods would fail to find in Vault. Skips the entries in `imported`, because this run is
+ * about to write them, including each team's copy.
  */
 export async function unappliedIds(
   hub: OpenHub,

@@ -1,6 +1,6 @@
 /**
- * Checks to run before an undo changes a chart's values. Partly reverted Vault settings would be worse than no undo at
- * all. Pure.
+ * The checks that run before `plenum adopt --undo` changes a Helm chart's values. Reverting only some of the Vault
+ * settings would be worse than reverting none. Pure.
  */
 import { POD_FILES } from '../../airflow/index.ts'
 import { BUILT_IN_OPTIONS, variableOfOption } from '../../core/kubernetes/chart.ts'
@@ -32,7 +32,10 @@ export function conflictsInValues(records: readonly UndoRecord[], read: (path: s
   })
 }
 
-/** Returns the options that pods now read from Vault, but would read from the chart's Secret after the undo. */
+/**
+ * Returns the Airflow options, such as the Fernet key, that the undo would switch from Vault back to the chart's
+ * Secret.
+ */
 export function switchedOptions(records: readonly UndoRecord[]): string[] {
   const added = records.flatMap(({ files }) => files.flatMap(({ hunks }) => hunks.map(({ after }) => after))).join('')
   return BUILT_IN_OPTIONS.filter((option) => added.includes(`${variableOfOption(option)}: false`))

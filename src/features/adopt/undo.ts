@@ -35,13 +35,16 @@ export interface UndoAdoptionOptions extends EnvironmentOptions, OperationOption
 export interface UndoneAdoption {
   readonly isApproved: boolean
   readonly files: readonly string[]
-  /** Locations that were edited after the adoption. Their undo record is kept so that the undo can be retried. */
+  /**
+   * The changes that were not undone, because the text was edited after the adoption. Their undo record is kept, so the
+   * user can retry.
+   */
   readonly left: readonly SkippedChange[]
 }
 
 /**
- * Returns the label for a folder's undo records. Records use absolute file paths, so they do not apply to a copy of the
- * project.
+ * Returns the label that ties undo records to one folder. The records contain absolute file paths, so a copy of the
+ * project must not use them.
  */
 export function recordLabel(folder: string): string {
   return `adopt ${resolve(folder)}`
@@ -87,7 +90,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         warn(
           observer,
           "rows in Airflow's database were cleaned up after the adoption, and this undo does not restore them",
-          'to restore them, first run `plenum import undo` while plenum.yaml still exists',
+          'to restore the rows, run `plenum import undo` before plenum.yaml is removed',
         )
       const contents = await Promise.all(
         records.map(async ({ id }) => (await readUndo(ports.store, id, signal)).record),
@@ -100,7 +103,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         warn(
           observer,
           `after the undo, pods will read ${option} from the chart's Secret again`,
-          "if the value in Vault changed after the adoption, copy it to that Secret before you upgrade; a different Fernet key cannot decrypt the database's rows",
+          "if the value in Vault changed after the adoption, copy it to the chart's Secret before you upgrade the release. Airflow can decrypt its database only with the Fernet key that encrypted it",
         )
       if (!(await approve(files))) return { isApproved: false, files, left: [] }
       for (const { id } of records) {

@@ -128,8 +128,8 @@ function databaseFlags({ database: source }: Planned['survey']): string {
 }
 
 /**
- * Reports on Airflow's database. If Plenum did not read the database and the code needs an ID that no file defines, the
- * adoption is blocked.
+ * Reports on Airflow's database. If the code needs an ID that no file defines, the value may be in the database. In
+ * that case, the adoption is blocked until Plenum has read the database.
  */
 function* database(
   { survey, undefinedIds, opened, after, held, hub }: Planned,
@@ -141,7 +141,7 @@ function* database(
     yield [
       'notes',
       'database',
-      `Airflow's database still contains rows for ${someOf(rows.map(({ id }) => id))}. Vault takes precedence, so editing them in Airflow's UI has no effect. Airflow falls back to these old rows whenever Vault returns no value: while the server is stopped, or after an entry is removed or renamed. Once Airflow is connected to Vault, remove the rows`,
+      `Airflow's database still contains rows for ${someOf(rows.map(({ id }) => id))}. Vault takes precedence, so editing the rows in Airflow's UI has no effect. Airflow falls back to these old rows if Vault is stopped, or if an entry is removed or renamed. Once Airflow is connected to Vault, remove the rows`,
       inEnvironment(`plenum import finish airflow-db ${databaseFlags(survey)} --remove`, hub),
     ]
   if (source.state === 'exported')
@@ -190,11 +190,11 @@ function* values(
     yield [
       'left',
       'value',
-      `Not imported, because a lookup's result would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
+      `These entries were not imported, because Airflow would get a different value than it does now: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
       [RERUN_ADOPT, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
-  // Plenum does not know whether the user has been starting Airflow with `plenum run`. It therefore cannot tell which
-  // value Airflow has been using.
+  // If a file and Vault have different values, Airflow gets Vault's value only under `plenum run`. Plenum does not know
+  // how the user starts Airflow, so the user must choose the value.
   const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
   const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
   const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))
@@ -202,7 +202,7 @@ function* values(
     yield [
       'left',
       'value',
-      `Vault has a different value for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}, and with \`plenum run\` Airflow gets Vault's value. Delete the line from the file, or overwrite the value in Vault`,
+      `Vault and a project file have different values for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}. Under \`plenum run\`, Airflow gets Vault's value. Delete the line from the file, or overwrite the value in Vault`,
       `${RERUN_ADOPT} --overwrite`,
     ]
   const byText = new Map<string, UnmovedEntry[]>()
@@ -214,14 +214,14 @@ function* values(
     yield [
       'notes',
       'value',
-      `In Vault, but also still in a file: ${someOf(copies)}. To see why, run`,
+      `These entries are in Vault, but are still defined in a file too: ${someOf(copies)}. To see why, run`,
       'plenum adopt --dry-run',
     ]
   if (survey.unseen.length > 0)
     yield [
       'left',
       'source',
-      `All values remain in their files, because code that Plenum cannot read may need them: ${someOf(survey.unseen)}. Move that code into the project, or skip importing secrets`,
+      `All values remain in their files, because Plenum cannot read some code that may need them: ${someOf(survey.unseen)}. Move that code into the project, or skip importing secrets`,
       `${RERUN_ADOPT} --skip secrets`,
     ]
   const filled = new Set(opened.selection.entries.map(caselessKey))
@@ -229,12 +229,12 @@ function* values(
   if (lacking.length === 0) return
   const ids = someOf(lacking.map(({ id }) => id))
   const { environment } = connection ?? survey.early
-  // Plenum read only the embedded store, which lacks any values that were added directly to the Vault compose service.
+  // Plenum read only the embedded store. The Vault that runs under docker compose may have more values.
   if (connection?.isInUse === true)
     yield [
       'notes',
       'value',
-      `Not checked, because these entries may exist only in the Vault compose service: ${ids}`,
+      `These entries were not checked, because they may exist only in the Vault that runs under docker compose: ${ids}`,
       `plenum verify -e ${environment}`,
     ]
   else
@@ -246,9 +246,12 @@ function* values(
     ]
 }
 
-/** Findings to omit here: either they are not about a connection or variable, or another step reports them. */
+/**
+ * The codes of findings that this report omits. Another step reports some of them, and the rest are unrelated to
+ * connections and variables.
+ */
 const COVERED = new Set(['import-compose-variable', 'import-compose-file', 'import-setting-secret'])
-/** Errors that Airflow or docker compose would also reject, so they are reported as existing defects. */
+/** Findings about input that Airflow or docker compose would also reject. They are reported as existing defects. */
 const DEFECTS = new Set(['import-bad-connection', 'import-bad-line', 'import-compose-shape', 'import-compose-extends'])
 
 function* sources({ opened, survey }: Planned, { skip = [] }: PlanOptions): Generator<Item> {
@@ -310,7 +313,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
     yield [
       'notes',
       'undefined',
-      'These files contain connections or variables but were not read. If one of them has the values that this Airflow uses, import it',
+      'Some files contain connections or variables but were not read. If this Airflow uses the values in one of them, import that file',
       ...files.map((file) => inEnvironment(`plenum import airflow-export ${shellQuote(file)}`, { environment })),
     ]
   const groups: readonly (readonly [string, (one: UndefinedEntry) => boolean])[] = [

@@ -23,8 +23,8 @@ export interface AdoptionVerification {
   readonly lookups: number
   readonly isVerified: boolean
   /**
-   * Roles that were not tested because this machine lacks the Kubernetes token or JWT that they log in with. They do
-   * not count as failures for `lacksValuesOnly`.
+   * The roles that were not tested. Each needs a Kubernetes token or JWT that this machine does not have.
+   * `lacksValuesOnly` ignores these roles.
    */
   readonly untriedRoles?: readonly string[]
   /** Whether the only failures are external entries that have no value. */
@@ -46,8 +46,8 @@ type AdoptionVerifyOptions = Pick<PlanOptions, 'observer' | 'signal'> & {
 export async function loadBefore(planned: Planned, options: AdoptionVerifyOptions): Promise<LoadedDags | undefined> {
   const { before, hub } = planned
   if (options.airflow === undefined) return undefined
-  // If the user has run only `plenum init` and `plenum add`, Airflow has no credentials yet. It would fail to start
-  // with the Vault backend.
+  // After only `plenum init` and `plenum add`, Airflow has no Vault credentials yet. The Vault backend would fail to
+  // start, so load the DAGs without Vault.
   const { kwargs } = airflowCredentialFiles(hub, roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)))
   const lacksLogin = hub.target.kind === 'embedded' && !existsSync(kwargs)
   if (lacksLogin || !before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
@@ -120,8 +120,8 @@ async function load(
 ): Promise<LoadedDags | undefined> {
   if (python === undefined) return undefined
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
-  // Do not load the DAGs if the role has no token. The backend could not log in, and DAG code must not get the user's
-  // own token.
+  // Skip loading the DAGs if this machine has no token for Airflow's role, because the secrets backend could not log
+  // in. The user's token is no substitute: DAG code must never receive it.
   if (endpoint !== undefined && missingToken(hub, role) !== undefined) return undefined
   const kwargs = endpoint && { ...kwargsOnThisMachine(hub, role).reveal(), url: endpoint.address }
   return loadDags(project, { python, processes, kwargs, signal, files: survey.facts.dags.files })

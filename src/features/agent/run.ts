@@ -25,11 +25,11 @@ import { openUpstream } from './model/upstream.ts'
 export interface AgentStartOptions extends HubOptions, AgentListenOptions {
   /** The name of one of the hub's credential folders. Default: `airflow`. */
   readonly role?: string | undefined
-  /** A credential folder to use instead of the hub, environment and role options. */
+  /** The path of a credential folder. If it is set, the hub, environment and role options are not needed. */
   readonly credentials?: string | undefined
   /**
-   * The contents of `agent.json`, overriding the file in the credential folder. A sidecar needs this, because its
-   * folder contains only its token and certificates.
+   * JSON to use instead of `agent.json` in the credential folder. A sidecar needs this option, because its credential
+   * folder contains only a token and certificates.
    */
   readonly config?: string | undefined
   /** The folder for the encrypted cache. Default: the credential folder. */
@@ -54,7 +54,7 @@ export function findAgent(choice: AgentStartOptions): { folder: string; file: Ag
   if (file === undefined)
     throw usageError(
       '--config is not a valid agent.json, or has a format that this version of Plenum does not support',
-      'regenerate it with the version of Plenum that runs the agent',
+      'regenerate the --config value with the same version of Plenum as the agent',
     )
   const { port = file.port, socket } = choice
   if (socket === undefined && choice.socketMode !== undefined)

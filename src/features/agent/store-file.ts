@@ -1,9 +1,9 @@
 /**
- * Saves the agent's cache to a file. The encryption key is derived from a file in the user's configuration folder and
- * the machine ID.
+ * Saves the agent's cache to a file. The encryption key is derived from the machine ID and from a file in the user's
+ * configuration folder.
  *
- * Disk errors never stop the agent. If the cache file cannot be updated, it is deleted, because it may contain values
- * that have since been revoked.
+ * Disk errors never stop the agent. If the cache file cannot be updated, the agent deletes it. An outdated file could
+ * contain revoked values.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { accessSync, constants, existsSync, readFileSync, rmSync } from 'node:fs'
@@ -54,7 +54,8 @@ export class StoreFile {
     if (!existsSync(this.#path)) return []
     let opened: CachedResponse[] | string
     try {
-      // Reject a cache in a read-only folder, because the previous run could not have removed revoked values from it.
+      // Ignore a cache file in a read-only folder. The previous run had no way to update the file, so it may contain
+      // revoked values.
       accessSync(dirname(this.#path), constants.W_OK)
       opened = openStore(readFileSync(this.#path), this.#key(), moment())
     } catch (error) {

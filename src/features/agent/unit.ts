@@ -32,8 +32,9 @@ export function prepareAgentService(choice: AgentStartOptions): ServiceJob {
 }
 
 /**
- * Returns the name of a folder under /run. systemd must recreate the folder, because /run is empty after a reboot.
- * systemd changes the folder's owner, so the folder must not belong to another user.
+ * Returns the path of `folder` relative to /run, so that systemd can recreate the folder after each reboot. Returns
+ * undefined for a folder outside /run. Also returns undefined for another user's folder, because systemd would change
+ * its owner.
  */
 function runtimeFolderOf(folder: string): string | undefined {
   const stat = statSync(folder, { throwIfNoEntry: false })

@@ -1,4 +1,7 @@
-/** Warns about secrets engines in a snapshot that will act on other systems once it is restored to real nodes. */
+/**
+ * Warns if a snapshot contains secrets engines that change other systems, such as the database engine. These engines
+ * become active when the snapshot is restored to a live cluster.
+ */
 import { visible } from '../../base/sensitive/index.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -9,11 +12,11 @@ import { readRaftSnapshot } from './raft-snapshot.ts'
 
 const PATHS_SHOWN = 5
 const EFFECTS =
-  'after the restore, Vault revokes every lease whose expiry time in the backup has passed, even if the lease was renewed later. Revoking a lease deletes the user that was created for it. Static roles and root credentials revert to the passwords in the backup, which may no longer work'
+  "after the restore, leases have the expiry times from the backup, and later renewals are lost. Vault revokes each expired lease, which deletes the lease's user. Static roles and root credentials revert to the passwords in the backup, which may no longer work"
 
 /**
- * Warns about engines that act on other systems, and returns follow-up steps for the result. `engines` lists the
- * engines of the running Vault, if one is running.
+ * Warns about secrets engines that change other systems, and returns the steps to take after the restore. `engines`
+ * lists the engines of the current Vault, if it is running.
  */
 export async function warnOfActiveEngines(
   { backup, snapshot }: Fetched,
@@ -27,7 +30,7 @@ export async function warnOfActiveEngines(
   try {
     keys = (await readRaftSnapshot(snapshot, backup.name)).entries.map(({ key }) => key)
   } catch (error) {
-    // Only warn: the server decides whether a snapshot can be restored.
+    // Plenum could not parse the snapshot. This is only a warning, because Vault may still be able to restore it.
     report(`cannot check ${backup.name} for engines that act on other systems (${reasonOf(error)}). If it contains any`)
     return []
   }

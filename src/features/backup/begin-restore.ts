@@ -1,6 +1,6 @@
 /**
- * Writes the marker file that records a restore in progress, just before the restore replaces anything. The file lists
- * the known revocations, so that they can be repeated in the restored Vault.
+ * Writes a marker file just before a restore replaces any data. The file shows that a restore is in progress. It also
+ * lists the known revocations, so that Plenum can reapply them to the restored Vault.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
@@ -27,8 +27,8 @@ import { type BackupPlaceOptions, placeOf } from './find.ts'
 export interface StartedRestore {
   readonly restore: UnfinishedRestore
   /**
-   * Digests of revoked values, read from the store that the restore replaces. The digests must not be stored outside
-   * Vault, so they are kept only in memory. If the restore is run a second time, they are no longer available.
+   * Digests of revoked values, read from the current store before the restore replaces it. They stay in memory, because
+   * they must never be saved outside Vault. A second attempt at the restore therefore runs without them.
    */
   readonly digests: RevokedRecords | undefined
 }
@@ -60,8 +60,8 @@ export async function beginRestore(
 }
 
 /**
- * Returns the marker for a full restore, including the revocations that an earlier, unfinished restore saved. An
- * unreadable store only causes a warning, because it may be the reason for the restore.
+ * Returns the contents of the marker file for a full restore. Includes any revocations saved by an earlier, unfinished
+ * restore. If the current store is unreadable, only warns: the damage may be why the user is restoring.
  */
 export async function planRestore(
   hub: OpenHub,
@@ -73,16 +73,16 @@ export async function planRestore(
   const replaced = await unlessUnreadable('the store being replaced', options, async () =>
     withReplaced?.(async (session) => ({
       events: await readVaultLog(session),
-      // Also read what is revoked right now. This covers revocations made by older releases, and revocations that were
-      // interrupted before they were logged.
+      // Also read what is currently revoked, because the revocation log can be incomplete. Older releases kept no log,
+      // and a revocation can be interrupted before it is logged.
       revoked: await revokedNames(session, 'all'),
       digests: await readRevokedRecords(session),
       isSameStore: (await sealStatus(session.client, session.signal)).clusterId === origin,
     })),
   )
   const local = await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(hub))
-  // After an unfinished full restore, the revocation log in the store comes from the restored backup and lacks any
-  // later events.
+  // If an earlier full restore did not finish, the store already contains a backup's data. Its revocation log then
+  // lacks every event after that backup.
   const isCurrent = replaced?.isSameStore === true && (earlier === undefined || earlier.entries !== undefined)
   const restore: UnfinishedRestore = {
     name,
@@ -95,8 +95,8 @@ export async function planRestore(
 }
 
 /**
- * Writes the marker file for the restore of a single entry. Returns a function that reverts the marker, for use if the
- * restore ends up writing nothing.
+ * Writes the marker file that shows that a single entry is being restored. Returns a function that reverts the file.
+ * Call that function if the restore ends up writing nothing.
  */
 export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () => void {
   const earlier = readUnfinishedRestore(hub)
@@ -108,8 +108,8 @@ export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () 
  * Returns the contents of the marker file for restoring a single entry. `inBackup` is the revocation log in the
  * snapshot.
  *
- * After this restore, only revocations of the entry or of its project are repeated. The entry's removal is not
- * repeated, because the user wants the entry back.
+ * If the entry or its project was revoked after the backup, Plenum reapplies that revocation, and no others. A deletion
+ * of the entry is not reapplied, because the user wants the entry back.
  */
 export async function planEntryRestore(
   session: Session,
@@ -129,7 +129,7 @@ export async function planEntryRestore(
   if (readers.length > 0)
     warn(
       options.observer,
-      `access has been revoked since this backup was taken for: ${readers.map((name) => visible(name)).join(', ')}`,
+      `these projects, roles or people had their access revoked after this backup was taken: ${readers.map((name) => visible(name)).join(', ')}`,
       'if any of them could read this entry, replace the restored value',
     )
   const earlier = readUnfinishedRestore(session)

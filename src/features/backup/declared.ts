@@ -1,6 +1,6 @@
 /**
- * Checks whether a backup contains the entries that plenum.yaml declares. A restore test cannot detect this: a backup
- * of an empty store passes the test, although it contains none of the entries.
+ * Checks whether a backup contains the entries that plenum.yaml declares. A restore test does not notice missing
+ * entries: even a backup of an empty store passes it.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -13,8 +13,8 @@ import { readSecretVersions, type VaultClient, VaultError } from '../../vault/in
 
 export interface Declared extends NonNullable<Backup['declared']> {
   /**
-   * The ids of the missing entries. A backup's description file is plaintext, so it stores the number of missing
-   * entries but not their ids.
+   * The IDs of the missing entries. They are left out of the backup's description file, because that file is not
+   * encrypted. Only their count is saved.
    */
   readonly ids?: readonly string[]
 }
@@ -58,7 +58,7 @@ export function warnIfIncomplete(observer: Observer, name: string, declared: Dec
     kind: 'warning',
     code: 'backup-incomplete',
     text: `${name} is missing ${missing} of ${total} declared entries${ids === undefined ? '' : `: ${abridged(ids, 8)}`}`,
-    hint: 'run `plenum backup list` to look for a backup that contains them, or `plenum status` to see how to add them',
+    hint: 'run `plenum backup list` to look for a backup with the missing entries, or `plenum status` to see how to add them',
     isUrgent: true,
   })
 }

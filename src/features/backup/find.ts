@@ -34,8 +34,8 @@ export interface BackupPlaceOptions extends OperationOptions, S3Encryption {
 
 export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {
   /**
-   * The name of the backup. It may be a backup of another environment of the hub. Default: the newest backup of this
-   * environment's running cluster.
+   * The name of a backup, from any environment of the hub. Default: the newest backup of the cluster that is running in
+   * the current environment.
    */
   readonly name?: string | undefined
   /** Ignore backups taken after this time, in Unix ms. */
@@ -122,8 +122,8 @@ export async function findBackup(
 }
 
 /**
- * Returns the newest backup as of `at`, even if it is damaged. Using a damaged backup fails later, which is better than
- * silently choosing an older one.
+ * Returns the newest backup as of `at`, even if it is damaged. The caller then fails with an error, which is better
+ * than silently using an older backup.
  */
 async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Purpose): Promise<Backup | undefined> {
   const { at, observer } = options
@@ -149,8 +149,8 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
 }
 
 /**
- * Narrows the backups to those of a single cluster. Simply picking the newest backup would be unsafe: it may come from
- * a new cluster that was created by initialising the nodes by mistake.
+ * Keeps only the backups of one cluster. Picking the newest backup overall would be unsafe. If someone initialised the
+ * nodes again by mistake, that backup may come from the new, empty cluster.
  */
 async function narrowToOneCluster(
   hub: OpenHub,

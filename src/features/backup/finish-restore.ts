@@ -1,8 +1,10 @@
 /**
- * Finishes a restore. Repeats the revocations, removals and retirements that were made after the backup, and tests
- * rotated entries. An unfinished restore is recorded in a marker file, and in a flag in Vault that other machines can
- * see. Invariant: the file and the flag are cleared only after all of those events have been repeated. Every step is
- * idempotent, so running the restore again finishes an interrupted one.
+ * Finishes a restore. Reapplies the revocations, removals and retirements that happened after the backup, and tests
+ * rotated entries.
+ *
+ * A local marker file shows that a restore is unfinished, and a flag in Vault shows the same to other machines.
+ * Invariant: both are cleared only after every event has been reapplied. All steps are idempotent, so an interrupted
+ * restore can be run again.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -40,8 +42,8 @@ const OF_VALUES = /^(?:connection|variable|secret|project):.* was revoked$/
 const HEADING = 'the backup is restored; these steps repeat the revocations and removals that the restore undid'
 
 /**
- * Runs the steps that follow a restore. Vault has already been changed, so errors are returned in `unfinished` instead
- * of being thrown. The exceptions are interrupts and usage errors, which are thrown.
+ * Runs the steps that follow a restore. Throws only interrupts and usage errors. Other errors are returned in
+ * `unfinished`, because the restore has already changed Vault.
  */
 export async function finishRestore(
   hub: OpenHub,
@@ -60,7 +62,8 @@ export async function finishRestore(
   const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
   let isCompared = false
   const work = async (session: Session): Promise<void> => {
-    // Merge the digests from the replaced store first, because repeating a revocation adds new digests.
+    // First copy in the digests of revoked values that Vault had before the restore. Reapplying a revocation then adds
+    // to those digests.
     if (digests !== undefined && options.leaveOpen !== true) await mergeReplacedDigests(session, digests)
     outcome.shutOut = await replayRevocations(session, all, options)
     isCompared = true
@@ -71,7 +74,7 @@ export async function finishRestore(
     )
       warn(
         observer,
-        'Vault no longer knows about values that were both written and revoked after the backup, so `plenum apply` would accept them again',
+        'the restored Vault has no record of values written after the backup; even if such a value was revoked, `plenum apply` will accept it again',
         'make sure that no .env file or pipeline still contains a revoked value',
       )
     const names = rotatedNames(session, restore)
@@ -84,7 +87,7 @@ export async function finishRestore(
       await withVault({
         hub,
         observer,
-        // Use a random port, so that Airflow cannot reach an embedded server that is started just for this step.
+        // This step may start a temporary embedded server. Use a random port, so that Airflow cannot reach that server.
         port: 0,
         work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
       })
@@ -106,8 +109,8 @@ export async function finishRestore(
 }
 
 /**
- * Returns the changes that `finishRestore` would make. The restored Vault does not exist yet, so the events after the
- * backup are found by their timestamps.
+ * Returns the changes that `finishRestore` would make. There is no restored Vault to compare with yet, so timestamps
+ * decide which events happened after the backup.
  */
 export async function previewFinish(
   hub: OpenHub,
@@ -121,7 +124,7 @@ export async function previewFinish(
   return [
     ...targetsOf([...eventsDatedAfter(all, backup), ...revoked])
       .filter(({ kind }) => kind !== 'renamed-entry')
-      .map((target) => `${action} if the restore undoes it: ${describeRevocation(target)}`),
+      .map((target) => `${action} this change if the restore undoes it: ${describeRevocation(target)}`),
     ...rotatedNames(hub, restore).map((name) => `test whether the restored value of ${visible(name)} still works`),
   ]
 }
@@ -135,8 +138,8 @@ function eventsDatedAfter({ events }: UnfinishedRestore, { takenAt }: Backup): R
 }
 
 /**
- * Merges the digests of revoked values from the replaced store into the restored Vault. These digests include values
- * that were written after the backup. A stale `.env` could otherwise reintroduce such a value.
+ * Copies the digests of revoked values from the old store into the restored Vault. The backup has no digest for a value
+ * that was written later. Without that digest, a stale `.env` could bring the revoked value back.
  */
 async function mergeReplacedDigests(session: Session, digests: RevokedRecords): Promise<void> {
   for (const path of await mergeRevokedRecords(session, digests))

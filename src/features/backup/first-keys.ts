@@ -44,7 +44,7 @@ export function readFirstKeys(hub: OpenHub, snapshot: Buffer): InitialKeys | und
       'backup-target-in-use',
       `${shown(fileOf(hub))} is left over from an unfinished restore of another backup`,
       {
-        hint: 'specify that backup to finish its restore, or delete the file and start again with empty nodes',
+        hint: 'pass the name of the other backup to finish restoring it, or delete the file and start again with empty nodes',
         cause,
       },
     )

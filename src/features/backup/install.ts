@@ -32,7 +32,10 @@ import type { Backup } from '../../core/backups/stored.ts'
 type Shares = readonly Sensitive<string>[]
 
 interface Installable extends Fetched {
-  /** The result of `copyForSealCheck`. Set if the snapshot is an edited copy and the seal is not Shamir. */
+  /**
+   * A copy of the snapshot that only tests the nodes' seal key (see `copyForSealCheck`). Set if Plenum edited the
+   * snapshot and the nodes use auto-unseal.
+   */
   readonly sealCheck?: Buffer | undefined
 }
 
@@ -40,8 +43,8 @@ interface Installable extends Fetched {
 const ELECTION_MS = 20_000
 
 /**
- * Initialises the nodes, which is required before they accept a snapshot. Uses the backup's share count and threshold,
- * because the nodes keep these numbers until they restart.
+ * Initialises the nodes, because only initialised nodes accept a snapshot. The nodes keep the initial share count and
+ * threshold until they restart, so both must match the backup.
  */
 export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<InitialKeys> {
   const split = { shares: seal.shares || 1, threshold: seal.threshold || 1, recovery: seal.type !== 'shamir' }
@@ -51,9 +54,9 @@ export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<
 /**
  * Uploads the snapshot and waits until it is applied.
  *
- * The nodes usually reject the current token once they have switched to the snapshot's data, but the token may be valid
- * in the snapshot too. `markedAt` covers that case. It is the time when Plenum last wrote its backup status to Vault,
- * so a different time in Vault shows that the data has switched.
+ * The usual sign of success is that the nodes start to reject the current token. But the token may be valid in the
+ * snapshot too, so there is a second sign: the timestamp of Plenum's backup status in Vault changes. `markedAt` is that
+ * timestamp before the upload.
  */
 export async function install(
   cluster: FoundCluster,
@@ -68,11 +71,7 @@ export async function install(
       await restoreSnapshot(client, snapshot, backup.seal.type === 'shamir' || sealCheck !== undefined)
     } catch (error) {
       if (!(error instanceof VaultError && /could not verify hash|sealed hashes/.test(error.errors.join()))) throw error
-      throw new BackupError(
-        'backup-foreign',
-        `${backup.name} was sealed with a different key than the one this server's seal uses`,
-        error,
-      )
+      throw new BackupError('backup-foreign', `backup ${backup.name} was not sealed with this server's seal key`, error)
     }
     if (!(await waitUntil(cluster, () => hasAppliedSnapshot(cluster, client, markedAt))))
       throw new BackupError('backup-not-opened', `${client.address} accepted ${backup.name} but has not restored it`)
@@ -123,8 +122,8 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
 }
 
 /**
- * Waits until the restored nodes elect a leader. If the list of nodes may be incomplete, an unlisted node could be the
- * leader. In that case, the wait ends after the time that an election takes.
+ * Waits until the restored nodes elect a leader. If Plenum does not know all the nodes, it may never see the leader. It
+ * then waits at most as long as an election takes.
  */
 async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)

@@ -1,6 +1,6 @@
 /**
- * The keys needed to open a backup: a recipient's private key for the file, and the server's seal or key shares for the
- * snapshot inside it.
+ * The keys needed to open a backup. A recipient's private key decrypts the file. The server's seal or key shares then
+ * unlock the snapshot inside.
  */
 import { join } from 'node:path'
 import type { Identities } from '../../base/encryption/index.ts'
@@ -15,7 +15,10 @@ import type { Backup } from '../../core/backups/stored.ts'
 
 export interface BackupKeys {
   readonly identities?: Identities | undefined
-  /** Default: the shares in the cluster's folder that `identities` can decrypt. The user is prompted for any others. */
+  /**
+   * The key shares. By default, Plenum decrypts the shares in the cluster's folder with `identities`, and prompts for
+   * any that are still needed.
+   */
   readonly shares?: readonly Sensitive<string>[] | undefined
   /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` in the hub's folder. */
   readonly dir?: string | undefined
@@ -61,8 +64,8 @@ export function wrongShares({ name }: Backup): BackupError {
 }
 
 /**
- * Checks whether the error means that something needed for the test is unavailable: keys, a server binary or isolation.
- * The backup itself may then be fine.
+ * Returns true if a restore test could not run, because keys, a server binary or network isolation were unavailable.
+ * The backup itself may be fine.
  */
 export function isUntestable(error: unknown): error is BackupError | CommandError {
   const codes = ['backup-locked', 'backup-no-program', 'backup-not-isolated']

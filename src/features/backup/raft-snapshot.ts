@@ -1,6 +1,7 @@
 /**
- * Reads a raft snapshot of Vault or OpenBao, and builds the edited copies for a scratch server. A snapshot is a gzipped
- * tar. Its `state.bin` is a sequence of length-prefixed protobuf messages, each with a storage key as its first field.
+ * Reads a raft snapshot of Vault or OpenBao, and builds modified copies to restore on a temporary server. A snapshot is
+ * a gzipped tar. Its `state.bin` is a sequence of length-prefixed protobuf messages. The first field of each message is
+ * a storage key.
  */
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
@@ -63,9 +64,9 @@ export function copyWithout(snapshot: RaftSnapshot, isLeftOut: (key: string) => 
 }
 
 /**
- * Returns a copy of the snapshot that tests the server's seal but can never be restored. The server first verifies the
- * original sealed checksums. It then rejects the copy because of the plain checksums, which list only
- * `SEAL_CHECK_PASSED`.
+ * Returns a copy of the snapshot that tests the server's seal key but can never be restored. The server first verifies
+ * the sealed checksums, which requires the right seal key. It then rejects the copy, because the plaintext checksums
+ * list only the dummy file `SEAL_CHECK_PASSED`.
  */
 export function copyForSealCheck({ meta, state, sealedSums }: RaftSnapshot): Promise<Buffer> {
   const sums = Buffer.from(`${'0'.repeat(64)}  ${SEAL_CHECK_PASSED}\n`)

@@ -1,6 +1,6 @@
 /**
- * Records the latest backup and restore test in Vault. If that write fails, Plenum warns and continues, because a
- * backup matters most when Vault is rejecting writes.
+ * Records the latest backup and restore test in Vault. If that write fails, Plenum warns and continues. A Vault that
+ * rejects writes may be failing, which is when a backup matters most.
  */
 import { VaultError } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -12,8 +12,8 @@ import { type BackupState, changeBackupState, readBackupState, stateWrittenAt } 
 import type { Backup } from '../../core/backups/stored.ts'
 
 /**
- * The event to record. In 'taken', `proven` is the destination's newest backup that is intact, correctly dated and
- * verified by a restore test.
+ * The event to record. A 'taken' event also carries `proven`: the newest backup at the destination that has passed a
+ * restore test. Damaged and misdated backups do not count.
  */
 type Outcome =
   | { readonly kind: 'taken'; readonly proven: Backup | undefined }
@@ -21,8 +21,9 @@ type Outcome =
   | { readonly kind: 'failed'; readonly code: string }
 
 /**
- * Gets a timestamp from the server by rewriting Plenum's backup status in Vault, unchanged. Returns the status, with
- * the time of the write in `markedAt`. A snapshot that contains this write also contains all earlier writes.
+ * Gets a timestamp from the server's clock. To do so, reads Plenum's backup status from Vault and writes it back
+ * unchanged. Returns the status, with the time of the write in `markedAt`. A snapshot that contains this write also
+ * contains all earlier writes.
  *
  * If Vault rejects the write, `markedAt` is undefined, and `record()` reports the problem later. A dry run only reads
  * the status.

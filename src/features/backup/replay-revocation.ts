@@ -1,5 +1,6 @@
 /**
- * Plans how to repeat an event from the revocation log in a restored Vault, using the steps of the original command.
+ * Plans how to reapply a logged revocation or removal after a restore. Reuses the steps of the command that first made
+ * the change.
  */
 import type { Revocation } from '../../core/backups/revocation-events.ts'
 import { revokeTokensOf } from '../../core/credentials/secret-ids.ts'
@@ -48,8 +49,8 @@ async function stepsOf(session: Session, event: Revocation): Promise<AccessStep[
 }
 
 /**
- * Returns the step that deletes an entry. The teams' copies are deleted first and the entry itself last, so that a
- * second run still finds the entry after an interruption.
+ * Returns the step that deletes an entry and each team's copy of it. The entry is deleted last, so that a retry can
+ * still find it after an interruption.
  */
 async function entryRemoval(session: Session, name: string): Promise<AccessStep[]> {
   const entry = await entryNamed(session, name)
@@ -65,8 +66,8 @@ async function entryRemoval(session: Session, name: string): Promise<AccessStep[
 }
 
 /**
- * Searches every team's folder for copies of the entry, because plenum.yaml no longer lists who a removed entry was
- * shared with.
+ * Searches every team's folder for copies of a removed entry. plenum.yaml no longer declares the entry, so it cannot
+ * tell which teams have a copy.
  */
 async function storedCopies({ hub, client, mount, signal }: Session, { kind, id }: Entry): Promise<string[]> {
   const paths = kind === 'secret' ? [] : teamFolders(hub).map((team) => objectPath(hub.vault, kind, id, team))
@@ -88,8 +89,8 @@ async function retirement(session: Session, role: string, accessor: string): Pro
     if ((await listSecretIds(client, AUTH_MOUNT, role, signal)).length === 0)
       warn(
         session.observer,
-        `role ${role.slice(namePrefix(hub).length)} has no secret ID left and cannot log in, because the restore removed the secret IDs issued after the backup`,
-        'issue a new secret ID with `plenum up` (`plenum cluster harden` on a cluster), copy it to its clients, and restart them',
+        `role ${role.slice(namePrefix(hub).length)} cannot log in, because it has no secret ID left: the restore removed all secret IDs issued after the backup`,
+        "issue a new secret ID with `plenum up` (`plenum cluster harden` on a cluster), copy it to the role's clients, and restart them",
         'credentials-ending',
       )
   }

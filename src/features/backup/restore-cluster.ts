@@ -60,7 +60,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
       'backup-target-in-use',
       `${cluster.endpoint.address} is already initialised; nothing was changed`,
       {
-        hint: 'pass --overwrite and --recipient to back up and replace all its data, or --entry ID to restore one entry',
+        hint: 'pass --overwrite and --recipient to back up this Vault and then replace its data, or pass --entry ID to restore one entry',
       },
     )
   const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, backup, given) } : given
@@ -91,8 +91,8 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
 }
 
 /**
- * Checks that the nodes are compatible with the backup, and returns true if none is initialised. Every node must
- * respond, because an unreachable node may hold an existing cluster.
+ * Checks that the nodes are compatible with the backup. Returns true if all nodes are uninitialised. Every node must
+ * respond, because an unreachable node may contain the data of an existing cluster.
  */
 async function requireCompatibleNodes(cluster: FoundCluster, { backup }: Fetched): Promise<boolean> {
   const nodes = await readNodeStates(cluster)
@@ -103,7 +103,7 @@ async function requireCompatibleNodes(cluster: FoundCluster, { backup }: Fetched
         'backup-foreign',
         `${backup.name} was taken from a different kind of server than ${address}`,
         {
-          hint: 'restore it into the kind of server it was taken from, then move the entries with `plenum promote`',
+          hint: 'restore the backup to the kind of server that created it, then move the entries with `plenum promote`',
         },
       )
     if (seal?.type !== backup.seal.type)
@@ -116,9 +116,9 @@ async function requireCompatibleNodes(cluster: FoundCluster, { backup }: Fetched
 }
 
 /**
- * Checks that the nodes use the same seal key ID as the backup. The static seal looks up keys by ID, so it rejects the
- * right key under a different ID. The nodes would report this only after initialisation, and would then have to be
- * wiped.
+ * Checks that the nodes use the same seal key ID as the backup. The static seal rejects even the correct key if its ID
+ * differs. Without this check, the mismatch would show only after initialisation, and the user would have to wipe the
+ * nodes.
  */
 async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot }: Fetched): Promise<void> {
   if (described?.seal.kind !== 'static') return
@@ -136,9 +136,11 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
 }
 
 /**
- * Returns how many nodes received the snapshot in an earlier run, and unseals the nodes that still use the keys from
- * their initialisation. If the leader crashed during a restore, it may be the only node with the snapshot. It cannot
- * communicate with the other nodes until they receive the snapshot too.
+ * Counts the nodes that received the snapshot during an interrupted restore. Unseals the other nodes with the keys that
+ * were generated when they were initialised.
+ *
+ * If the leader crashed during the restore, it may be the only node with the snapshot. It cannot communicate with the
+ * other nodes until they receive the snapshot too.
  */
 async function nodesWithSnapshot(
   cluster: FoundCluster,
@@ -180,7 +182,7 @@ async function replace(cluster: FoundCluster, fetched: Fetched, options: Restore
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
     const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, await enginesOf(session), options))]
     if ((await sealStatus(client, signal)).clusterId !== fetched.backup.origin)
-      warn(observer, `${name} was taken from a different cluster than the one it would replace`)
+      warn(observer, `backup ${name} comes from a different cluster than the one you are about to overwrite`)
     const isApproved = await options.approve(steps, endpoint.address)
     if (isApproved || options.isDryRun) await withScratch(session, fetched, options, async () => undefined)
     if (!isApproved) return { outcome: 'declined', name, notes: [] }

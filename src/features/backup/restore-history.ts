@@ -145,7 +145,7 @@ async function writeVersions(
     if (isBegun || isLostAnswer(error))
       warn(
         session.observer,
-        `the current value of ${titleOf(entry)} may now be one of its older values`,
+        `the restore stopped partway, so an old value of ${titleOf(entry)} may now be the current version`,
         'run the command again to finish the restore',
       )
     else onUntouched()

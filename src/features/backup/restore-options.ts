@@ -8,7 +8,10 @@ import type { StoredBackupOptions } from './find.ts'
 export interface RestoreBackupOptions extends StoredBackupOptions {
   /** The single entry to restore, as `id` or `variable:id`. Default: restore everything. */
   readonly entry?: string | undefined
-  /** Allow replacing an initialised Vault. A cluster is backed up first, encrypted for `recipient`. */
+  /**
+   * Allow the restore to overwrite an initialised Vault. If that Vault is a cluster, Plenum backs it up first and
+   * encrypts the backup for `recipient`.
+   */
   readonly replace?: boolean | undefined
   readonly recipient?: readonly string[] | undefined
   /**
@@ -20,7 +23,7 @@ export interface RestoreBackupOptions extends StoredBackupOptions {
   readonly approve: (steps: readonly string[], address: string) => Promise<boolean>
 }
 
-/** The options of the steps that a restore and its preview share. In a dry run, `approve` must return false. */
+/** Options for the steps that run in both a real restore and a dry run. In a dry run, `approve` must return false. */
 export interface RestoreRun extends RestoreBackupOptions {
   readonly isDryRun: boolean
 }
@@ -39,7 +42,7 @@ export interface ShutOut {
 
 export interface AfterRestore {
   readonly revocationLog: Coverage
-  /** The items that the restore reinstated although they were revoked, removed or retired after the backup. */
+  /** The revocations, removals and retirements that the restore undid, and whether each was reapplied. */
   readonly shutOut: readonly ShutOut[]
   /** For each restored entry that has a rotate rule, the result of testing whether its value still works. */
   readonly rotated: readonly LoginCheck[]
@@ -60,12 +63,15 @@ export interface BackupRestored extends Partial<AfterRestore> {
   readonly notes: readonly string[]
 }
 
-/** The result of replacing a store, plus the digests that `finishRestore` merges into the restored Vault. */
+/**
+ * The result of replacing a store. Includes the old store's digests of revoked values, which `finishRestore` copies
+ * into the restored Vault.
+ */
 export interface Replaced extends BackupRestored {
   readonly digests?: RevokedRecords | undefined
   /**
-   * The contents of the restore-in-progress marker file that a real run would write. Set only in a dry run that
-   * restores a single entry.
+   * Set only in a dry run for a single entry. A real run would write this data to the marker file that tracks an
+   * unfinished restore.
    */
   readonly planned?: UnfinishedRestore
 }

@@ -1,6 +1,6 @@
 /**
- * Restores the embedded store of `plenum up`. The new store is built next to the old one. It replaces the old store
- * only after the key file has unsealed the backup. The old store is renamed, not deleted.
+ * Restores the embedded store of `plenum up`. Builds the new store next to the old one, and checks that the key file
+ * unseals the backup. Only then are the two stores swapped. The old store is renamed, not deleted.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -54,7 +54,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
       'key-file-missing',
       `${backup.name} needs its unseal key, but ${shown(seal)} does not exist`,
       {
-        hint: `pass your copy of the key with --seal FILE; on the machine that took the backup it is ~/.config/plenum/unseal/${basename(keyFile)}`,
+        hint: `pass your copy of the key with --seal FILE; on the machine that took the backup, the key is in ~/.config/plenum/unseal/${basename(keyFile)}`,
       },
     )
   const declared = await withScratchStore(hub, fetched, { ...options, seal }, async (client) => {
@@ -92,7 +92,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
         ? `run \`${commandLineFor('up', hub)}\` to serve the restored store; the backup does not record the server's port, so add --port to keep using the same port`
         : `run \`${commandLineFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
       `credentials that are not in the backup no longer work; run \`${commandLineFor('up', hub)}\` or \`${commandLineFor('credentials renew', hub)}\` to replace them`,
-      'if your airflow.cfg is git-ignored and was configured by `plenum adopt`, run `plenum adopt --yes`: a newly created airflow.cfg lacks the Vault settings',
+      'a newly created airflow.cfg has no Vault settings: if `plenum adopt` had added them to a git-ignored airflow.cfg, run `plenum adopt --yes` to add them again',
     ],
   }
 }

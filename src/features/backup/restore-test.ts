@@ -1,6 +1,6 @@
 /**
- * Runs a restore test: restores a backup to a scratch server, compares it with the running Vault, and records the
- * result.
+ * Runs a restore test: restores a backup to a temporary server, compares that server with the running Vault, and
+ * records the result.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { ownFolder } from '../../hub/index.ts'
@@ -28,7 +28,7 @@ export function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise
   return testStored(hub, { ...options, isDryRun: false })
 }
 
-/** Runs a restore test without recording its result, and returns the changes that recording it would make. */
+/** The dry run of a restore test. Runs the test, but only describes how the result would be recorded. */
 export async function previewRestoreTest(
   hub: OpenHub,
   options: StoredBackupOptions,
@@ -70,8 +70,8 @@ export async function prove(session: Session, place: Destination, fetched: Fetch
     const proof = await withScratch(session, fetched, keys, async (restored) => {
       const against = (running: VaultClient) => compare(session, backup, restored, running)
       if (session.endpoint.kind !== 'embedded') return against(session.client)
-      // On the embedded server, the operator's token cannot list the whole mount, so compare the backup with a copy of
-      // the store.
+      // On the embedded server, the `operator` role cannot list the whole mount. So open a temporary copy of the store,
+      // and compare the backup with that copy.
       return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
     })
     if (session.isDryRun === true) return { ...backup, proof }
@@ -103,7 +103,10 @@ async function compare(
   running: VaultClient,
 ): Promise<Backup['proof']> {
   if (markedAt !== undefined && (await stateWrittenAt(restored, hub)) < markedAt)
-    throw new BackupError('backup-differs', `${name} contains older data than Vault had when the backup was taken`)
+    throw new BackupError(
+      'backup-differs',
+      `backup ${name} is stale: it lacks a write that Vault accepted just before the snapshot`,
+    )
   const sides = { restored, running, mount, ownFolder: ownFolder(hub), before: markedAt ?? takenAt, signal }
   const { faults, ...counts } = await withStep(observer, 'compare', (progress) => compareMounts({ ...sides, progress }))
   if (faults.length === 0) return { at: Date.now(), ...counts }

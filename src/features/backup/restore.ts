@@ -1,4 +1,7 @@
-/** `plenum backup restore`: fetches the backup, restores one entry, the embedded store or a cluster, and finishes up. */
+/**
+ * `plenum backup restore`: fetches a backup and restores a single entry, the embedded store or a whole cluster. Then
+ * reapplies the revocations that the restore undid.
+ */
 import { visible } from '../../base/sensitive/index.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 import { readUnfinishedRestore, type UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
@@ -36,7 +39,7 @@ export async function previewRestore(
   const backup = await backupToRestore(hub, options)
   const { outcome, planned } = await restoreData(hub, backup, options)
   const isResumed = outcome === 'restored'
-  if (isResumed) changes.push(`finish the restore of ${backup.name}, whose data an earlier run has already restored`)
+  if (isResumed) changes.push(`finish restoring ${backup.name} (an earlier run already wrote the data)`)
   const restore = planned ?? (isResumed ? readUnfinishedRestore(hub) : await planFullRestore(hub, backup, options))
   const { previewFinish } = await import('./finish-restore.ts')
   if (restore !== undefined) changes.push(...(await previewFinish(hub, backup, restore, options)))
@@ -101,7 +104,8 @@ async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreRun): Pr
     }
   const fetched = await openBackup(hub, backup, options)
   if (backup.proof === undefined) warn(options.observer, `${name} has not passed a restore test`)
-  // An embedded store gets this check later, when it is opened and compared with the current plenum.yaml.
+  // Warn if the backup lacks declared entries. For an embedded store, the warning comes later, when Plenum opens the
+  // backup and compares it with the current plenum.yaml.
   if (!isEmbedded(hub)) warnIfIncomplete(options.observer, name, backup.declared)
   return restoreInto(hub, fetched, options)
 }

@@ -12,7 +12,7 @@ import { sealStatus } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { openNode } from '../cluster/index.ts'
 
-/** A value from Vault or, in `unknown`, the reason why it is unavailable. */
+/** The result of a query. If the query failed, `unknown` contains the reason. */
 export type VaultQueryResult<T> = { readonly value: T } | { readonly value?: undefined; readonly unknown: string }
 
 const TIMEOUT_MS = 5000
@@ -34,7 +34,7 @@ export function requireExistingStore(hub: OpenHub): void {
   })
 }
 
-/** Returns the ID that backups of this Vault record as their `origin`. Needs no login. */
+/** Returns the ID of this store or cluster, without logging in. Backups save this ID as their `origin`. */
 export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions): Promise<VaultQueryResult<string>> {
   return queryVault(signal, async () => {
     if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'the store does not exist' }

@@ -1,7 +1,9 @@
 /**
- * The script that runs inside the sandbox, where Plenum's own files are not visible. It bridges the sandbox's two Unix
- * sockets to loopback ports and starts the server. The server cannot simply listen on a Unix socket, because the
- * credentials stored in a backup are accepted only from 127.0.0.1.
+ * The script that starts the temporary server inside the sandbox. It is inlined because Plenum's files are not visible
+ * there.
+ *
+ * The script also bridges the sandbox's two Unix sockets to loopback ports. The server needs a TCP port, because the
+ * credentials stored in a backup work only from 127.0.0.1.
  */
 export const BRIDGE = `
 const net = require('node:net'), { pipeline } = require('node:stream')

@@ -1,9 +1,10 @@
 /**
- * Isolates a scratch server with bubblewrap. The server gets its own network, and a file system that contains only its
- * folder, its seal's files, libraries and CA certificates. It therefore cannot reach other ports or Unix sockets on
- * this machine. The only ways in and out of the sandbox are two Unix sockets in the server's folder. Plenum sends its
- * requests through the first socket. The second socket always connects to the transit seal's address, no matter which
- * address the server requests.
+ * Isolates a temporary server with bubblewrap, so that it cannot reach other ports or Unix sockets on this machine. The
+ * server gets a private network. It sees only its working folder, the seal's files, system libraries and CA
+ * certificates.
+ *
+ * Two Unix sockets in the working folder are the only ways in and out. Plenum sends requests through the first. The
+ * second always connects to the transit seal's address, no matter which address the server asks for.
  */
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
@@ -86,7 +87,7 @@ function bubblewrapArguments({ program, folder, port, files }: SandboxOptions): 
   const inside = join('/server', basename(program))
   return [
     ['--unshare-net', '--unshare-pid', '--unshare-ipc', '--die-with-parent', '--cap-drop', 'ALL'],
-    // When running as root, the key files may belong to another user.
+    // When Plenum runs as root, the key files may belong to another user. Keep the capability that lets root read them.
     process.getuid?.() === 0 ? ['--cap-add', 'CAP_DAC_OVERRIDE'] : [],
     ['--proc', '/proc', '--dev', '/dev'],
     [...SYSTEM_PATHS, join(dirname(node), '..', 'lib')].flatMap((path) => ['--ro-bind-try', path, path]),

@@ -1,10 +1,10 @@
 /**
- * The temporary (scratch) server for a cluster snapshot: a single Vault or OpenBao node that has no peers and exits
- * with this process. Its folder contains the store, encrypted as in production.
+ * The temporary (scratch) server for a cluster snapshot: a single Vault or OpenBao node that exits with this process.
+ * Its data is stored in a temporary folder, encrypted as in production.
  *
- * Invariant: the server changes nothing outside that folder. It may run without a sandbox only if no engine in the
- * snapshot can act on other systems. It always gets a copy of the snapshot that omits the audit devices, the secret
- * leases and the leader's address.
+ * Invariant: the server changes nothing outside that folder. If any engine in the snapshot could change other systems,
+ * the server must run in a sandbox. Audit devices, secret leases and the leader's address are always removed from the
+ * snapshot first.
  */
 import { join } from 'node:path'
 import { scratchConfig } from '../../core/cluster/server-config.ts'
@@ -51,7 +51,7 @@ export async function withScratchNode<T>(
   const storageKeys = snapshot.entries.map(({ key }) => key)
   const { server, path: program, mismatch } = await chooseProgram(session, backup, storageKeys)
   return inScratchFolder(async (outer) => {
-    // Error messages refer to the server by its folder name.
+    // Name the folder `scratch`, because error messages use the folder's name as the server's name.
     const folder = join(outer, 'scratch')
     makePrivateFolder(folder)
     const { seal, env, access } = configureScratchSeal(session, backup, keys, folder)
@@ -59,7 +59,7 @@ export async function withScratchNode<T>(
     const processEnv = session.env.all()
     const isolation =
       access === undefined
-        ? `Plenum cannot determine which addresses the ${backup.seal.type} seal needs`
+        ? `Plenum cannot determine which network addresses the ${backup.seal.type} seal connects to`
         : await openSandbox({ ...access, program, folder, port, processEnv, signal })
     if (typeof isolation === 'string')
       await requirePassive(session, backup, { keys: storageKeys, program, obstacle: isolation })
@@ -120,8 +120,8 @@ async function scratchAt(session: Session, port: number, socketPath: string | un
 }
 
 /**
- * Logs in to the scratch server. Tries the credentials stored in the backup, then this run's credentials, and finally
- * generates a root token from the key shares.
+ * Logs in to the temporary server. Tries the credentials stored in the backup first, then the credentials that this
+ * command is using. If both fail, generates a root token from the key shares.
  */
 async function logInToScratch(
   session: Session,

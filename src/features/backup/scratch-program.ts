@@ -16,8 +16,8 @@ export interface ScratchProgram {
   readonly server: 'vault' | 'openbao'
   readonly path: string
   /**
-   * Builds the error to report if the server cannot open the snapshot. Set if OpenBao is used for a HashiCorp Vault
-   * snapshot, because a failure then does not mean that the backup is bad.
+   * Set when OpenBao has to open a snapshot from HashiCorp Vault. That can fail even if the backup is intact, so this
+   * function builds an error that does not blame the backup.
    */
   readonly mismatch?: (failure: string) => CommandError
 }
@@ -47,8 +47,8 @@ export async function chooseProgram(
 }
 
 /**
- * Fails if the snapshot contains anything that may act on other systems. `obstacle` is the reason why no sandbox is
- * available.
+ * Checks that a snapshot is safe to open without a sandbox: nothing in it may change other systems. `obstacle` says why
+ * no sandbox is available.
  * @throws {CommandError} 'backup-not-isolated'
  */
 export async function requirePassive(
@@ -67,9 +67,9 @@ export async function requirePassive(
       : ''
   throw new CommandError(
     'backup-not-isolated',
-    `${name} was not opened: a temporary server would run ${visible(parts.join(', '))}, which may change live systems. The server cannot be isolated because ${obstacle}`,
+    `cannot open backup ${name} safely: a temporary server would run ${visible(parts.join(', '))}, which may change live systems. The server cannot be isolated because ${obstacle}`,
     {
-      hint: `isolation needs Linux, bubblewrap with user namespaces, and a Shamir, static or transit seal; otherwise, restore into new nodes on an isolated network${types}`,
+      hint: `to isolate the server, Plenum needs Linux, bubblewrap with user namespaces, and a Shamir, static or transit seal. Alternatively, restore into new nodes on an isolated network${types}`,
     },
   )
 }

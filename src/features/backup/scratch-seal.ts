@@ -1,6 +1,6 @@
 /**
- * Configures a scratch server's seal, and lists the files and addresses that the seal needs. Key files are symlinked,
- * never copied.
+ * Configures the seal of a temporary server, and lists the files and network addresses that the seal needs. Key files
+ * are symlinked, never copied.
  */
 import { existsSync, statSync, symlinkSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
@@ -57,8 +57,8 @@ export function configureScratchSeal(
 }
 
 /**
- * Reads a `seal` block from a file. Rejects a full server configuration, which would point the scratch server at the
- * storage, ports and peers of a real node.
+ * Reads a `seal` block from a file. Rejects a file with a full server configuration, because the temporary server would
+ * then use a real node's storage, ports and peers.
  */
 function sealInFile(file: string): ScratchSeal {
   const text = readText(file)
@@ -70,7 +70,10 @@ function sealInFile(file: string): ScratchSeal {
   return { seal: text, env: {}, access: only && others.length === 0 ? accessOf(only.value) : undefined }
 }
 
-/** Parses the HCL blocks. On a syntax error it returns no blocks, because the error message could quote a key. */
+/**
+ * Parses the HCL blocks. On a syntax error, returns an empty list instead of throwing, because the parser's message
+ * could quote a secret key.
+ */
 function blocksIn(text: string): readonly SyntaxEntry[] {
   try {
     return parseSyntax(text).entries

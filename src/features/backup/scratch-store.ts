@@ -1,4 +1,7 @@
-/** The scratch server for a snapshot of Plenum's own server. It runs in this process's memory and opens no listener. */
+/**
+ * The temporary server that opens a snapshot of Plenum's built-in server. It runs in memory, inside this process, and
+ * does not listen on a port.
+ */
 import { existsSync } from 'node:fs'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeShare, Quorum, readKeyFile, readStored, startServer } from '../../server/index.ts'
@@ -25,7 +28,7 @@ export async function withScratchStore<T>(
   return serve(batches.flat(), backup, () => keyOf(hub, backup, keys), work)
 }
 
-/** Like `withScratchStore`, but serves the current contents of the embedded store that `backup` was taken from. */
+/** Like `withScratchStore`, but serves a copy of the live embedded store instead of the data in `backup`. */
 export async function withCopyOfStore<T>(hub: OpenHub, backup: Backup, keys: BackupKeys, work: Work<T>): Promise<T> {
   return serve(await readStored(hub.run.vault), backup, () => keyOf(hub, backup, keys), work)
 }

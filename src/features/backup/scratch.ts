@@ -1,5 +1,6 @@
 /**
- * Runs a function against a backup, served by a temporary (scratch) server on this machine that is deleted afterwards.
+ * Restores a backup to a temporary (scratch) server on this machine, runs a function against the server, and then
+ * deletes the server.
  */
 import type { VaultClient } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'

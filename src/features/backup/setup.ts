@@ -1,4 +1,7 @@
-/** Creates a role and credentials for unattended backups, on a Vault that `plenum cluster harden` did not set up. */
+/**
+ * Creates a role and credentials for unattended backups. Not needed after `plenum cluster harden`, which creates them
+ * too.
+ */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type AccountOptions, setUpTimerAccount, setUpTimerLogin } from '../../core/credentials/timer-login.ts'
@@ -28,9 +31,9 @@ export async function setUpBackup(
     if (folder !== 'hidden') return { role: role.name, folder }
     throw new CommandError(
       'administrator-needed',
-      `this token cannot issue credentials for role ${role.name}, because the environment has \`confined: true\``,
+      `the current token cannot issue credentials for role ${role.name}: the environment sets \`confined: true\`, which limits Plenum's permissions in Vault`,
       {
-        hint: "this role can read other teams' secrets: ask Vault's administrator to run this command with their token in VAULT_TOKEN",
+        hint: "the backup role can read other teams' secrets, so ask Vault's administrator to run this command with an admin token in VAULT_TOKEN",
       },
     )
   })

@@ -1,9 +1,9 @@
 /**
- * Takes a snapshot, together with credentials for reading it after a restore.
+ * Takes a snapshot, and creates credentials for reading the snapshot after a restore.
  *
- * Those credentials must exist when the snapshot is taken. They are stored in the backup, so they must not work on the
- * running Vault. Plenum therefore creates a secret ID just before the snapshot and destroys it right afterwards. The
- * secret ID is then valid only inside the snapshot.
+ * The credentials are stored in the backup. They must work on a restored copy, but not on the running Vault. Plenum
+ * therefore creates a secret ID, takes the snapshot, and immediately destroys the secret ID. It stays valid only inside
+ * the snapshot.
  */
 import { AUTH_MOUNT } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -61,8 +61,8 @@ export async function takeSnapshot(session: Session): Promise<{ snapshot: Buffer
 }
 
 /**
- * Issues a secret ID for the backup role. Returns undefined if the role does not exist or this token is not allowed to
- * use it.
+ * Issues a secret ID for the backup role. Returns undefined if the role does not exist, or if the session's token lacks
+ * permission.
  */
 async function makeLogin({ hub, client }: Session): Promise<(Credentials & { accessor: string }) | undefined> {
   const role = backupRole(hub)

@@ -52,8 +52,8 @@ export interface BackupTaken {
   readonly place: string
   readonly removed: readonly string[]
   /**
-   * The backups in `removed` whose data is still stored, because a versioned bucket has hidden them behind a delete
-   * marker instead of deleting them.
+   * The backups in `removed` that still take up space. A versioned bucket only hides deleted files behind a delete
+   * marker.
    */
   readonly retained: readonly string[]
   /** The parts that a backup of an embedded store does not include. */
@@ -65,7 +65,9 @@ export interface BackupTaken {
   }
 }
 
-/** A new backup, with what is needed to decide whether to test it and which old backups to remove. */
+/**
+ * A new backup, plus the information for two decisions: whether to run a restore test, and which old backups to remove.
+ */
 interface NewBackup {
   readonly place: Destination
   readonly saved: Fetched
@@ -206,8 +208,8 @@ export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'reci
 }
 
 /**
- * Takes a snapshot, encrypts it and stores it. The returned `state` is Vault's record of backups, as it was before this
- * backup. In a dry run, nothing is stored.
+ * Takes a snapshot, encrypts it and stores it. The returned `state` is the backup status that Vault had before this
+ * run. A dry run stores nothing.
  */
 export async function save(
   session: Session,
@@ -219,7 +221,8 @@ export async function save(
   const declared = await readDeclared(session, session.client, session)
   const { state, markedAt } = await mark(session)
   let takenAt = Date.now()
-  // Names are derived from the time, so avoid reusing an existing backup's name if the clock was set back.
+  // A backup's name comes from its timestamp. If the clock was set back, the name may already be taken, so move on to
+  // an unused timestamp.
   while (earlier.some((one) => one.takenAt === takenAt)) takenAt += 1
   const { snapshot, login } = await againAfterLostAnswer(() => takeSnapshot(session))
   const { type, shares, threshold, storageType, clusterId } = await sealStatus(session.client, session.signal)
@@ -231,7 +234,8 @@ export async function save(
     name: backupName(owner, takenAt),
     ...owner,
     takenAt,
-    // Add `unfetched`, because backups with an unreadable description file may have the highest sequence numbers.
+    // Skip one sequence number for each backup whose description file is unreadable (`unfetched`). Those backups may
+    // already use the next numbers.
     sequence: nextSequence([...earlier, state.last, state.proven, state.failed]) + unfetched,
     markedAt,
     replaced,
@@ -257,8 +261,8 @@ export async function save(
 }
 
 /**
- * Copies the revocation log to the destination. A failure causes a warning but no error. The backup is still valid, and
- * a restore reports the time up to which the log is complete.
+ * Copies the revocation log to the backup destination. A failure is only a warning, because the backup is still valid.
+ * A later restore tells the user how recent the stored log is.
  */
 async function copyRevocationLog(session: Session, place: Destination, earlier: readonly Backup[]): Promise<void> {
   const { hub, environment, observer, signal } = session
@@ -302,8 +306,8 @@ async function runRequestedRestoreTest(
 }
 
 /**
- * Runs a restore test that is due but was not requested. It never prompts for key shares. If the test cannot be run, it
- * warns instead of failing.
+ * Runs the periodic restore test. The user did not ask for this test, so it never prompts for key shares. If the test
+ * cannot run, the result is a warning rather than an error.
  */
 async function runDueRestoreTest(
   session: Session,

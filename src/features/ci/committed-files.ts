@@ -1,6 +1,6 @@
 /**
- * Checks that the apply job will find the files that `file` references point to. The job runs in a fresh clone, so a
- * git-ignored file is missing unless a step or the runner provides it.
+ * Checks that every file named in a `file` reference will exist in the apply job. The job runs in a fresh clone, so it
+ * has no git-ignored files unless the pipeline provides them.
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
@@ -13,7 +13,7 @@ import { locateInRepository, trackedFiles } from './repository.ts'
 
 const CODE = 'pipeline-file'
 const HINT =
-  'commit the file, or use an `env` reference if it is secret\nif a step or the runner provides the file, mention its path in the pipeline file, for example in a comment'
+  'commit the file, or use an `env` reference if the contents are secret\nif a CI step or the runner provides the file, mention its path anywhere in the pipeline file to pass this check (a comment is enough)'
 
 interface Options {
   readonly project?: string | undefined
@@ -21,8 +21,8 @@ interface Options {
 }
 
 /**
- * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the target branch
- * already referred to the missing file, this function warns instead, because the pipeline may provide the file.
+ * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the target branch has
+ * the same missing file, the pipeline may be providing it, so the result is only a warning.
  * @throws {CommandError}
  */
 export function requireCommittedFiles(

@@ -46,16 +46,16 @@ export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<
   const base = typeof found === 'string' ? undefined : found
   const revisions = { base, head: hub, project }
   const { added, existing } = refusalsOf(revisions)
-  // If the hub on the target branch is broken, Plenum cannot tell whether a conflict with another team's reference is
-  // new in this branch. Such a conflict therefore causes a warning instead of an error.
+  // A conflict between two teams' references is an error only if this branch introduced it. If the target branch's
+  // configuration fails to load, there is nothing to compare with, so the conflict is only a warning.
   const certain = added.filter(({ message }) => found !== 'broken' || message.code !== 'plan-reference-contested')
   for (const { message } of [...existing, ...added.filter((one) => !certain.includes(one))]) {
     const { message: text, ...problem } = problemOf(message)
     observer.tell({ kind: 'warning', text, ...problem })
   }
   if (project === undefined) warnOfUnlisted(hub.hub, observer)
-  // Skip these checks if a reference is rejected: they would tell the user to pass the rejected variable or commit the
-  // rejected file.
+  // Skip these checks if any reference was rejected. Their hints would tell the user to supply a variable or file that
+  // is not allowed anyway.
   if (certain.length === 0) {
     requireVariablesPassed(hub, project)
     requireCommittedFiles(hub, base, options)
@@ -105,7 +105,7 @@ function baseOf(open: OpenHub, options: BranchOptions): Revision | 'absent' | 'b
   const text = decodeLossy({ bytes: Buffer.from(bytes) })
   const loaded = loadHub({ file, text, env, files, references: 'unchecked', environment })
   if (loaded.kind === 'hub') return { hub: loaded.hub, env, files }
-  // Only warn, because failing would block the pull request that fixes the errors.
+  // The target branch has errors. Warn instead of failing, because this pull request may be the one that fixes them.
   warn(
     options.observer,
     'the Plenum configuration on the target branch has errors',
@@ -145,6 +145,6 @@ function requireVariablesPassed(open: OpenHub, project: string | undefined): voi
   const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
   if (text === '' || lacking.length === 0) return
   throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply job`, {
-    hint: "rerun the command shown in the file's first line, or add each variable to the `env` of the apply job's last step",
+    hint: 'regenerate the workflow with the command on its first line, or add each variable to `env` in the last step of the apply job',
   })
 }

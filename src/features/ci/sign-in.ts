@@ -33,7 +33,7 @@ export function declaredPipeline({ target }: OpenHub, project: string | undefine
 }
 
 /**
- * Logs in and runs `work`, which must close every client that it opens with `enter`.
+ * Logs in and runs `work`. `work` can call `enter` to open Vault clients, and must close them.
  * @throws {CommandError | VaultError}
  */
 export async function signedIn<T>(
@@ -52,7 +52,7 @@ export async function signedIn<T>(
   try {
     return await work(enter)
   } finally {
-    // The plan job has a batch token, which cannot be revoked and simply expires.
+    // Revoke only the apply job's token. The plan job has a batch token, which cannot be revoked and simply expires.
     if (job === 'apply') await withClient(enter(), (client) => signOut(client, options.observer))
   }
 }
@@ -89,7 +89,7 @@ async function withIdentity(
     const mismatches = claimMismatches(jwt, boundClaims(hub.hub, pipeline, job), cause.message)
     const text = [`Vault rejected this job's login as ${role}: ${cause.message}`, ...mismatches].join('; ')
     throw new CommandError('pipeline-refused', text, {
-      hint: `the role accepts only jobs from ${admitted} ${repository}; to create or update it, run \`plenum apply\` as the operator\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
+      hint: `this role accepts only jobs from ${admitted} ${repository}; to create or update the role, run \`plenum apply\` with an \`operator\` token\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
       cause,
     })
   }
@@ -100,6 +100,6 @@ async function signOut(client: VaultClient, observer: Observer): Promise<void> {
     await revokeSelf(client)
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    warn(observer, `the job's token was not revoked: ${error.message}`, 'it expires within 15 minutes')
+    warn(observer, `the job's token was not revoked: ${error.message}`, 'the token expires within 15 minutes')
   }
 }

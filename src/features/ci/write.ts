@@ -31,9 +31,9 @@ export interface WritePipelineOptions {
   readonly repository?: string | undefined
   readonly branch?: string | undefined
   readonly approle?: boolean | undefined
-  /** If true, no files are written, and `written` lists the files that would be. Default: false. */
+  /** If true, writes nothing. `written` then lists the files that a real run would write. Default: false. */
   readonly dryRun?: boolean | undefined
-  /** Receives warnings about what the CI system cannot store or isolate. */
+  /** Receives warnings about the CI system's limits, such as a secret that is too large for GitHub. */
   readonly observer?: Observer
   /** Asks for confirmation before an existing file is replaced. The old file is saved with the suffix `.before`. */
   readonly mayReplace: (file: string) => Promise<boolean>
@@ -146,7 +146,7 @@ function requireTarball(lock: string): void {
   if (/"node_modules\/plenum":\s*\{[^{}]*"resolved":\s*"file:(?!\.\.|\/)[^"]+\.tgz"/.test(lock)) return
   throw pipelineSetupError(
     'package-lock.json does not install Plenum from a tarball in this repository',
-    'the npm package named plenum is unrelated: run `npm pack` in a clone of Plenum, put the file in vendor/,\nand run `npm install --prefix . ./vendor/plenum-*.tgz` in the root of this repository',
+    'run `npm pack` in a clone of Plenum, put the tarball in vendor/, and run `npm install --prefix . ./vendor/plenum-*.tgz`\nin the root of this repository. The package named plenum on npm is unrelated',
   )
 }
 

@@ -24,7 +24,7 @@ export function serverTitle(server: Server): string {
 }
 
 /**
- * Returns the absolute path of the server binary. Tries the server's environment variable, then PATH, then a cached
+ * Returns the absolute path of the server binary. Tries PLENUM_VAULT or PLENUM_OPENBAO, then PATH, then a cached
  * download with the pinned checksum. If the variable points to a missing file, there is no fallback.
  */
 export async function findProgram(server: Server, env: NodeJS.ProcessEnv): Promise<string | undefined> {

@@ -1,9 +1,9 @@
 /**
- * Generates the contents of the key and certificate files in a cluster's folder, reusing the files that already exist.
+ * Generates the contents of the key and certificate files in a cluster's folder. Reuses the files that already exist.
  *
- * Invariant: the seal key and the CA of an existing cluster are replaced only on request, even if their files are
- * missing. The files are always missing in a fresh git clone, and regenerating them would lock everyone out. A new seal
- * key goes into a new file, so no seal key is ever lost.
+ * Invariant: an existing cluster gets a new seal key or CA only if the user asks for one. Missing key files are not
+ * regenerated: every fresh git clone lacks them, and new keys would lock everyone out. A new seal key goes into a new
+ * file, so no seal key is ever lost.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -80,13 +80,14 @@ function hintIfMissing({ seal }: ClusterDescription, name: string, { newSealKey 
     return 'keys are not stored in git: run this on the machine where the cluster was configured. If the key is lost, pass --new-ca; every node and client then needs the new certificates'
   if (seal.kind !== 'static' || ![seal.keyFile, seal.previous?.keyFile].includes(name)) return undefined
   const putBack = 'keys are not stored in git: restore the missing file from your copy of the key'
-  // With --new-seal-key, the "previous" key is the one that currently decrypts the data.
+  // With --new-seal-key, the current key has just become "previous". The data still needs that key, so do not suggest
+  // removing it.
   if (name === seal.keyFile || newSealKey === true) return putBack
-  return `the missing file is the previous seal key: restore it from your copy. If all nodes are lost, or all have restarted with key ${seal.keyId}, you can instead remove "previous" from cluster.json. Backups taken before key ${seal.keyId} was added then cannot be decrypted`
+  return `the missing file is the previous seal key: restore it from your copy. Alternatively, remove "previous" from cluster.json, but only if all nodes are lost or all have restarted with key ${seal.keyId}. Without the previous key, you cannot decrypt backups that are older than key ${seal.keyId}`
 }
 
 /**
- * Validates a seal key, which must be text. The server also accepts a key of raw bytes, but such a key would be altered
+ * Checks that a seal key is text, such as hex. The server also accepts a binary key, but such a key would be corrupted
  * when Plenum copies it to the nodes' folders.
  */
 function sealKey(text: string, file: string): string {

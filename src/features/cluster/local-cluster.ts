@@ -91,15 +91,18 @@ export async function previewStart(options: LocalClusterOptions, observer: Obser
   ]
 }
 
-/** Plans a cluster of three nodes on loopback. Returns undefined if the folder exists or specific nodes are requested. */
+/**
+ * Plans a default cluster of three nodes on loopback. Returns undefined if the cluster's folder already exists, or if
+ * the user passed --node.
+ */
 async function planMissingFolder(options: LocalClusterOptions): Promise<ClusterFiles | undefined> {
   if (options.node !== undefined || readClusterFolder(options) !== undefined) return undefined
   return planClusterFiles({ ...options, node: await loopbackNodes(3, FIRST_PORT) })
 }
 
 /**
- * Reports configuration problems as warnings instead of failing. To recover from a lost root token, the user
- * temporarily needs a setting that `cluster check` rejects.
+ * Reports configuration problems as warnings, so that the nodes can still start. Recovering from a lost root token
+ * requires starting them with a setting that `cluster check` rejects.
  */
 function warnOfProblems(options: LocalClusterOptions, observer: Observer): void {
   for (const { message, hint, code } of checkClusterFiles(options).problems) warn(observer, message, hint, code)

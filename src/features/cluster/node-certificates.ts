@@ -25,8 +25,8 @@ export interface NodeTls {
 }
 
 /**
- * Returns why clients would reject the certificate, as a phrase that follows "the certificate". Returns undefined if
- * the certificate is valid for all of `names`.
+ * Explains why clients would reject the certificate. The result completes the sentence "the certificate …", as in "does
+ * not match its private key". Returns undefined if the certificate is valid for all of `names`.
  */
 export function certificateFault({ certificate, key, ca }: NodeTls, names: readonly string[]): string | undefined {
   try {
@@ -46,8 +46,8 @@ export function certificateFault({ certificate, key, ca }: NodeTls, names: reado
 }
 
 /**
- * Checks whether `other` and `certificate` were signed by the same CA, which is looked up in the `ca` bundle. Also
- * returns true if none of the CAs in the bundle signed `certificate`.
+ * Finds the CA in the `ca` bundle that signed `certificate`, and checks whether it also signed `other`. Returns true if
+ * the bundle has no such CA.
  */
 export function hasSameCa(other: X509Certificate, { certificate, ca }: Omit<NodeTls, 'key'>): boolean {
   const issuer = allIn(ca).find((one) => leadsTo(allIn(certificate), [one]))

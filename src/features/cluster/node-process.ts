@@ -16,8 +16,8 @@ export interface NodeStart extends ProcessEnvOptions {
   /** The path of the binary, or a command line to which the server's arguments are appended. */
   readonly program: string | readonly string[]
   /**
-   * The absolute path of the working directory. It contains `server.hcl`, and `data/`, `logs/` and `server.pid` are
-   * created in it.
+   * The absolute path of the working directory, which must contain `server.hcl`. Starting the node adds `data/`,
+   * `logs/` and `server.pid`.
    */
   readonly folder: string
   /** If true, the node outlives this process. Otherwise the node is killed when this process exits for any reason. */
@@ -35,7 +35,8 @@ export interface NodeProcess {
 }
 
 /**
- * A shell script that execs the server, and leaves a background watcher that kills the process group when stdin closes.
+ * A shell script that ties the server's lifetime to Plenum's. It starts a background watcher and then execs the server.
+ * When stdin closes, the watcher kills the process group.
  */
 const TIED = 'exec 3<&0; (cat <&3; kill -9 0) & exec "$@"'
 
@@ -88,8 +89,8 @@ export async function startNode(options: NodeStart): Promise<NodeProcess> {
 }
 
 /**
- * Returns the `-config` argument. Plenum also uses this argument to recognise the process that was started for this
- * folder.
+ * Returns the server's `-config` argument. Plenum also looks for this argument in a process's command line, to
+ * recognise a running node.
  */
 export function configFlag(folder: string): string {
   return `-config=${join(folder, 'server.hcl')}`

@@ -1,7 +1,9 @@
 /**
- * Renews the nodes' certificates, one node at a time. An interrupted run can resume without stored progress, because
- * each run compares the certificate that a node serves with the one in its folder. A node keeps its private key, so a
- * renewal replaces a single file and is atomic.
+ * Renews the nodes' certificates, one node at a time.
+ *
+ * Each run compares the certificate that a node serves with the certificate in the node's folder. An interrupted run
+ * can therefore resume without any saved progress. The private key stays the same, so a renewal atomically replaces a
+ * single file.
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
@@ -36,7 +38,7 @@ export interface CertificateOptions extends ProcessEnvOptions, PreviewOptions {
 }
 
 export interface RenewedCertificates {
-  /** The nodes that serve the same certificate as the one stored in their folder. */
+  /** The nodes that are up to date: each serves the certificate that is stored in its folder. */
   readonly nodes: { readonly name: string; readonly renewed: boolean; readonly ends: string }[]
   readonly problems: Problem[]
 }
@@ -113,14 +115,14 @@ async function renewNode(
   if (Date.parse(ends) < Date.now() + REPORT_EXPIRY_WITHIN_MS)
     problems.push({
       code: 'cluster-certificate-unusable',
-      message: `the certificate of ${name} expires at ${ends}, and Plenum cannot renew it because it is from your own CA`,
+      message: `the certificate of node ${name} expires at ${ends}; Plenum cannot renew certificates issued by your own CA`,
       hint: 'pass a new certificate with `plenum cluster config --tls-from FOLDER`, then run this again',
     })
 }
 
 /**
- * Returns the certificate stored in the node's folder, and the certificate that the node should serve. The second one
- * is newly issued if a renewal is due.
+ * Returns the certificate stored in the node's folder, and the certificate that the node should serve. The two are the
+ * same unless a renewal is due, in which case a new certificate is issued.
  */
 async function currentCertificate(
   folder: ClusterFolder,

@@ -24,7 +24,10 @@ export interface Renewal extends RenewedCertificates {
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options
   if (only === 'credentials' && (deploy ?? force) !== undefined)
-    throw usageError('--force and --deploy apply only to certificates', 'omit them when you pass --only credentials')
+    throw usageError(
+      '--force and --deploy apply only to certificates',
+      'omit --force and --deploy when you pass --only credentials',
+    )
   const read = (only ?? dir ?? deploy ?? force) === undefined ? readClusterFolder : requireClusterFolder
   const folder = only === 'credentials' ? undefined : read({ hub: hub.hub.folder, environment: hub.environment, dir })
   const done =

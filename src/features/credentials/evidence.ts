@@ -1,11 +1,12 @@
 /**
- * Decides whether Airflow has stopped using a replaced secret ID. Each function returns a reason to keep the secret ID,
- * or undefined. Pure.
+ * Decides whether Airflow has stopped using its old secret ID after a renewal. Each function returns a reason to keep
+ * the old secret ID, or undefined. Pure.
  *
- * A lack of recent use proves nothing: an idle scheduler can hold the old secret ID for weeks, while tasks at the same
- * address use the new one. Plenum therefore requires two kinds of evidence. Airflow's processes on this machine must
- * have restarted, and the audit log must show that there were no other clients. Server times are never compared with
- * this machine's clock.
+ * A lack of recent use proves nothing. An idle scheduler can hold the old secret ID for weeks, while tasks on the same
+ * host use the new one. Plenum therefore requires two kinds of evidence. Airflow's processes on this machine must have
+ * restarted, and the audit log must show that there were no other clients.
+ *
+ * Vault's timestamps are never compared with this machine's clock.
  */
 import type { SecretIdInfo } from '../../vault/index.ts'
 import type { AirflowProcess } from './processes.ts'
@@ -39,15 +40,15 @@ export function auditLogGap(
   { role, old, current }: Succession,
   here: readonly string[],
 ): string | undefined {
-  if (uses.since === undefined) return 'no audit log is available to show who has used it'
+  if (uses.since === undefined) return 'no audit log is available to show who has used the old secret ID'
   if (!uses.isWhole || uses.since > old.createdAt)
-    return 'the available audit logs do not cover the whole time since it was issued'
+    return 'the available audit logs start after the old secret ID was issued'
   const [before, after] = [uses.of(role, old.metadata), uses.of(role, current.metadata)]
   const far = [...(before?.addresses ?? [])].find((address) => !here.includes(address))
   if (far !== undefined)
-    return `it was used from ${far || 'an unknown address'}, and Plenum cannot tell whether that client has restarted`
+    return `a client at ${far || 'an unknown address'} used the old secret ID, and Plenum cannot tell whether that client has restarted`
   if (after === undefined) return 'the new secret ID has not been used yet'
   return before !== undefined && before.last >= after.last
-    ? 'it was used more recently than the new secret ID'
+    ? 'the old secret ID was used more recently than the new one'
     : undefined
 }

@@ -28,8 +28,8 @@ export interface ListedCredential extends Partial<Issuer> {
   /** The project that owns the credential, or the hub's name if no project does. */
   readonly owner: string
   /**
-   * `missing` is a declared role that does not exist in Vault. `replaced` is a secret ID that still works, although
-   * this machine has already switched to a new one.
+   * `missing`: a declared role does not exist in Vault. `replaced`: this machine has switched to a new secret ID, but
+   * the old one still works.
    */
   readonly state: HeldCredential['state'] | 'replaced' | 'missing'
   /** The credential's folder or file on this machine, or the address that serves the certificate. */
@@ -45,15 +45,15 @@ export interface ListedCredential extends Partial<Issuer> {
 export interface CredentialList {
   readonly credentials: readonly ListedCredential[]
   /**
-   * The roles whose secret IDs this token cannot list. For these roles, `credentials` includes only the secret ID on
-   * this machine.
+   * The roles for which Vault refused to list secret IDs. For these roles, `credentials` includes only the secret ID
+   * stored on this machine.
    */
   readonly hidden: readonly string[]
   /** The time of the first audit log record. Undefined if no log was read. */
   readonly logsSince: number | undefined
-  /** The roles that Vault lists as locked out. Empty if this token cannot see lockouts. */
+  /** The roles that Vault has locked out. Empty if the caller's token is not allowed to list them. */
   readonly locked: readonly LockedRole[]
-  /** True if lockout may be enabled, but this token cannot see which roles are locked out. */
+  /** True if lockout may be enabled, but the caller's token is not allowed to list the locked roles. */
   readonly isLockoutHidden: boolean
 }
 
@@ -65,7 +65,9 @@ export interface ListCredentialsOptions extends CredentialOptions {
 interface Role extends Pick<HubRole, 'name' | 'login'> {
   readonly short: string
   readonly owner: string
-  /** True for the role of a scheduled job. Only a hardened cluster has these roles. */
+  /**
+   * True if the role is for a scheduled job, such as backups or renewal. `plenum cluster harden` creates these roles.
+   */
   readonly isTimer?: boolean
 }
 

@@ -47,7 +47,7 @@ export interface Holding {
   readonly declared: HubRole | undefined
   readonly files: CredentialFiles
   readonly credential: HeldCredential
-  /** Vault's details of the secret ID. Undefined if it is no longer valid, or this token cannot look it up. */
+  /** Vault's details of the secret ID. Undefined if the secret ID is no longer valid, or if Vault denied the lookup. */
   readonly info: SecretIdInfo | undefined
 }
 
@@ -120,8 +120,8 @@ export async function readHoldings(
   const found = await mapBounded(places, client.pace, async ({ name, declared, role, files }): Promise<Holding[]> => {
     const held = files && readCredentials(files)
     if (files === undefined || held === undefined) return []
-    // Check each role separately. If `up` was once run against a different Vault, the role's credentials may come from
-    // that Vault.
+    // Check that each role's credentials came from this Vault. An earlier `plenum up` may have issued some of them from
+    // a different Vault.
     await requireOwnServer(hub, endpoint, { role: { name, files } })
     const is = (state: HeldCredential['state'], info?: SecretIdInfo): Holding[] => [
       { name, declared, files, info, credential: { role, folder: files.folder, state, expiresAt: info?.expiresAt } },
@@ -136,8 +136,8 @@ export async function readHoldings(
 }
 
 /**
- * Returns undefined if the error means that the role or its auth method no longer exists. In both cases the role's
- * secret IDs are invalid. Rethrows other errors.
+ * Ignores the error if the role or its auth method no longer exists, which just means that the secret ID is invalid.
+ * Rethrows other errors.
  */
 export function unlessRoleGone(error: unknown): undefined {
   if (error instanceof VaultError && /does not exist|no handler for route/.test(error.errors.join())) return undefined

@@ -1,8 +1,9 @@
 /**
- * Reports AppRole lockouts. Vault locks a role after a few login attempts with a revoked secret ID, and then rejects
- * the role's valid secret IDs too. When Plenum enables the auth method itself, it disables lockout. If the auth method
- * already existed, other applications may depend on it, so Plenum leaves lockout enabled and only reports the locked
- * roles.
+ * Reports AppRole lockouts. After a few login attempts with a revoked secret ID, Vault locks the role and rejects its
+ * valid secret IDs too.
+ *
+ * Plenum disables lockout when it creates the auth method. An existing auth method may serve other applications, so
+ * Plenum leaves its settings alone and only reports the locked roles.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'
@@ -27,15 +28,13 @@ export interface LockedRole {
   readonly unlock: string
 }
 
-/** Returns the locked-out roles. The list is also empty if this token cannot see lockouts. */
+/** Returns the locked-out roles. Returns an empty list if the caller's token is not allowed to list them. */
 export async function readLockedRoles(hub: OpenHub, at: Connected): Promise<LockedRole[]> {
   const locked = await readLocks(hub, at)
   return locked === 'hidden' ? [] : locked
 }
 
-/**
- * Returns the locked-out roles, or `hidden` if lockout may be enabled but this token cannot see which roles are locked.
- */
+/** Returns the locked-out roles. Returns `hidden` if lockout may be enabled but Vault denies access to the list. */
 export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole[] | 'hidden'> {
   const { endpoint, client, signal } = at
   const lockout = await readLockout(endpoint, client, signal)
@@ -72,7 +71,7 @@ export async function lockoutRisk(
   const lockout = names.length === 0 ? undefined : await readLockout(endpoint, client, signal)
   if (lockout === undefined) return []
   return [
-    `auth/${AUTH_MOUNT} may lock a role after logins with a retired secret ID (by default after 5 attempts, for 15 minutes), and then rejects its NEW secret ID too`,
+    `if a client keeps trying a retired secret ID, auth/${AUTH_MOUNT} may lock the role (by default after 5 attempts, for 15 minutes). A locked role rejects its NEW secret ID too`,
     ...[...new Set(names)].map((name) => `  to unlock the role: ${unlockCommand(endpoint, lockout, name)}`),
     `  to prevent lockouts: ${disableLockoutCommand(AUTH_MOUNT)} (run as an administrator; affects every role of that auth method)`,
   ]

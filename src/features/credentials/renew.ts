@@ -1,7 +1,6 @@
 /**
- * Replaces the credentials on this machine that are no longer valid or expire soon. A replaced secret ID keeps working
- * until it is retired or expires, so no client fails. If the token cannot replace one credential, the others are still
- * renewed.
+ * Renews this machine's credentials if they are no longer valid or expire soon. Clients are not interrupted, because an
+ * old secret ID keeps working until it is retired or expires. If Vault denies one renewal, the others still go ahead.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { accessOf, isReader, readersOf, TIMER } from '../../hub/index.ts'
@@ -45,7 +44,7 @@ export interface RenewedCredentials extends Retirement {
   readonly denied: readonly string[]
 }
 
-const AS_OPERATOR = "run this with an operator's token, or after `plenum login --admin`"
+const AS_OPERATOR = 'use a token with the `operator` role, or run `plenum login --admin` first'
 
 function manualRenewalHint({ target, run, environment }: OpenHub): string {
   if (target.kind === 'embedded') return 'run `plenum down`, then `plenum up` to issue new credentials'
@@ -122,11 +121,11 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           preview(`update Airflow's settings in ${shown(folder)}`)
         else if (isPage && fresh)
           preview(`copy the new secret ID of role ${role} to the credential folder of Airflow's API server`)
-        // Do not consider retiring the old secret ID in the run that writes the new one into the settings. No client
-        // can have loaded the new one yet.
+        // If this run writes the new secret ID into the settings, no client has loaded it yet. The old secret ID must
+        // then stay valid until a later run.
         if (info !== undefined && !fresh && !(preview !== undefined && isUndelivered(holding))) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
-          justReplaced.push({ role, why: 'running clients still use it' })
+          justReplaced.push({ role, why: 'running clients still use the old secret ID' })
         result[fresh ? 'issued' : 'kept'].push(role)
       }
       warnOfManagedChanges(hub, observer)
@@ -137,8 +136,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
 }
 
 /**
- * Returns the endpoint to write into Airflow's settings. VAULT_ADDR is ignored unless plenum.yaml lists that address,
- * because it may be temporary, such as a port-forward.
+ * Returns the endpoint to write into Airflow's settings. VAULT_ADDR may be a temporary address, such as a port-forward,
+ * so it is used only if plenum.yaml also lists it.
  */
 async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
   return isDeclared(hub, endpoint) ? endpoint : endpointOf(hub, { ...hub.env.all(), VAULT_ADDR: undefined })

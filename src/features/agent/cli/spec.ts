@@ -13,7 +13,7 @@ export const AGENT_COMMAND = defineCommand({
   name: 'agent',
   summary: 'Run a local, read-only caching proxy for Vault',
   description:
-    "Runs a read-only proxy that logs in to Vault itself, so its clients need no credentials. While Vault is unavailable, it serves cached responses for as long as agent.outage in plenum.yaml allows. When it listens on a port, every user on the machine can read with the agent's role.",
+    'Runs a read-only proxy for Vault. The proxy logs in on behalf of its clients, so they need no credentials. While Vault is unavailable, the proxy serves cached responses, up to the time limit set by agent.outage in plenum.yaml. If the proxy listens on a port, every user on the machine can read secrets through it.',
   options: {
     '--role <name>': 'role to log in as: airflow (default), airflow-shared, team-NAME or project-NAME',
     '--credentials <folder>': {
@@ -21,7 +21,7 @@ export const AGENT_COMMAND = defineCommand({
       env: 'PLENUM_CREDENTIALS',
       conflicts: ['role'],
     },
-    '--config <json>': "contents of agent.json, overriding the credential folder's file",
+    '--config <json>': 'JSON to use instead of agent.json in the credential folder',
     '--port <number>': { help: "port on 127.0.0.1 (default: the role's port in agent.ports)", parse: parsePort },
     '--socket <path>': { help: 'listen on this Unix socket instead of a port', conflicts: ['port'] },
     '--socket-mode <mode>': { help: 'file permissions of the socket (default: 600)', parse: parseMode },

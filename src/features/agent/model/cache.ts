@@ -3,8 +3,8 @@
  * sockets.
  *
  * Invariants:
- * - Each cached response is refreshed after `refreshMs`, even if no client requests it. A revocation is therefore
- *   noticed unless an outage starts within that interval.
+ * - Each cached response is refreshed after `refreshMs`, even if no client requests it. The agent therefore notices
+ *   a revocation within that interval, as long as Vault is available.
  * - An outdated response is removed from the store before any client sees its replacement.
  * - While Vault is unavailable, client reads send no requests to it. Only `tick` does, with one probe per backoff step.
  */
@@ -21,7 +21,7 @@ export interface VaultResponse {
   readonly digest: string
 }
 
-/** A failed request to Vault. `away` means that Vault is unavailable, and `shut-out` that it rejects the login. */
+/** A failed request to Vault. `away` means that Vault is unavailable. `shut-out` means that the agent cannot log in. */
 export interface UpstreamFailure {
   readonly trouble: 'away' | 'shut-out'
   readonly why: string
@@ -173,8 +173,8 @@ export class ResponseCache {
   }
 
   /**
-   * Frees a slot if the cache is full. Only error responses are evicted, so a flood of requests for nonexistent names
-   * never displaces a value.
+   * Frees a slot if the cache is full. Only error responses are evicted, so a flood of 404s cannot push a secret out of
+   * the cache.
    */
   #makeRoom(): boolean {
     if (this.#held.size < MAX_CACHED_RESPONSES) return true

@@ -1,8 +1,8 @@
 /**
  * Handles a client's request, and responds in the format of Vault's API.
  *
- * Invariant: only the path and version of a read under `<mount>/data/` are sent to Vault. The agent responds to token
- * and mount lookups itself, so its own token is never exposed.
+ * Invariant: the agent forwards only reads under `<mount>/data/`, and sends Vault only the path and the version. Token
+ * lookups and mount lookups are answered locally, so clients never see the agent's token.
  */
 import { exactJsonText, type Json, parseExactJson } from '../../../base/sensitive/index.ts'
 import { encodePath, type JsonRecord, VaultUsageError } from '../../../vault/index.ts'
@@ -36,7 +36,7 @@ export async function handleAgentRequest(
   const { keeper, mount, role, namespace, isSocket } = serving
   // Blocks DNS rebinding: a web page whose hostname resolves to 127.0.0.1 still sends that hostname in the Host header.
   if ((!isSocket && !LOOPBACK.test(String(headers['host']))) || 'origin' in headers || 'sec-fetch-site' in headers)
-    return refusal(403, 'rejects browser requests, and hosts other than 127.0.0.1 or localhost')
+    return refusal(403, 'rejects requests from browsers, and requires 127.0.0.1 or localhost in the Host header')
   if (method !== 'GET') return refusal(405, 'is read-only and does not require a login')
   const path = pathOf(url)
   if (path === undefined) return refusal(400, 'received an invalid path')

@@ -75,14 +75,14 @@ async function readOnce(
 ): Promise<VaultResponse | UpstreamFailure> {
   const [path = '', version] = key.split('?version=')
   try {
-    // If no client has requested this missing key since the last refresh, mark the request as a probe. Otherwise
-    // `plenum monitor` would count the same miss again at each refresh.
+    // `plenum monitor` counts lookups of missing keys, but ignores probes. Flag a background refresh of a missing key
+    // as a probe, so that one client lookup is counted only once.
     const query = { ...(version === undefined ? {} : { version }), ...(isIdleMiss ? { [PROBE]: '1' } : {}) }
     const { status, body } = await client.request('GET', path, { query, exactNumbers: true })
     return responseOf(status, body)
   } catch (error) {
-    // The Kubernetes token or JWT cannot be read. Treat that as a rejected login, not as an outage: an agent that
-    // cannot log in would not notice if its access were revoked.
+    // The Kubernetes token or JWT is unreadable, so the agent cannot find out whether its access has been revoked. To
+    // be safe, treat this as a rejected login rather than an outage.
     if (error instanceof VaultUsageError && error.code === 'vault-setting')
       return { trouble: 'shut-out', why: error.message }
     if (!(error instanceof VaultError)) throw error

@@ -70,13 +70,13 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
     screen.say(taken.retained.includes(name) ? `marked ${name} as deleted` : `removed ${name}`)
   if (taken.retained.length > 0)
     screen.say(
-      'the bucket is versioned, so the data of deleted backups remains until a lifecycle rule expires noncurrent versions',
+      'the bucket is versioned, so it still stores the deleted backups; to remove them, use a lifecycle rule that expires noncurrent versions',
     )
   if (taken.notIncluded !== undefined) {
     const { keyFile, environments } = taken.notIncluded
     screen.say(`not in the backup: the unseal key ${keyFile}`)
     screen.say(
-      '  a restore needs this key and your private key: keep copies of both off this machine, separate from the backups',
+      '  a restore needs the unseal key and your private key: keep copies of both off this machine, separate from the backups',
     )
     screen.say(
       '  to restore on a new machine: `plenum backup restore --from LOCATION --identity PRIVATE_KEY --seal UNSEAL_KEY`',
@@ -95,7 +95,7 @@ export async function setup(options: SetupFlags, screen: Screen): Promise<number
   const dryRun = startDryRun(options, screen)
   const done = await interruptible((signal) => setUpBackup(hub, { observer: screen, signal, preview: dryRun?.preview }))
   if (dryRun !== undefined) return dryRun.conclude(done)
-  screen.say(`backups log in as role ${done.role}, with the credentials in ${shown(done.folder)}`)
+  screen.say(`the backup command will log in as role ${done.role}, with the credentials in ${shown(done.folder)}`)
   screen.document(done)
   return 0
 }
@@ -132,7 +132,7 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
   else if (unchecked > 0)
     screen.fail(
       `${unchecked} of ${total} backups could not be read, and were not checked`,
-      'check the permissions, the KMS key and the storage class of their files',
+      'check the permissions, KMS key and storage class of the backup files',
       'backup-place',
     )
   else
@@ -187,7 +187,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   )
   const texts = {
     restored: `restored from ${done.name}${done.before === undefined ? '' : `; the previous data is saved in ${done.before}`}`,
-    unchanged: `nothing to restore: Vault already has every version of this entry that is in ${done.name}`,
+    unchanged: `nothing to restore: all versions of this entry in backup ${done.name} are already in Vault`,
     declined: 'nothing was changed',
   }
   for (const text of [texts[done.outcome], ...done.notes]) screen.say(text)
@@ -197,7 +197,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   if (done.unfinished === null || done.unfinished === undefined) return 0
   screen.fail(
     `the restore is not finished: ${done.unfinished}`,
-    'run the same command again, after `plenum login --admin` if needed; `plenum verify` fails until the restore is finished',
+    'run `plenum login --admin` if needed, then repeat the restore command; `plenum verify` fails until the restore is finished',
     'restore-unfinished',
   )
   return 1
@@ -222,7 +222,7 @@ function printAfterRestore(
   for (const { kind, id, status, reason, fix, ...check } of rotated) {
     const title = `${kind} ${visible(id)}`
     const why = visible(reason ?? '')
-    if (status === 'works') screen.say(`${title} was tested against the system that it logs in to, and works`)
+    if (status === 'works') screen.say(`${title} works: its credentials were tested against the target system`)
     else if (status === 'stale') screen.warn(`${title} is stale: ${why}`, fix ?? undefined, 'rotation-stale')
     else if (status === 'expiring') screen.warn(`${title} works, but ${why}`, fix ?? undefined)
     else if (check.cause === 'no-provider')

@@ -26,11 +26,11 @@ const AT = {
 const KEYS = {
   '--identity <file>': { help: 'private age or PGP key that decrypts the backup or a key share', repeat: true },
   '--shares <file>': {
-    help: 'file with an encrypted key share, or plaintext shares one per line (- for stdin)',
+    help: 'file with one encrypted key share, or with one plaintext share per line (- for stdin)',
     repeat: true,
   },
   '--dir <folder>': "the cluster's folder, with its seal and key shares (default: cluster/ENV)",
-  '--seal <file>': "unseal key file of an embedded store or `plenum server`, or a file with a cluster's seal block",
+  '--seal <file>': 'file with the unseal key (embedded store, `plenum server`) or the seal block (cluster)',
 } as const
 
 export const BACKUP_OPTIONS = {
@@ -66,11 +66,11 @@ export const RESTORE_OPTIONS = {
   ...AT,
   '--entry <id>': 'restore only this connection, variable or secret into the running Vault',
   '--overwrite': {
-    help: 'save, then overwrite, all data in an initialised Vault',
+    help: 'back up an initialised Vault, then replace all of its data',
     alias: '--replace',
     conflicts: ['entry'],
   },
-  '--recipient <key>': { help: 'public key to encrypt the backup that --overwrite takes', repeat: true },
+  '--recipient <key>': { help: 'public key for encrypting the backup taken before --overwrite', repeat: true },
   '--leave-open': 'do not reapply revocations and removals made after the backup: revoked access WORKS AGAIN',
   ...KEYS,
   ...YES,

@@ -11,7 +11,7 @@ export const BACKUP_COMMAND = defineCommand({
   name: 'backup',
   summary: 'Create, test and restore encrypted backups',
   description:
-    "Takes a snapshot of the environment's Vault, encrypts it and stores it. Removes the oldest backups, but never the last verified one. The first backup, and every seventh after it, is verified by a restore test: it is restored to a temporary server on this machine and compared version by version.",
+    "Takes a snapshot of the environment's Vault, encrypts it and stores it. Removes the oldest backups, but never the last verified one. A restore test verifies the first backup and every seventh backup after that. The test restores the backup to a temporary server on this machine, and compares every secret version with Vault.",
   options: BACKUP_OPTIONS,
   examples: [
     'plenum backup -e prod --to /var/backups/plenum --recipient backup.pub --prove',
@@ -23,7 +23,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'setup',
       summary: 'Create credentials for unattended backups',
       description:
-        "Creates the `backup` role and stores its credentials on this machine. The role can take snapshots of the whole Vault and read every value in the hub's mount. Needs an operator's token. `plenum cluster harden` does the same for a cluster.",
+        "Creates the `backup` role and stores its credentials on this machine. The role can take snapshots of the whole Vault and read every value in the hub's mount. This command needs a token with the `operator` role. On a cluster, `plenum cluster harden` includes this setup.",
       options: DRY_RUN,
       examples: ['plenum backup setup -e prod'],
       run: async (options, screen) => (await commands()).setup(options, screen),
@@ -32,7 +32,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'list',
       summary: 'List backups and check their integrity',
       description:
-        "Lists this environment's backups, newest first, and checks each file against its recorded size and SHA-256. Exits with status 1 if a backup is missing or damaged. Needs no key and no running Vault. If Vault is reachable, it also marks backups from another cluster and warns if the last recorded backup is missing.",
+        "Lists this environment's backups, newest first, and checks each file against its recorded size and SHA-256. Exits with status 1 if a backup is missing or damaged. Needs no key and no running Vault. If Vault is reachable, the list also shows which backups come from another cluster. A warning appears if the last backup recorded in Vault is missing.",
       options: LIST_OPTIONS,
       examples: ['plenum backup list -e prod --from /var/backups/plenum'],
       run: async (options, screen) => (await commands()).list(options, screen),
@@ -51,7 +51,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'restore',
       summary: 'Restore a whole backup, or one entry with its history',
       description:
-        "Restores everything into uninitialised nodes that use the original seal. Do not run `cluster init` first. To restore an embedded store on a new machine, pass its unseal key with --seal. With --entry, only that entry's lost versions are written, as new versions. A restore brings back whatever was revoked, removed or retired after the backup. Plenum lists those changes and reapplies them once you confirm. It also tests whether the restored values of rotated entries still work.",
+        'Restores a backup into uninitialised nodes, so do not run `cluster init` first. The nodes must use the same seal as the cluster that was backed up. To restore an embedded store on a new machine, pass its unseal key with --seal. With --entry, Plenum restores only the lost versions of one entry, and writes them as new versions. A restore brings back whatever was revoked, removed or retired after the backup. Plenum lists those changes and reapplies them once you confirm. For rotated entries, Plenum also tests whether the restored values still work.',
       arguments: NAME,
       options: RESTORE_OPTIONS,
       examples: [

@@ -1,4 +1,7 @@
-/** Detects when backups from several stores make the choice ambiguous, and lists the candidates for the user. Pure. */
+/**
+ * Detects when Plenum cannot safely choose a backup, because the backups come from several stores. Lists the candidates
+ * for the user. Pure.
+ */
 import { isoMinute } from '../../../base/text/time.ts'
 import type { Backup } from '../../../core/backups/stored.ts'
 
@@ -10,11 +13,11 @@ export function originNoun({ server }: Pick<Backup, 'server'>): string {
 }
 
 /**
- * Returns a reason to suspect that the running store is a replacement for a lost store. The user would then want a
- * backup of the lost store. `all` is sorted newest first.
+ * Checks whether the running store may have replaced a lost store, and returns the evidence as a message. If it has,
+ * the user probably wants a backup of the lost store. `all` is sorted newest first.
  *
- * For the embedded server, any backup of an older store is such a reason, because Plenum creates a new store without
- * asking.
+ * Plenum creates an embedded store without asking. So for the embedded server, any backup of an older store counts as
+ * evidence.
  */
 export function ambiguityReason(
   running: string,
@@ -24,11 +27,11 @@ export function ambiguityReason(
   if (newest === undefined) return 'none of the backups is from the running Vault'
   if ((newest.declared?.missing ?? 0) > 0) return 'the newest backup of the running Vault is missing declared entries'
   if (newest.server === 'plenum' && all.at(-1)?.origin !== running)
-    return 'the running store is not the oldest, so it may be a replacement for a lost store'
+    return 'the oldest backup is from a different store, so the running store may have replaced a lost one'
   return undefined
 }
 
-/** Formats the newest few backups of each origin, one per line. */
+/** Formats the newest few backups of each store or cluster, one per line. */
 export function choicesOf(all: readonly Backup[], running: string | undefined): string[] {
   const counts = new Map<string, number>()
   return all.flatMap((one) => {

@@ -1,8 +1,11 @@
 /**
- * Compares a restored mount with the running one, which may change during the comparison. A version is immutable, and
- * is identified by its number and creation time. Two rules follow. A version that exists in both mounts must have the
- * same value in both. A version created before the snapshot must exist in the restored mount. Any other difference is a
- * change made after the backup.
+ * Compares a restored mount with the live mount, which may change during the comparison.
+ *
+ * A secret version is immutable, and is identified by its number and creation time. The comparison checks two rules:
+ * - If a version exists in both mounts, its two values must be equal.
+ * - If a version was created before the snapshot, the restored mount must contain it.
+ *
+ * Any other difference is a change made after the backup.
  *
  * Invariant: values are compared by keyed digests, and the key is discarded after the comparison.
  */
@@ -37,15 +40,15 @@ export interface Comparison {
   /** The number of versions that exist in both mounts with equal values. */
   versions: number
   /**
-   * The number of versions in the backup that the running Vault has since deleted or dropped, excluding `ownFolder`.
+   * How many of the backup's versions are no longer in the running Vault. Versions under `ownFolder` are not counted.
    */
   changedSince: number
   readonly faults: string[]
 }
 
 /**
- * Vault timestamps a write before committing it. If a write began within this time before a snapshot, it may therefore
- * be missing from the snapshot.
+ * Vault timestamps a write before committing it. A snapshot may therefore lack a write that is dated up to this many
+ * milliseconds earlier.
  */
 const IN_FLIGHT_WRITE_MS = 30_000
 

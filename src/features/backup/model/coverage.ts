@@ -41,7 +41,7 @@ export function coverageOf({ file, stored, backup, replacedAt }: Sources, now: n
     )
   if (backup.sequence === undefined)
     gaps.push(
-      `this backup was taken by a Plenum release that had no revocation log: ${UNKNOWN} with that release may work again`,
+      `this backup was taken by an older Plenum release that did not log revocations: ${UNKNOWN} using that release may work again`,
     )
   else if (backup.markedAt === undefined)
     gaps.push('Vault has no record of this backup, so other machines may not have logged their later revocations')

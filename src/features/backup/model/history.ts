@@ -1,6 +1,6 @@
 /**
- * Decides which versions of a backed-up entry to write on top of the entry's versions in Vault. The decision depends
- * only on the values. A second run therefore finishes an interrupted restore, and further runs do nothing. Pure.
+ * Decides which versions of an entry to copy from a backup into Vault. The decision compares only values, so it is safe
+ * to repeat: a second run finishes an interrupted restore, and further runs do nothing. Pure.
  */
 interface Digested {
   /** Undefined for a deleted version. */
@@ -8,8 +8,8 @@ interface Digested {
 }
 
 /**
- * Returns the backup's versions to write: first the older versions whose values Vault no longer has, and then the
- * newest version. All lists are sorted oldest first.
+ * Returns the versions to copy from the backup. Older versions are included only if Vault no longer has their values.
+ * The backup's newest version comes last. All lists are sorted oldest first.
  */
 export function versionsToWrite<One extends Digested>(saved: readonly One[], present: readonly Digested[]): One[] {
   const unmatched = present.map(({ digest }) => digest)

@@ -7,8 +7,8 @@ import type { Backup, CheckedBackup } from '../../../core/backups/stored.ts'
 type Known = Pick<Backup, 'proof'>
 
 /**
- * Returns true if none of the last `every` backups, including the one just taken, has passed a restore test. If a test
- * fails or is skipped, the next backup is therefore tested too. If `every` is 0, a test is never due.
+ * Returns true if none of the last `every` backups has passed a restore test. That count includes the backup just
+ * taken. After a failed or skipped test, the next backup is due for a test too. If `every` is 0, a test is never due.
  */
 export function isRestoreTestDue(backups: readonly Known[], every: number): boolean {
   return every > 0 && backups.slice(0, every).every(({ proof }) => proof === undefined)

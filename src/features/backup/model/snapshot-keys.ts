@@ -6,8 +6,8 @@ const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`
 const OMITTED_KEYS = [
   // Omit audit devices: they would write to the production logs, or block every request if they could not write.
   /^core\/(?:local-)?audit(?:\/|$)/,
-  // Omit the leader's address and lock, or a standby would connect to the node that was the leader when the snapshot
-  // was taken.
+  // Omit the leader's address and lock. Otherwise the temporary server could connect to the leader of the cluster that
+  // was backed up.
   /^core\/(?:leader\/|lock$)/,
   // Omit secret leases, or the temporary server would revoke real credentials in external systems. Token leases are
   // kept so that the tokens stay valid.
@@ -16,15 +16,15 @@ const OMITTED_KEYS = [
   /^auth\/[^/]+\/(?!(?:role|role_id|secret_id|secret_id_local|accessor|accessor_local|user)\/|salt$)/,
 ]
 
-/** Keys that only KV version 2, the identity store or a cubbyhole writes. */
+/** Storage keys that identify a harmless engine: KV version 2, the identity store or a cubbyhole. */
 const PASSIVE_KEY = new RegExp(
   `^(?:${UUID}/(?:upgrading|policy/metadata)$|packer/|oidc_provider/|oidc_tokens/|[A-Za-z\\d]{24,}(?:\\.\\w+)?/)`,
 )
 const PASSIVE_TYPES: ReadonlySet<string> = new Set(['kv', 'generic', 'cubbyhole', 'identity', 'transit', 'totp'])
 
 /**
- * Checks whether a storage key must be omitted from the scratch server's copy. Reading the hub's mount needs none of
- * these keys.
+ * Returns true if a storage key must be removed from the snapshot before a temporary server restores it. The hub's
+ * mount stays readable without these keys.
  */
 export function isLeftOut(key: string): boolean {
   const inNamespace = withoutNamespace(key)
@@ -37,11 +37,11 @@ export function serverOfSnapshot(keys: readonly string[]): 'vault' | 'openbao' {
 }
 
 /**
- * Describes each part of a snapshot that may act on other systems. An engine is included unless its type or its storage
- * keys show that it cannot.
+ * Describes each part of a snapshot that may change other systems. An engine is skipped only if its type or its storage
+ * keys show that it is harmless.
  *
- * `engines` lists the running Vault's engines by UUID. Their types also apply to the snapshot, because a mount never
- * changes its type.
+ * `engines` lists the running Vault's engines by UUID. A mount never changes its type, so the same UUID has the same
+ * type in the snapshot.
  */
 export function activeParts(keys: readonly string[], engines: ReadonlyMap<string, Engine>): string[] {
   const isPassive = new Map<string, boolean>()

@@ -52,7 +52,7 @@ function stepsOf(system: System, { name, branch, secrets, mount, include }: Writ
     mount !== null &&
       `configure Vault to trust the jobs' tokens:\n       vault auth enable -path=${mount} jwt\n       vault write auth/${mount}/config oidc_discovery_url=${issuer} bound_issuer=${issuer}`,
     mount !== null &&
-      "create the roles: run `plenum apply` twice with the operator's token (the first run lets that token create them);\n     with `confined: true`, run `plenum admin` instead and give its output to Vault's administrator",
+      "create the pipeline's roles: run `plenum apply` twice as the `operator` role (the first run grants the permission to create them);\n     if the environment sets `confined: true`, run `plenum admin` instead and give its output to Vault's administrator",
     `protect the branch ${branch}${isGithub ? `, and create the environment ${name}, restricted to that branch` : ''}`,
     secrets.length > 0 &&
       `add these ${isGithub ? 'secrets' : 'masked, protected variables'} to the environment ${name}: ${secrets.join(', ')}`,
@@ -76,7 +76,7 @@ export async function planCommand(options: PlanFlags, screen: Screen): Promise<n
     screen.document({ ...planDocument(plan), ...plan.review, refused: plan.refused })
     if (plan.refused.length === 0) return 0
     screen.fail(
-      'this branch refers to a variable, file or Vault secret that would be rejected after the merge',
+      'this branch has an `env`, `file` or `vault` reference that would be rejected after the merge',
       'see the plan for each rejected reference and how to fix it',
     )
     return 1

@@ -25,8 +25,9 @@ export const CI_COMMAND = defineCommand({
     writing('gitlab', 'GitLab CI'),
     defineCommand({
       name: 'plan',
-      summary: 'Plan a pull request, without access to values',
-      description: "Checks the hub, and compares its declarations with another commit and with Vault's metadata.",
+      summary: 'Plan a pull request without reading secret values',
+      description:
+        "Validates the hub's configuration, and compares it with the --base commit and with the metadata in Vault.",
       options: PLAN_OPTIONS,
       examples: ['plenum ci plan -e prod --base origin/main --offline'],
       run: async (options, screen) => (await commands()).planCommand(options, screen),

@@ -1,9 +1,11 @@
 /**
  * Generates the pipeline file for GitHub Actions or GitLab CI. Pure.
  *
- * The pipeline has three jobs: `check` has no credential, `plan` has a credential that cannot read values, and only
- * `apply` gets the values. Plenum is installed from a tarball in the repository, because the name `plenum` on npm
- * belongs to an unrelated package.
+ * The pipeline has three jobs. `check` has no access to Vault. `plan` can log in to Vault but cannot read secret
+ * values. Only `apply` gets the secret values.
+ *
+ * Plenum is installed from a tarball in the repository, because the name `plenum` on npm belongs to an unrelated
+ * package.
  */
 import { stringify } from 'yaml'
 import { type Hub, type Pipeline, pipelineFile, type PipelineScope } from '../../../hub/index.ts'
@@ -132,8 +134,8 @@ function gitlab(one: PipelineDescription): object {
     [`${name}:apply`]: {
       stage: 'deploy',
       ...common,
-      // Do not inherit default variables, because any included file could define them. Such a file could set
-      // NODE_OPTIONS, or supply a substitute for a missing password.
+      // Do not inherit the pipeline's default variables, because any file that .gitlab-ci.yml includes can define them.
+      // Such a file could set NODE_OPTIONS, or choose the value of a password that is missing from CI.
       inherit: { ...common.inherit, variables: false },
       rules: ['push', 'web'].map((by) => ({
         if: `$CI_PIPELINE_SOURCE == "${by}" && $CI_COMMIT_BRANCH == "${branch}"`,

@@ -1,6 +1,6 @@
 /**
- * Checks a pipeline against the limits of what GitHub and GitLab can store and isolate. Messages never include a value.
- * Pure.
+ * Checks a pipeline against the limits of GitHub and GitLab, such as the number and size of secrets. Messages never
+ * include a secret value. Pure.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
@@ -42,7 +42,7 @@ export function limitationsOf(needs: Needs): Limitation[] {
 function ofGithub({ values }: Needs): (Limitation | undefined)[] {
   const tooMany = {
     text: `the pipeline needs ${values.size} secrets, but GitHub allows only ${MAX_GITHUB_SECRETS} per environment`,
-    hint: 'use one pipeline per team (--project), or store values in Vault with `generate` or `external`\ndo not move the rest to repository secrets, which any branch can read',
+    hint: 'use one pipeline per team (--project), or store values in Vault with `generate` or `external`\ndo not work around the limit with repository secrets, because any branch can read them',
   }
   return [
     values.size > MAX_GITHUB_SECRETS ? tooMany : undefined,
@@ -56,7 +56,7 @@ function ofGithub({ values }: Needs): (Limitation | undefined)[] {
 function ofGitlab({ values, areTeamsApart }: Needs): (Limitation | undefined)[] {
   const includes = {
     text: "on GitLab, any file included by .gitlab-ci.yml can access this pipeline's role and variables",
-    hint: "require the hub owners' approval for changes to .gitlab-ci.yml and every file it includes, including team pipelines\nor give each team its own GitLab project",
+    hint: "require the hub owners' approval for changes to .gitlab-ci.yml and its included files, such as team pipelines\nor give each team its own GitLab project",
   }
   return [
     areTeamsApart ? includes : undefined,

@@ -65,7 +65,10 @@ export function declaredState(revision: Revision, scope: PipelineScope, key: Fin
   return [...settings.filter(({ kind }) => kind === 'policy' || kind === 'role'), ...entries]
 }
 
-/** Returns the entries of both commits, each with the path it should have before the merge. */
+/**
+ * Returns every entry that either commit declares. If both declare an entry, uses its path on the target branch,
+ * because Vault stores it there until the merge.
+ */
 export function entriesOf(before: readonly Desired[], after: readonly Desired[]): DesiredEntry[] {
   return [...new Map([...after, ...before].filter((one) => 'path' in one).map((one) => [one.address, one])).values()]
 }
@@ -102,8 +105,8 @@ function asApplied({ external, metadata }: DesiredEntry): Stored {
 }
 
 /**
- * Reports an entry as drift if its latest version was written outside Plenum. The entry's value may have changed even
- * though its reference has not.
+ * Reports an entry as drifted if its latest version was written outside Plenum. The preview cannot read values, so it
+ * must assume that this write changed the value.
  */
 function withDrift(plan: Plan, stored: Compared['stored']): Plan {
   const drifted = plan.changes.flatMap(({ action, kind, address, fields }): Drift[] => {
@@ -135,7 +138,9 @@ export function previewText(
 ): string {
   const rows = isEmptyPlan(plan) ? 'no changes found' : renderPlan(plan, { ...how, paint: UNPAINTED })
   const unseen =
-    plan.hidden.length === 0 ? '' : `\n${plan.hidden.length} not compared: the pull request role has no access to them`
+    plan.hidden.length === 0
+      ? ''
+      : `\n${plan.hidden.length} not compared: access denied to the Vault role for pull requests`
   const compared = how.offline ? 'the target branch; Vault was not queried' : "the target branch and Vault's metadata"
   const heading = `${plural(refused.length, 'reference')} would be rejected after the merge\n\n`
   const refusals =
@@ -147,8 +152,8 @@ export function previewText(
 const MAX_COMMENT_LENGTH = 60_000
 
 /**
- * Builds the pull request comment. The first line is the same in every run, so that a later run can find the comment.
- * The plan is an indented code block, so no name in the plan can end the block early.
+ * Builds the pull request comment. The first line never changes, so that a later run can find and update the comment.
+ * The plan goes in an indented code block, because backticks in a name could close a fenced block.
  */
 export function commentText(name: string, preview: string): string {
   const block = preview.replaceAll(/^/gm, '    ')

@@ -1,6 +1,6 @@
 /**
- * Collects the changes that a pull request's reviewer must see besides the plan: references, moves between teams, and
- * sharing. Pure.
+ * Collects the changes that a pull request's reviewer needs to see in addition to the plan: where values come from,
+ * which team owns an entry, and who may read it. Pure.
  */
 import { relative } from 'node:path'
 import { table } from '../../../base/text/table.ts'
@@ -31,8 +31,8 @@ export type ReferenceChange = {
   /** The reference as displayed, such as `$NAME`, `file keys/a.pem` or `password of company/proxy`. */
   readonly reference: string
   /**
-   * The field's reference in this project on the target branch. Null if the field had no `env`, `file` or `vault`
-   * reference there.
+   * The `env`, `file` or `vault` reference that the same field of the same project has on the target branch. Null if
+   * there is none.
    */
   readonly before: string | null
 }
@@ -50,8 +50,8 @@ export type SharingChange = {
 }
 
 /**
- * A variable or file that passes from one project to another: this project refers to it, and the other project stops
- * using it in this branch.
+ * An environment variable or file that changes hands in this branch: one project stops using it, and another project
+ * refers to it.
  */
 export type Takeover = Omit<ReferenceChange, 'before' | 'kind'> & { readonly from: string }
 
@@ -59,8 +59,8 @@ export interface Review {
   readonly references: ReferenceChange[]
   readonly takeovers: Takeover[]
   /**
-   * The entries that are newly declared as `external`. If an import or sync finds a value with such an entry's id, it
-   * will store the value under the project that declares the entry.
+   * The entries that this branch newly declares as `external`. Such a declaration claims the ID: a later import or sync
+   * gives any value with that ID to the declaring project.
    */
   readonly claims: { readonly address: Address; readonly project: string }[]
   readonly moves: Move[]
@@ -77,7 +77,7 @@ interface Revisions {
 
 const addressOfEntry = ({ kind, id }: DeclaredEntry): Address => addressOf(kind, id)
 
-/** Identifies an entry's team by its name in Vault, which stays the same when the project is renamed. */
+/** Returns the name that an entry's team has in Vault. This name stays the same when the project is renamed. */
 const teamOf = ({ hub }: ResolveOptions, { project }: DeclaredEntry): string => vaultNameOf(hub, project)
 
 export function reviewOf({ base, head, project }: Revisions): Review {
@@ -116,8 +116,8 @@ export function reviewOf({ base, head, project }: Revisions): Review {
 }
 
 /**
- * Finds references to a variable or file that another team stops using in this branch. Such a reference is allowed, but
- * it needs review because the variable or file may still contain the other team's value.
+ * Finds environment variables and files that pass from one team to another in this branch. This is allowed, but needs
+ * review: the variable or file may still contain the previous team's secret.
  */
 function takeoversOf(base: ResolveOptions, head: ResolveOptions): Takeover[] {
   const uses = unlistedUses(head.hub)
@@ -147,8 +147,9 @@ function nameOf(revision: ResolveOptions, { reference }: ReferenceUse): string {
 }
 
 /**
- * Returns the references that an apply would reject. `added` lists the rejections caused by this branch. `existing`
- * lists the rejections that already occur on the target branch. Those must not block other teams' pull requests.
+ * Returns the references that an apply would reject. `added` lists the rejections that this branch causes, and
+ * `existing` lists the ones already on the target branch. The lists are separate so that an existing problem does not
+ * block other teams' pull requests.
  */
 export function refusalsOf({ base, head, project }: Revisions): Record<'added' | 'existing', BrokenReference[]> {
   const keyOf = (revision: ResolveOptions, { entry, reference }: ReferenceUse): string => {
@@ -167,7 +168,8 @@ export function refusalsOf({ base, head, project }: Revisions): Record<'added' |
     const list = wasRefused.get(keyOf(head, use)) === true ? existing : added
     if (refusal !== undefined) list.push(brokenReference(use, refusal))
   }
-  // A team's own pipeline has only that team's values, so its references cannot conflict with another team's.
+  // A pipeline for a single team receives only that team's secrets, so there is no need to check for conflicts with
+  // other teams.
   const unlisted = project === undefined ? unlistedUses(head.hub) : []
   const fresh = unlisted.filter((use) => !wasRefused.has(keyOf(head, use)) && refusalIn(head, use) === undefined)
   return { added: [...added, ...contestsOf(head, fresh).map((one) => contestRefusal(head.hub, one))], existing }

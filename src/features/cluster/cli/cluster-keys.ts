@@ -138,12 +138,15 @@ export async function rootToken(flags: RootTokenFlags, screen: Screen): Promise<
   screen.document({ token: token.reveal() })
   screen.print(token.reveal())
   screen.say(
-    'this token has unlimited access and never expires; to revoke it, run `plenum cluster harden` with it in VAULT_TOKEN',
+    'this token has unlimited access and never expires; to revoke it, set VAULT_TOKEN to the token and run `plenum cluster harden`',
   )
   return 0
 }
 
 function warnOfToken(screen: Screen): void {
   if (readVaultEnvironment(screen.io.env).token !== undefined)
-    screen.warn('VAULT_TOKEN is set and takes precedence over this session', 'unset VAULT_TOKEN to use the session')
+    screen.warn(
+      'VAULT_TOKEN is set, so Plenum will use that token instead of your new login session',
+      'unset VAULT_TOKEN to use the session',
+    )
 }

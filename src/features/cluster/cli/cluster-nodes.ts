@@ -29,20 +29,20 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   screen.say(written.length === 0 ? `${where} is up to date` : `wrote ${plural(written.length, 'file')} in ${where}`)
   if (cluster.seal.kind === 'static' && written.includes(cluster.seal.keyFile))
     screen.warn(
-      `the data and its backups cannot be decrypted without ${where}/${cluster.seal.keyFile}`,
+      `the cluster's data and backups cannot be decrypted without the seal key ${where}/${cluster.seal.keyFile}`,
       'this file is not tracked by git, so keep a copy in a safe place',
     )
   if (options.newSealKey === true)
     screen.warn('the old seal key can still decrypt the data until every node has restarted with its new files')
   if (options.newCa === true)
     screen.warn(
-      'clients that trust only the old ca.pem will fail once the nodes use their new files',
-      'first give clients ca.pem and ca.pem.before combined into one file; after the nodes have switched, give them only ca.pem',
+      'clients that trust only the old ca.pem will fail to connect once the nodes use their new certificates',
+      'first concatenate ca.pem and ca.pem.before, and give the result to clients; once all nodes use the new certificates, clients need only ca.pem',
     )
   const updated = replaced.includes(cluster.caFile) ? trustNewCa(options) : []
   if (updated.length > 0)
     screen.warn(
-      `the credential folders of the roles ${updated.join(', ')} now trust both the old and the new CA: copy each folder to the machines that use it before you restart a node`,
+      `both the old and the new CA are now in the credential folders of these roles: ${updated.join(', ')}. Before you restart a node, copy each folder to the machines that use it`,
       `after all nodes have restarted, run \`plenum up -e ${options.environment}\` to remove the old CA from the credential folders`,
     )
   screen.say(

@@ -10,7 +10,7 @@ export const KEY_COMMANDS = [
     name: 'init',
     summary: 'Initialize the cluster and encrypt a key share for each holder',
     description:
-      'Initialises the cluster, writes an encrypted key share for each holder and the encrypted root token, and waits until every node is an unsealed voter. If the cluster initialised itself, this creates its recovery keys instead.',
+      'Initialises the cluster. Writes the encrypted root token, and an encrypted key share for each holder. Then waits until every node is unsealed and is a raft voter. If the cluster initialised itself, this command creates the recovery keys instead.',
     options: INIT_OPTIONS,
     examples: ['plenum cluster init -e prod --holder platform.pub --holder security.asc --holder safe.pub'],
     run: async (options, screen) => (await commands()).init(options, screen),
@@ -19,7 +19,7 @@ export const KEY_COMMANDS = [
     name: 'unseal',
     summary: 'Unseal every sealed node',
     description:
-      'Submits key shares to every sealed node, joins new nodes to the cluster and waits for a leader. The nodes remember submitted shares, so each holder can run this on their own machine. With --identity but no --shares, it uses the shares in the --keys folder that the private key can decrypt.',
+      'Submits key shares to every sealed node, joins new nodes to the cluster and waits for a leader. The nodes remember submitted shares, so each holder can run this command on their own machine. If you pass --identity without --shares, Plenum looks in the --keys folder for shares that your private key can decrypt.',
     options: UNSEAL_OPTIONS,
     examples: [
       'plenum cluster unseal -e prod --identity platform.key',
@@ -31,7 +31,7 @@ export const KEY_COMMANDS = [
     name: 'harden',
     summary: 'Set up access and an administrator, then revoke the root token',
     description:
-      "Checks the audit devices. Creates the hub's mount, policies, roles and credentials, a rate limit, a login method for users, and an administrator. Revokes the root token once the administrator has logged in. Writes no secret values.",
+      "Checks the audit devices. Creates the hub's mount, policies, roles and credentials. Also sets up a rate limit, a login method for users, and an administrator account. Revokes the root token once the administrator has logged in. Writes no secret values.",
     options: HARDEN_OPTIONS,
     examples: ['plenum cluster harden -e prod --identity platform.key'],
     run: async (options, screen) => (await commands()).harden(options, screen),

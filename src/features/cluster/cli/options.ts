@@ -25,7 +25,7 @@ const IDENTITY = {
 } as const
 const SHARES = {
   '--shares <file>': {
-    help: 'file with an encrypted key share, or plaintext shares one per line (- for stdin)',
+    help: 'file with one encrypted key share, or with one plaintext share per line (- for stdin)',
     repeat: true,
   },
 } as const
@@ -69,7 +69,7 @@ export const RENEW_OPTIONS = {
   '--force': 'renew certificates even if they are not due',
   '--only <part>': { help: 'renew only certificates or only credentials', choices: ['certificates', 'credentials'] },
   '--wait <duration>': {
-    help: 'how long to wait for a node to serve its certificate (default: 1m)',
+    help: 'how long to wait for a node to serve its new certificate (default: 1m)',
     parse: parseDuration,
   },
   ...DIR,

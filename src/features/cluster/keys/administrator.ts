@@ -1,8 +1,8 @@
 /**
  * Transfers control of a cluster from its root token to an administrator.
  *
- * Invariant: the root token is revoked only after the administrator has logged in. Vault must also have confirmed that
- * the administrator's session can write policies, enable auth methods and generate a new root token.
+ * Invariant: the root token is revoked only after the administrator has logged in and passed a permission check. The
+ * administrator must be able to write policies, enable auth methods and generate a new root token.
  */
 import { ADMINISTRATORS, hasDenial, personPolicy, SESSION } from '../../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -40,8 +40,8 @@ export interface AdministratorOptions {
   /** The administrator's login name. Default: `admin`. */
   readonly admin?: string | undefined
   /**
-   * Returns the administrator's password. Called only when the password is needed. If `isNew` is true, the result may
-   * become the new password, so the user should confirm it to catch typos.
+   * Returns the administrator's password. Called only when the password is needed. `isNew` means that the password may
+   * be saved as a new one, so the prompt should ask twice to catch typos.
    */
   readonly password: (isNew: boolean) => Promise<Sensitive<string>>
 }
@@ -88,7 +88,7 @@ export async function administratorSteps(
   const login = typeof tried === 'object' ? tried : undefined
   if (login === undefined) checkNewPassword(password)
   else await revokeToken(at, login.token)
-  // Issue the token with its maximum TTL, because some of the programs that use it do not renew it.
+  // Give the administrator's token its maximum TTL from the start, because some clients never renew their token.
   const settings = {
     ...SESSION,
     token_ttl: SESSION.token_max_ttl,

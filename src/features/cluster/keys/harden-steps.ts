@@ -62,7 +62,7 @@ export function hasMethod({ methods }: Hardening, mount: string, type: string): 
 
 /**
  * Returns the steps that enable missing audit devices.
- * @throws {ProblemsError} if no audit device would record the later steps
+ * @throws {ProblemsError} if the rest of `cluster harden` would run without an audit log
  */
 export async function auditSteps({ client, described, observer, signal }: Hardening): Promise<AccessStep[]> {
   const present = await listAuditDevices(client, signal)
@@ -76,8 +76,8 @@ export async function auditSteps({ client, described, observer, signal }: Harden
 }
 
 /**
- * Runs the normal planner without any entries, so the plan covers the mount, AppRole, policies and roles. The plan
- * deletes nothing.
+ * Plans the hub's mount, AppRole auth method, policies and roles. Uses the planner of `plenum apply`, with the entries
+ * left out. The plan deletes nothing.
  */
 export async function accessStep({ hub, client, observer, signal }: Hardening): Promise<AccessStep> {
   const how = { access: accessOf(hub.hub, hub.target), resolved: [], client, observer, signal }
@@ -88,7 +88,7 @@ export async function accessStep({ hub, client, observer, signal }: Hardening): 
       'cluster-not-hardened',
       `Plenum cannot set up ${obstacles.join(', ')}; nothing was changed`,
       {
-        hint: 'run `plenum plan` to see why; if you need a token to run it, use `plenum cluster root-token`',
+        hint: 'run `plenum plan` to see why; if you have no token, get one with `plenum cluster root-token`',
       },
     )
   return {
@@ -124,9 +124,9 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
 }
 
 /**
- * Disables lockout on the AppRole auth method. With lockout, one client that keeps trying a revoked secret ID would
- * lock out all clients of its role. Lockout also adds no protection, because secret IDs cannot be guessed. The setting
- * is left unchanged if the auth method has any roles that Plenum does not manage.
+ * Disables Vault's user lockout on the AppRole auth method. Otherwise one client retrying a revoked secret ID would
+ * lock out every client of the same role. Lockout adds no protection here, because secret IDs cannot be guessed.
+ * Applies only if Plenum manages all roles of the auth method.
  */
 export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const { client, methods, signal } = at
@@ -134,7 +134,7 @@ export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const roles = isOn && hasMethod(at, AUTH_MOUNT, 'approle') ? await listRoles(client, AUTH_MOUNT, signal) : []
   return step(
     isOn && roles.every((name) => name.startsWith('plenum-')),
-    `disable lockout on auth/${AUTH_MOUNT}, so that logins with a retired secret ID cannot lock a role`,
+    `disable lockout on auth/${AUTH_MOUNT}, so that one client with a revoked secret ID cannot lock out a whole role`,
     () => disableLockout(client, AUTH_MOUNT, signal),
   )
 }
@@ -145,7 +145,7 @@ export async function lockoutStep(at: Hardening): Promise<AccessStep> {
 export async function limitStep({ client, signal }: Hardening, asked: number | undefined): Promise<AccessStep> {
   const present = await readRateLimit(client, signal)
   const rate = asked ?? present?.rate ?? DEFAULT_RATE
-  return step(rate !== present?.rate, `limit each address to ${rate} requests per second`, () =>
+  return step(rate !== present?.rate, `limit each client IP address to ${rate} requests per second`, () =>
     writeRateLimit(client, { name: present?.name ?? 'plenum', rate }, signal),
   )
 }

@@ -1,9 +1,9 @@
 /**
- * Prepares an initialised cluster for a hub, and revokes the cluster's root token. Secret values are neither resolved
- * nor written here: `promote` or `apply` writes them later.
+ * Prepares an initialised cluster for a hub, and revokes the cluster's root token. Writes no secret values: `plenum
+ * promote` or `plenum apply` does that later.
  *
- * Every step is derived from the cluster's current state, and the root token is revoked last. Running the same command
- * again therefore finishes a run that was interrupted at any point.
+ * An interrupted run can always be finished by running the command again. This works because the steps are planned from
+ * the cluster's current state, and the root token is revoked last.
  */
 import { probeNodes } from '../../../core/audit-log/writers.ts'
 import { accessOf } from '../../../hub/index.ts'
@@ -51,7 +51,7 @@ export interface HardenOptions
     AdministratorOptions,
     PreviewOptions,
     Pick<AccessOptions, 'approve'> {
-  /** Private keys that decrypt the root token from `init`. Default: use the same token as other commands. */
+  /** Private keys to decrypt the root token that `cluster init` saved. Without them, the user's usual token is used. */
   readonly identities?: Identities | undefined
   /** The maximum number of requests per second from one address. */
   readonly rateLimit?: number | undefined
@@ -105,8 +105,8 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
       ...options,
       approve,
     })
-    // Send a request to each node, so that every node's audit log has a record. Otherwise a later access review could
-    // not tell whether a standby was idle or its audit log is missing.
+    // Send a request to each node, so that no node's audit log is empty. To a later access review, the empty log of an
+    // idle standby would look like a missing log.
     if (changed.outcome === 'changed') await probeNodes(hub, signal)
     for (const { message, hint, code } of rootProblems(otherRoots)) warn(observer, message, hint, code)
     return { ...changed, issued, rootEnded: isRoot && changed.outcome === 'changed' }

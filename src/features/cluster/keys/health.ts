@@ -1,6 +1,6 @@
 /**
- * Finds a cluster's problems and their fixes. An error means that something is broken now, and a warning that it will
- * cause trouble later. Pure.
+ * Finds a cluster's problems and their fixes. Errors describe what is broken now. Warnings describe what will cause
+ * trouble later. Pure.
  */
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { BackupStatus } from '../../../core/backups/status.ts'
@@ -84,7 +84,7 @@ export function rootProblems(count: number): Problem[] {
     count > 0,
     'cluster-root-alive',
     `${count === 1 ? 'a root token is' : `${count} root tokens are`} still valid`,
-    'run `plenum cluster harden`, which revokes the root token that it uses. Pass --identity for the token from `cluster init`, or set VAULT_TOKEN',
+    'to revoke a root token, run `plenum cluster harden` with that token in VAULT_TOKEN. For the token that `cluster init` saved, pass --identity instead',
   )
 }
 
@@ -130,9 +130,9 @@ export function memberProblems(nodes: readonly NodeState[], members: readonly Ra
 }
 
 /**
- * Reports standbys that have stopped storing raft log entries. Such a standby was behind the leader in `before`, and
- * has made no progress in `after`. This check is needed because a node with a full disk keeps responding. The leader
- * also reports that node as healthy until it is more than a few log entries behind.
+ * Reports stalled standbys: nodes that were behind the leader in `before` and have made no progress in `after`. Other
+ * checks miss a node with a full disk. The node keeps responding, and the leader considers it healthy while the lag is
+ * small.
  */
 export function stalledProblems(before: readonly NodeState[], after: readonly NodeState[]): Problem[] {
   const wanted = before.find(({ state }) => state === 'active')?.logIndex ?? 0
@@ -147,8 +147,9 @@ export function stalledProblems(before: readonly NodeState[], after: readonly No
 }
 
 /**
- * Reports nodes that still use the old CA. Plenum sends no token during a CA change, so it cannot read the cluster's
- * member list. Instead, it considers a restarted standby to have rejoined once that standby reports a leader.
+ * Reports nodes that still use the old CA, and restarted standbys that have not rejoined. A standby counts as rejoined
+ * once it reports a leader. The cluster's member list is unavailable here, because Plenum sends no token while the CA
+ * is being replaced.
  */
 function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
   if (!nodes.some(({ hasOldCa }) => hasOldCa === true)) return []
@@ -159,13 +160,13 @@ function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
       `${address} still has a certificate signed by the old CA`,
       state === 'active'
         ? "copy the node's folder to its machine, and restart this node last because it is the leader. Until then, `cluster status` does not authenticate and shows only the state of each node"
-        : "copy the node's folder to its machine and restart it, one node at a time",
+        : "copy the node's folder to its machine and restart the node; restart only one node at a time",
     ),
     ...when(
       state === 'standby' && leader === undefined,
       'cluster-member',
       `${address} has not found a leader`,
-      'wait until it finds the leader before you restart another node',
+      'wait until this node finds the leader before you restart another node',
     ),
   ])
 }

@@ -41,8 +41,8 @@ import { withClient } from '../../../vault/with-client.ts'
 
 export interface InitOptions extends NodesOptions {
   /**
-   * The holders, who get one share each. A holder is `age1…` or a file of public keys. If a file lists several keys,
-   * the private key of any one of them can decrypt the share.
+   * The key holders. Each gets one share, and is specified as an `age1…` recipient or a file of public keys. If a file
+   * lists several keys, any of the matching private keys can decrypt the share.
    */
   readonly holders: readonly string[]
   /** The number of shares required. Default: more than half of the holders. */
@@ -50,8 +50,8 @@ export interface InitOptions extends NodesOptions {
   /** The holder of the root token. Default: the first holder. */
   readonly rootHolder?: string | undefined
   /**
-   * Called as soon as the keys exist. If a key file could not be written, this function must display or save its
-   * `unwritten.message`, which is the only copy of that key.
+   * Called as soon as the keys exist. If a key file could not be written, `unwritten.message` holds the only copy of
+   * that key. The callback must then display or save the message.
    */
   readonly handOut: (files: readonly KeyFile[]) => void
 }
@@ -82,7 +82,8 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
   ])
   options.handOut(files)
 
-  // Any saved session for these addresses belongs to an earlier cluster.
+  // The cluster is new, so discard any saved login session. That session was for an earlier cluster at the same
+  // addresses.
   if (rootToken !== undefined) forgetSession(hub, cluster.endpoint)
   await putIntoService(cluster, () => Promise.resolve(keys))
   if (first.seal?.storageType === 'raft')
@@ -98,7 +99,8 @@ export async function previewInit(hub: OpenHub, options: InitInput): Promise<str
   const { split, holders, rootHolder, cluster, first } = await planInit(hub, options)
   checkKeyFolder(cluster.keys)
   const isNew = first.seal?.initialized !== true
-  // A cluster that initialised itself requires a token to create recovery keys, so fail if the user is not logged in.
+  // If the cluster initialised itself, creating its recovery keys requires a token. Fail now if the user is not logged
+  // in.
   if (!isNew) tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint })
   const shares = `${split.shares} ${shareKindOf(first)} key shares and a threshold of ${split.threshold}`
   const files = [

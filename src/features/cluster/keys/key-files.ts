@@ -19,8 +19,8 @@ import { shown } from '../../../core/runtime/open-hub.ts'
 export interface KeyFile {
   readonly file: string
   /**
-   * The public keys (or their fingerprints) that the file is encrypted for. The private key of any one of them can
-   * decrypt the file.
+   * The public keys that the file is encrypted for, or their fingerprints. Any of the matching private keys can decrypt
+   * the file.
    */
   readonly holder: readonly string[]
   /** Set only if the file could not be written. `message` is the only copy of the encrypted key. */
@@ -99,7 +99,7 @@ export async function openKeyFiles(
     'cluster-keys-closed',
     `no ${kind} file in ${shown(folder)} can be decrypted with the specified keys`,
     {
-      hint: "pass the holder's private key with --identity, and the folder that `plenum cluster init` wrote with --keys",
+      hint: "set --identity to the key holder's private key, and --keys to the folder that `plenum cluster init` wrote",
     },
   )
 }

@@ -56,10 +56,7 @@ export interface NodeState {
   readonly leader?: string | undefined
   /** The index of the last raft log entry that this node has stored. */
   readonly logIndex?: number | undefined
-  /**
-   * True if the node's certificate is signed by a CA that has been replaced. No command except `status` checks for
-   * this.
-   */
+  /** True if the node's certificate is signed by a CA that has been replaced. Only `cluster status` sets this field. */
   readonly hasOldCa?: boolean | undefined
   readonly error?: VaultError
 }
@@ -68,8 +65,8 @@ export interface NodeState {
 export const NODE_TIMEOUT_MS = 10_000
 
 /**
- * Finds the cluster's nodes. plenum.yaml may list only a load balancer. The nodes are therefore taken from the
- * cluster's folder, provided that it describes the same cluster as plenum.yaml.
+ * Finds the cluster's nodes. Prefers the node list in the cluster's folder, because plenum.yaml may list only a load
+ * balancer. The folder is used only if it describes the same cluster as plenum.yaml.
  */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   if (hub.target.kind === 'embedded')
@@ -86,7 +83,7 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
   if (options.dir !== undefined && described === undefined)
     throw usageError(
       `the folder ${shown(clusterPath(where))} does not contain the configuration of the cluster at ${endpoint.address}`,
-      `the cluster's address comes from ${endpoint.source}; use -e to select the environment that the folder belongs to, or omit --dir`,
+      `the cluster's address comes from ${endpoint.source}; omit --dir, or use -e to select the environment that matches the folder`,
     )
   const addresses = described === undefined ? declared : own
   const { keys = join(clusterPath(where), 'keys'), waitMs = 120_000, observer, signal } = options
@@ -94,8 +91,8 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
 }
 
 /**
- * Like `findCluster`, but rejects an undeclared address. Otherwise a leftover VAULT_ADDR could make Plenum send key
- * shares, a root token or a password to another server.
+ * Like `findCluster`, but accepts only addresses that are declared for the environment. Otherwise a leftover VAULT_ADDR
+ * could make Plenum send key shares, a root token or a password to the wrong server.
  */
 export async function findOwnCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   const cluster = await findCluster(hub, options)
@@ -215,7 +212,7 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
   const { address, state, seal, error } = node
   if (error !== undefined && hasBadCertificate(node)) {
     const hint =
-      "the certificate must be valid for this host; run `plenum cluster renew` to replace certificates from Plenum's CA. After `cluster config --new-ca`, restart the node with its new files instead"
+      'the node needs a certificate that is valid for this host. If Plenum generated the CA, run `plenum cluster renew`. If you just ran `cluster config --new-ca`, restart the node with its new files instead'
     return { code: 'cluster-node-certificate', message: error.message, hint }
   }
   if (isHalfInitialised(node))
@@ -246,7 +243,7 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
     return {
       code: 'cluster-member',
       message: `${address} has not joined the cluster`,
-      hint: "run `plenum cluster unseal` to join it; if that fails, check the node's log",
+      hint: "run `plenum cluster unseal` to add the node to the cluster; if that fails, check the node's log",
     }
   if (state !== 'sealed' || seal === undefined) return undefined
   if (seal.type !== 'shamir')

@@ -31,9 +31,8 @@ export async function readStatesWithOldCa(cluster: FoundCluster): Promise<NodeSt
 }
 
 /**
- * Checks whether a node serves a certificate from the old CA, by comparing the served certificate with the one in the
- * node's folder. The comparison is needed when the client trusts both the old and the new CA, because it then accepts
- * either certificate.
+ * Checks whether a node still serves a certificate from the old CA. A successful TLS connection does not tell, because
+ * the client may trust both CAs. So compare the served certificate with the new one in the node's folder.
  */
 export function isOfOldCa({ described }: FoundCluster, address: string, served: PeerCertificate): boolean {
   const node = described?.nodes.find((one) => one.address === address)

@@ -114,8 +114,8 @@ async function withRootGeneration<T>(
 }
 
 /**
- * Describes the setting that allows generating a root token with key shares and no token. Vault and OpenBao use
- * different settings for this, and each server ignores the other server's setting.
+ * Describes the server setting that lets key holders generate a root token without logging in. The setting differs
+ * between Vault and OpenBao, and using the wrong one has no effect.
  */
 function generateRootSetting({ described }: FoundCluster): string {
   const settings = {

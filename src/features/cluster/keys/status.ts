@@ -1,6 +1,6 @@
 /**
- * Collects a cluster's status without changing anything. Status matters most when something is broken. If one part of
- * the status cannot be read, Plenum reports that as a finding and still shows the other parts.
+ * Collects a cluster's status without changing anything. This must also work on a broken cluster. If one part of the
+ * status cannot be read, Plenum reports the failure and still shows the other parts.
  */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import { readBackupStatus } from '../../../core/backups/status.ts'
@@ -44,7 +44,8 @@ const CATCH_UP_MS = 3000
 
 const UNSEEN: Problem = {
   code: 'cluster-sign-in',
-  message: 'members, credentials or backups are not shown, because no token with access to them is available',
+  message:
+    'some details (members, credentials or backups) are not shown, because Plenum has no token that can read them',
   hint: 'run `plenum login --admin`; on a new cluster, run `plenum cluster harden` first',
 }
 
@@ -64,7 +65,7 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
   const isLed =
     nodes.some(({ leader }) => leader !== undefined) &&
     problemsOfNodes(nodes).every(({ code }) => code !== 'cluster-leader')
-  // Send a token only if all nodes can be trusted, because a request may reach any node and is then forwarded to the
+  // Send a token only if every node is trusted. Any node may see the token, because standbys forward requests to the
   // leader.
   const isTrusted = !nodes.some(
     (node) =>
@@ -74,8 +75,8 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
     isLed && isTrusted ? await readDetailsWithAnyLogin(cluster, nodes) : {}
   const { errors = [], warnings = [], ...inside } = seen
   const verdict = checkClusterHealth(nodes, inside, Date.now())
-  // Also check the marker file that a backup restore leaves on this machine. A restore often invalidates every token,
-  // and the file can be read without one.
+  // A restore often invalidates every token, so the backup status in Vault may be unreadable. In that case, use the
+  // local marker file to detect an unfinished restore.
   const isRestoreUnseen = inside.backup === undefined && hasUnfinishedRestore(cluster.hub)
   return {
     nodes: nodes.map(({ address, state, seal, leader, certificateEnds, hasOldCa }) => ({
@@ -107,8 +108,8 @@ async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Pro
 }
 
 /**
- * Reads the details that need a token. Falls back to the renewal job's role, which may still work after a restore or a
- * revocation has invalidated the saved session.
+ * Reads the cluster details that need a token. A restore or a revocation may have invalidated the user's session. In
+ * that case, tries the credentials of the scheduled `cluster renew` job.
  */
 async function readDetailsWithAnyLogin(
   cluster: FoundCluster,
@@ -137,7 +138,7 @@ async function readClusterDetails(
     } catch (error) {
       signal.throwIfAborted()
       if (isLoginExpired(error)) return undefined
-      // A cluster that is not hardened yet lacks the hub's mount.
+      // The hub's mount does not exist until `cluster harden` has run.
       if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
       const isServer = error instanceof VaultError && error.code === 'vault-server'
       const hint =
@@ -179,8 +180,8 @@ async function readClusterDetails(
 }
 
 /**
- * Adds details of the certificate that the node serves. Skips a node that does not respond over trusted TLS, because
- * the node's state already reports that problem.
+ * Adds details of the certificate that the node serves. Skips the node if the TLS connection fails, because that
+ * failure is already reported in the node's state.
  */
 async function withCertificate(cluster: FoundCluster, node: NodeState): Promise<SeenNode> {
   const { address, error, hasOldCa = false } = node

@@ -1,6 +1,6 @@
 /**
- * Lints a cluster's files. It checks each node's configuration against `node-rules.ts`, compares the nodes'
- * configurations with each other, and checks the files that start the nodes.
+ * Lints a cluster's files. Checks each node's configuration against `node-rules.ts`, and looks for mismatches between
+ * nodes. Also checks the systemd units, Compose files and scripts that start the nodes.
  */
 import type { Finding } from '../../../base/findings/index.ts'
 import { HclSyntaxError, parseSyntax } from '../../../server/hcl/index.ts'
@@ -95,7 +95,7 @@ function devFlags(text: string): Fault[] {
       {
         code: 'cluster-config-unsafe',
         at,
-        text: '-dev stores all secrets only in memory',
+        text: 'with the -dev flag, the server keeps secrets only in memory',
         hint: 'remove the -dev flag',
       },
     ]

@@ -59,7 +59,7 @@ function* storage(root: Block): Generator<Fault> {
 
 function* addresses(root: Block): Generator<Fault> {
   for (const key of ['api_addr', 'cluster_addr']) {
-    const hint = 'set it to the https://HOST:PORT at which the other nodes reach this node'
+    const hint = 'set it to the address (https://HOST:PORT) that the other nodes use to reach this node'
     if (textOf(root, key) === '') yield broken(root, key, 'is missing, so the node will not start', hint)
     else if (!textOf(root, key).startsWith('https://')) yield broken(root, key, 'is not an https:// address', hint)
   }
@@ -104,7 +104,7 @@ function* lifetimes(root: Block): Generator<Fault> {
     yield broken(
       root,
       'default_lease_ttl',
-      'is missing, so the node will not start with this max_lease_ttl',
+      'is missing, and the node needs it to start with the configured max_lease_ttl',
       'set it to "1h"',
     )
   else if (defaultTtl === 0)
@@ -147,8 +147,7 @@ const UNSAFE_SETTINGS: readonly (readonly [readonly string[], string, boolean, s
 ]
 
 /**
- * Vault and OpenBao use different settings to allow rekey and generate-root without a token. Each server ignores the
- * other server's setting.
+ * The settings that allow rekey and generate-root without a token. Vault ignores OpenBao's settings, and vice versa.
  */
 const VAULT_UNAUTHENTICATED_SETTING = 'enable_unauthenticated_access'
 const OPENBAO_UNAUTHENTICATED_SETTINGS = {

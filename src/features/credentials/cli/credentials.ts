@@ -21,7 +21,8 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
     listCredentials(hub, { ...options, observer: screen, signal }),
   )
   screen.print(credentialsText(credentials, Date.now()))
-  if (logsSince !== undefined) screen.say(`last use is based on audit logs since ${isoOrNull(logsSince)?.slice(0, 10)}`)
+  if (logsSince !== undefined)
+    screen.say(`the last-use times come from audit logs that start on ${isoOrNull(logsSince)?.slice(0, 10)}`)
   else if (options.lastUse)
     screen.say('to show when each credential was last used, pass the audit logs with --audit-log')
   if (hidden.length > 0)
@@ -31,7 +32,7 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
     )
   if (isLockoutHidden)
     screen.warn(
-      'this token cannot see lockouts: a role that is shown as valid may be locked out',
+      'your token is not allowed to list lockouts, so a role shown as valid may be locked out',
       'run `plenum verify`, which logs in as each client and reports any that are locked out',
     )
   const has = (wanted: string): boolean => credentials.some(({ state }) => state === wanted)
@@ -98,7 +99,7 @@ export async function retire(options: RetireFlags, screen: Screen, roles: readon
   })
   if (dryRun !== undefined) return dryRun.conclude()
   screen.say(
-    { changed: 'done', declined: 'nothing was changed', unchanged: 'no replaced secret IDs are left to retire' }[
+    { changed: 'done', declined: 'nothing was changed', unchanged: 'there are no old secret IDs left to retire' }[
       done.outcome
     ],
   )

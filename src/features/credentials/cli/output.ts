@@ -34,7 +34,8 @@ function whereOf({ tokens, place, accessor }: ListedCredential): string {
 }
 
 export function printRenewal({ issued, kept, retired, waiting }: RenewedCredentials, screen: Screen): void {
-  if (issued.length > 0) screen.say(`issued new credentials (copy them to where they are used): ${issued.join(', ')}`)
+  if (issued.length > 0)
+    screen.say(`issued new credentials (copy them to the clients that use them): ${issued.join(', ')}`)
   if (kept.length > 0) screen.say(`credentials not yet due for renewal: ${kept.join(', ')}`)
   for (const role of retired) screen.say(`revoked the old secret ID of role ${role}, because Airflow has restarted`)
   for (const { role, why } of waiting)

@@ -17,7 +17,7 @@ export const CREDENTIALS_COMMAND = defineCommand({
       name: 'renew',
       summary: 'Issue new secret IDs; the old ones keep working',
       description:
-        "Issues a new secret ID for each role on this machine whose secret ID is no longer valid or expires soon. The old secret ID keeps working. A later run revokes Airflow's old secret ID once it detects that Airflow has restarted. Designed to run daily.",
+        "Replaces each secret ID on this machine that is no longer valid or expires soon. Renewal does not revoke the old secret ID. Once Airflow has restarted, a later run of this command revokes Airflow's old secret ID. Designed to run daily.",
       arguments: { '[role...]': 'roles to renew now; with --due or --older-than, only if they are due' },
       options: RENEW_OPTIONS,
       examples: ['plenum credentials renew airflow', 'plenum credentials renew --due 30d --schedule systemd'],
@@ -27,7 +27,7 @@ export const CREDENTIALS_COMMAND = defineCommand({
       name: 'retire',
       summary: 'Revoke secret IDs that were replaced or lost',
       description:
-        'Revokes the secret IDs that this machine has replaced. Make sure that every client has the new one first. With --accessor, --issuer or --machine, it instead revokes the matching secret IDs and their tokens. Shows when each was last used, and asks for confirmation.',
+        'Revokes the old secret IDs left over from renewals on this machine. First make sure that every client has its new secret ID. With --accessor, --issuer or --machine, the command instead revokes the matching secret IDs and their tokens. Shows when each secret ID was last used, and asks for confirmation.',
       arguments: { '[role...]': 'role names, as listed by `plenum credentials`' },
       options: RETIRE_OPTIONS,
       examples: ['plenum credentials retire airflow', 'plenum credentials retire ci --machine old-laptop'],
