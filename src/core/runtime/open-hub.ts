@@ -1,6 +1,6 @@
 /**
- * Opens the hub for a command: finds and reads plenum.yaml and the files and variables that it refers to, and reports
- * all errors. This is the only module that gives `hub/` access to environment variables and the disk.
+ * Opens the hub for a command. Finds and reads plenum.yaml, reads the referenced files and variables, and reports all
+ * errors. The code in `src/hub` can access environment variables and the disk only through this module.
  */
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, relative } from 'node:path'
@@ -77,9 +77,11 @@ const DISK: HubFiles = {
 }
 
 /**
- * Finds and loads the hub. Set `references` to `unchecked` for commands that need no values, such as verifying or
- * showing settings. Set it to `{ project }` to require only that project's values.
- * @throws {ProblemsError} with all errors in the file. Warnings are sent to the observer.
+ * Finds and loads the hub, and sends any warnings to the observer.
+ *
+ * `references` selects which secret values must be available. Pass `unchecked` if the command needs no values (for
+ * example, to verify or to show settings). Pass `{ project }` if it needs only one project's values.
+ * @throws {ProblemsError} with all errors in the file
  */
 export function openHub(options: HubOptions, observer: Observer, references: ReferenceCheck = 'required'): OpenHub {
   const found = findHub(options.hub)
@@ -139,9 +141,10 @@ export function openHubText(
 }
 
 /**
- * Adds the `dev` environment to a hub that has a `dev` store but does not declare that environment. `dev` is implicit
- * only while plenum.yaml has no `environments` key. Without this function, adding that key would remove `dev` from a
- * hub that already uses it.
+ * Adds the `dev` environment if a `dev` store exists but plenum.yaml does not declare `dev`.
+ *
+ * A plenum.yaml without an `environments` key has an implicit `dev` environment. This function keeps `dev` working when
+ * a user later adds that key and lists only the new environments.
  */
 function withDev(hub: Hub, observer: Observer): Hub {
   if (hub.environments.has('dev')) return hub
@@ -162,8 +165,8 @@ export function runOf({ hub, stores, run }: Pick<OpenHub, 'hub' | 'stores' | 'ru
 }
 
 /**
- * Returns the folder for the environment's records of backups and removed entries. An embedded environment keeps them
- * next to its store.
+ * Returns the folder where Plenum keeps track of the environment's backups and removed entries. For an embedded
+ * environment, this information is kept next to the store.
  */
 export function recordsFolder({ target, run }: Pick<OpenHub, 'target' | 'run'>): string {
   return target.kind === 'embedded' ? run.data : run.path
@@ -176,7 +179,7 @@ export function prepareRecordsFolder(hub: OpenHub): void {
 }
 
 /**
- * Loads the hub without reporting problems or requiring an environment or any values. Returns undefined if plenum.yaml
+ * Loads the hub silently. Needs neither a selected environment nor any secret values. Returns undefined if plenum.yaml
  * has errors.
  */
 export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | undefined {
@@ -187,10 +190,11 @@ export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | 
 }
 
 /**
- * Finds the folder of an environment's embedded server. Works even if plenum.yaml has errors, so that a server can be
- * stopped without fixing them first. In a hub without a `dev` environment, the name `dev` selects the first
- * environment, because `dev` is the default of `-e`.
- * @throws {CommandError} if the environment does not exist, or this folder is not allowed to use its store
+ * Finds the folder of an environment's embedded server. Works even if plenum.yaml has errors, so that the user can
+ * always stop the server. `-e` defaults to `dev`. If the hub has no environment of that name, the first environment is
+ * used instead.
+ * @throws {CommandError} if the environment does not exist, or the user has not allowed this hub folder to use the
+ * store
  */
 export function findRun(options: HubOptions): RunFolder {
   const { hub: given, environment } = options
@@ -204,7 +208,7 @@ export function findRun(options: HubOptions): RunFolder {
   const isStranded = last !== undefined && (hub === undefined || !homesIn(declared).some(hasStore))
   const store = last?.startsWith(config.namedStores) === true ? basename(last) : undefined
   const owner = { hub: isStranded ? { folder, store } : (hub ?? found), config }
-  // Require consent for the store. Otherwise this function would fall back to an empty `.plenum` folder and miss a
+  // Fail if the user has not yet approved the store's location. Falling back to an empty `.plenum` folder would miss a
   // running server.
   if (hub?.environments.get(environment)?.kind !== 'remote') requireStoreConsent(owner)
   const data = locateStores(owner).folder
@@ -265,7 +269,7 @@ function readLink(path: string): string | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true ? readlinkSync(path) : undefined
   } catch (error) {
-    // A path that cannot be inspected cannot be read either, so it is safe to treat it as not a link.
+    // Treat an inaccessible path as an ordinary file rather than a symlink. This is safe, because reading it fails too.
     if (isBadPath(error)) return undefined
     throw error
   }

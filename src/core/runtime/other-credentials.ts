@@ -1,7 +1,8 @@
 /**
- * Cleans up after an environment gets its own copy of a shared store. The copy contains the secret IDs that Plenum
- * issued for other environments, and this module destroys them. Otherwise a secret ID for `dev` could read the secrets
- * of `staging`. Manually issued secret IDs are kept, because they do not record which environment they belong to.
+ * Cleans up after a store that several environments shared is copied for one of them. The copy still contains the
+ * secret IDs that Plenum issued for the other environments, so this module destroys those IDs. Otherwise a secret ID
+ * for `dev` could read the secrets of `staging`. Manually issued secret IDs are kept, because their environment is
+ * unknown.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, namePrefix } from '../../hub/index.ts'

@@ -66,7 +66,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
       `VAULT_ADDR points to a Vault that does not belong to environment ${environment}`,
       'unset VAULT_ADDR',
     )
-  // A stopped embedded server reports no cluster ID. If its store exists on disk, Plenum still knows that the
+  // A stopped embedded server reports no cluster ID, but it does not count as unknown. A store on disk shows that the
   // environment's Vault is on this machine.
   const isUnknown = known.length === 0 && !(target.kind === 'embedded' && existsSync(hub.run.vault))
   if ((await showsRoleId(hub, endpoint, roles)) ?? (isUnknown && check.acceptUnknown === true)) return
@@ -78,9 +78,8 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
 }
 
 /**
- * Throws if the endpoint is the Vault of another environment. Otherwise, in a shell that is set up for dev, a command
- * with `-e prod` would write prod's values to dev. This check is used for personal tokens, which may be sent to any
- * server except another environment's Vault.
+ * Throws if the endpoint is the Vault of another environment. For example, if VAULT_ADDR points to dev, a command with
+ * `-e prod` must not write prod's values there. This check applies to personal tokens and accepts every other server.
  * @throws the same errors as `requireOwnServer`
  */
 export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {

@@ -29,8 +29,8 @@ const STABLE_PORT_RANGE = { first: 14_000, count: 16_000 } as const
 let offset = isMainThread ? process.pid % STABLE_PORT_RANGE.count : randomInt(STABLE_PORT_RANGE.count)
 
 /**
- * Returns the port for a server that is about to start. Warns if the environment used to share another environment's
- * server, because its own server will have a different address.
+ * Returns the port for a server that is about to start. If the environment has so far shared a server with another
+ * environment, warns that the address will change.
  */
 export async function settlePort(hub: OpenHub, named: number | undefined, observer: Observer): Promise<number> {
   const port = await portFor(hub, named)

@@ -1,12 +1,12 @@
 /**
- * The environment variables of an operation. Callers pass them in. In `core` and `features`, only `processEnvOf` falls
- * back to the variables of the current process.
+ * The environment variables of an operation, as passed in by the caller. If the caller passes none, `processEnvOf` uses
+ * `process.env`. No other function in `core` or `features` has this fallback.
  */
 import { homedir } from 'node:os'
 import type { EnvSource } from '../../hub/index.ts'
 
 export interface ProcessEnvOptions {
-  /** The environment variables that the operation reads and its child programs inherit. Default: those of this process. */
+  /** The environment variables for the operation and its child processes. Default: `process.env`. */
   readonly processEnv?: NodeJS.ProcessEnv | undefined
 }
 

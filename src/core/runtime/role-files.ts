@@ -10,8 +10,8 @@ import { type CredentialFiles, type Credentials, readCredentials } from './crede
 import { type OpenHub, shown } from './open-hub.ts'
 
 /**
- * Returns a role's credential files. Returns undefined for the operator of an external Vault, whose credentials Plenum
- * does not store.
+ * Returns a role's credential files. Returns undefined for the `operator` role on an external Vault, because Plenum
+ * does not store those credentials.
  */
 export function roleFiles(hub: OpenHub, role: HubRole, storeId: string | undefined): CredentialFiles | undefined {
   if (role.purpose.kind === 'operator') return storeId === undefined ? undefined : hub.config.operator(storeId)

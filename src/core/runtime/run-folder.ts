@@ -89,7 +89,7 @@ export function keepOutOfImages(hubFolder: string, always = false, dryRun = fals
 
 /** Adds `.plenum` to a git or Docker ignore file. Returns the file's path if it changed (or would change). */
 export function addToIgnoreFile(path: string, dryRun = false): string[] {
-  // Skip anything that is not a regular file, because a symlink could point outside the project.
+  // Edit only regular files, because a symlink could point outside the project.
   if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) return []
   const text = existsSync(path) ? readStoredFile(path, MAX_RECORD_SIZE).toString() : ''
   const added = withRunFolderIgnored(text).slice(text.length)

@@ -1,6 +1,6 @@
 /**
- * Checks whether a hub's embedded server is running. A live pid is not enough, because pids are reused, so the server
- * must also respond at its address and report the expected store ID.
+ * Checks whether a hub's embedded server is running. A live pid is not enough, because pids are reused. The server must
+ * also respond at its address and report the expected store ID.
  */
 import { noToken, VaultClient, VaultError } from '../../vault/index.ts'
 import type { RunFolder } from './run-folder.ts'

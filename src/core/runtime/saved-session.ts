@@ -1,9 +1,11 @@
 /**
- * Stores the token from `plenum login` in the user's configuration folder for later commands.
- * Invariant: the token is sent only to the addresses that it was created for. The session's file name is derived from
- * all of those addresses, so no session is found if any address in plenum.yaml or VAULT_ADDR differs. A port does not
- * identify an embedded server, because ports are reused and can change. For an embedded server, the file name is
- * therefore derived from the server's folder.
+ * Saves the token from `plenum login` in the user's configuration folder, so that later commands can use it.
+ *
+ * Invariant: the token is sent only to the addresses that the user logged in to. The name of the session file is
+ * derived from all of those addresses. If any address changes in plenum.yaml or VAULT_ADDR, no session is found.
+ *
+ * For an embedded server, the file name is derived from the server's folder instead, because ports can change and be
+ * reused.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
@@ -39,7 +41,7 @@ export interface SavedSession {
   readonly expiresAt: number
   /** When to renew the token next, in Unix ms. Undefined if it is not renewable. */
   readonly renewAt?: number | undefined
-  /** Undefined in sessions saved by older releases, which are always administrator sessions. */
+  /** Undefined if an older release saved the session. Such a session always belongs to an administrator. */
   readonly method?: LoginMethod | undefined
   /** True if the token was printed, so other programs may be using it. */
   readonly isPrinted?: boolean | undefined
@@ -52,8 +54,8 @@ export const NEVER: number = Number.MAX_SAFE_INTEGER
  * Reads the saved session, even if it has expired. Commands can then report the expiry instead of silently using other
  * credentials.
  *
- * An expired administrator session is ignored, however. `cluster harden` and `cluster login` leave such a session
- * behind, and it must not stop scripts on the same machine from using the `auth` settings in plenum.yaml.
+ * The exception is an expired administrator session, which is ignored. `cluster harden` and `cluster login` leave such
+ * sessions behind. Scripts on the same machine must still be able to log in with the `auth` settings in plenum.yaml.
  * @throws {CommandError}
  */
 export function readSession(user: User, place: SessionLocation): SavedSession | undefined {

@@ -17,7 +17,7 @@ export interface RunningServer {
   readonly pid: number
   /** For example `http://127.0.0.1:8200`. */
   readonly address: string
-  /** The ID of the server's store, which is also the name of the folder with the operator's credentials. */
+  /** The ID of the server's store. The credentials of the `operator` role are kept in a folder named after this ID. */
   readonly storeId: string
   /** The endpoint for containers, if the server listens for them. */
   readonly containers?: ContainerEndpoint | undefined
@@ -47,8 +47,8 @@ export function readServerFile(folder: RunFolder): RunningServer | undefined {
 }
 
 /**
- * Returns a server that was started before its folder was moved here. If the original folder still exists, this folder
- * is a copy, and the function returns undefined.
+ * Finds a server whose folder was moved to `folder` while the server was running. Returns undefined if the old folder
+ * still exists, because `folder` is then a copy.
  */
 export function readMovedServer(folder: RunFolder): RunningServer | undefined {
   const written = readWritten(folder)

@@ -11,15 +11,12 @@ import { type Endpoint, openClient } from './endpoint.ts'
 import type { OpenHub } from './open-hub.ts'
 import { NEVER, readSession, type SavedSession, saveSession } from './saved-session.ts'
 
-/**
- * The renewal interval. It is short so that, when the last command ends, the session still has almost its full TTL
- * left.
- */
+/** How often the token is renewed. Frequent renewal leaves the session with almost its full TTL when a command ends. */
 const RENEW_AFTER_MS = 300_000
 
 /**
- * If Vault returns a 403 within this time after it accepted the token, Plenum reports a permission error rather than an
- * expired login.
+ * How long a token is assumed to be valid after Vault accepts it. A 403 during this time is reported as a permission
+ * error rather than an expired session.
  */
 const CONFIRMED_MS = 10_000
 

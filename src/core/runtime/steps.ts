@@ -1,6 +1,6 @@
 /**
- * Runs an access change as a list of steps. All steps are planned and shown first, and none runs without confirmation.
- * They are ordered so that rerunning the same command completes an interrupted change.
+ * Changes access permissions in a series of steps. All steps are shown to the user first and run only after
+ * confirmation. The order of the steps makes it possible to finish an interrupted change by rerunning the command.
  */
 import type { Hub } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'

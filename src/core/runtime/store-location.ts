@@ -66,7 +66,10 @@ export function hasStore(home: string): boolean {
   return ['store.json', 'data.mdb'].some((file) => existsSync(join(home, 'vault', file)))
 }
 
-/** Rejects symlinks into a named store, which a repository could commit to access the store without consent. */
+/**
+ * Rejects symlinks that point into a named store (`store: NAME`). A repository could otherwise use a committed symlink
+ * to access that store without the user's consent.
+ */
 function refuseLinks(local: string, { namedStores }: ConfigFolder): void {
   if (!existsSync(local) || !existsSync(namedStores)) return
   const root = realPath(namedStores)
@@ -101,8 +104,8 @@ export function allowStore({ hub, config }: StoreOwner, name: string): void {
 }
 
 /**
- * Records consent for this hub folder to use a new named store. If an earlier store had the same name, other hub
- * folders lose their consent for that name. Call this before creating the store's folder.
+ * Allows this hub folder to use the new store `name`. Also removes any permission that other hub folders had for an
+ * earlier store of the same name. Call this before creating the store's folder.
  */
 export function claimStore(owner: StoreOwner, name: string): void {
   for (const [file, folder] of consentsFor(owner.config, name))

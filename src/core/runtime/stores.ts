@@ -1,7 +1,7 @@
 /**
  * Maps embedded environments to stores. The hub's first environment uses `.plenum/vault`, and each other environment
  * has a store in `.plenum/environments`. Older releases had no `stores.json` and used the first store for all
- * environments, so in those hubs each other environment starts with a copy of it.
+ * environments. After an upgrade, each of the other environments starts with a copy of that shared store.
  *
  *   .plenum/stores.json   {"format":"plenum-stores","version":1,"first":"dev","copies":["staging"]}
  *
@@ -40,8 +40,9 @@ export function decideStores(embedded: readonly string[], isShared: boolean): St
  * @throws {CommandError}
  */
 export function findStores(runPath: string, embedded: readonly string[]): Stores {
-  // Check for the store before reading `stores.json`. A concurrent process creates `stores.json` first and the store
-  // second. By checking in the opposite order, this code never mistakes that new store for one from an older release.
+  // Check for the store first, and read `stores.json` second. A store without `stores.json` is assumed to come from an
+  // older release. A concurrent process creates `stores.json` before the store, so this order never misidentifies a
+  // newly created store.
   const isShared = existsSync(join(runPath, 'vault', 'store.json'))
   return readStores(runPath) ?? decideStores(embedded, isShared)
 }
@@ -60,8 +61,8 @@ export function ensureStoresFile(runPath: string, stores: Stores): void {
 }
 
 /**
- * Records that the environment has its own store. If that store is deleted later, the next store starts empty instead
- * of as a copy of the first environment's store.
+ * Records that the environment no longer shares the first environment's store. If the environment's store is deleted
+ * later, its replacement starts empty and is not copied from the shared store again.
  */
 export function endSharing(runPath: string, environment: string): void {
   const stores = readStores(runPath)

@@ -8,8 +8,8 @@ import type { Embedded } from './embedded.ts'
 import type { OpenHub } from './open-hub.ts'
 
 /**
- * Marks the server as temporary by holding `temporary.lock` until the server closes. No other process can hold that
- * lock, because only the process that has the store open calls this function.
+ * Marks the server as temporary by holding `temporary.lock` until the server closes. The lock is always free at this
+ * point, because the caller is the only process with the store open.
  */
 export function asTemporary(hub: OpenHub, embedded: Embedded): Embedded {
   const lock = acquireLock(markOf(hub))

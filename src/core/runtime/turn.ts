@@ -38,7 +38,7 @@ export function isTurnWanted(hub: OpenHub): boolean {
 }
 
 /**
- * Waits until no other command holds the store's lock. For commands that move a stopped server's files.
+ * Waits until no other command holds the store's lock. Call this before moving a stopped server's files.
  * @throws {CommandError} if the wait times out
  */
 export async function waitForOthersTurn(hub: OpenHub, waiting: Waiting): Promise<void> {

@@ -26,7 +26,7 @@ export async function requireVaultConsent({ consent }: ConsentOptions, request: 
   if (consent === undefined || (await consent.obtain(request))) return
   throw new CommandError(
     'address-untrusted',
-    `did not connect to ${visible(request.target)}: you have not trusted this server for this folder`,
+    `did not connect to ${visible(request.target)}: you have not approved connections to this server from this folder`,
     { hint: TRUST_HINT },
   )
 }

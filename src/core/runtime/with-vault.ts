@@ -1,6 +1,6 @@
 /**
- * Runs work that needs a hub's Vault. If the environment's embedded server is not running, it is started for the work
- * and stopped afterwards. Read-only work uses an in-memory copy of the store instead, which needs no port.
+ * Runs a function that needs the hub's Vault. If the embedded server is stopped, it is started for the duration of the
+ * call. A read-only function gets an in-memory copy of the store instead, so no port is opened.
  */
 import { existsSync } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -28,8 +28,8 @@ export interface VaultWork<T> {
   /** Cancels waiting for another command that is using a stopped server's store. */
   readonly signal?: AbortSignal | undefined
   /**
-   * If set, the command fails when the embedded server has no store yet, instead of creating an empty one. `unless-new`
-   * makes an exception for a hub that may be brand new: one that `init` created and that has no remote Vault.
+   * If set, a missing embedded store is an error. By default, an empty store is created. `unless-new` still creates the
+   * store if the hub looks brand new: it was created by `plenum init` and has no remote Vault.
    */
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
@@ -38,7 +38,7 @@ export interface VaultWork<T> {
   readonly prepare?: ((client: VaultClient) => Promise<void>) | undefined
   /** The role to log in as if the server is already running. Default: the operator. */
   readonly as?: Job | undefined
-  /** Creates the client for a server that is already running, instead of `connect`. */
+  /** Replaces `connect` as the way to create a client when the server is already running. */
   readonly enter?: ((endpoint: Endpoint) => VaultClient | undefined) | undefined
   /** The environment to read the `VAULT_*` variables from. Default: the hub's environment variables. */
   readonly env?: NodeJS.ProcessEnv
@@ -50,12 +50,13 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   // `onlyToken` means that Plenum is acting for another user. Never start a server in that case, because `work` would
   // run with a root token instead of the user's token.
   if (hub.onlyToken !== undefined) return onRunning(options)
-  // If another command holds the lock, do not use the running server, because that command may stop it at any moment.
+  // If another command holds the store's lock, that command may stop the server at any moment. Do not rely on the
+  // server in that case.
   const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
   if (isServed) return onRunning(options)
   if (!isOthersTurn(hub)) requireStore(options)
   if (readOnly) return onStarted(options)
-  // Check for a missing store now, because taking the lock creates new folders where the store used to be.
+  // Check for a missing store before taking the lock, because taking the lock recreates the store's parent folders.
   if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
   return inTurn(hub, options, async () => ((await mustStart(options)) ? onStarted(options) : onRunning(options)))
 }
@@ -99,8 +100,8 @@ async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoi
 }
 
 /**
- * Throws if the work needs an existing store and there is none. Otherwise a pipeline that omits `-e` by mistake would
- * run successfully against a new, empty store that no client reads.
+ * Throws if `needsStore` is set and the embedded store does not exist. This catches a pipeline that forgot `-e`, which
+ * would otherwise succeed against a new, empty store that nobody reads.
  */
 function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknown>, 'work'>): void {
   if (needsStore === undefined || existsSync(open.run.vault) || open.environment !== open.stores.first) return

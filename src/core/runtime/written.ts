@@ -14,14 +14,13 @@ import { locate, entryFoldersOf } from '../apply/locate.ts'
 import { type Observer, warn } from './observer.ts'
 
 /**
- * Kept short, because the command may have failed due to an unavailable Vault. A long timeout would then delay the
- * error report.
+ * A short timeout. If the command failed because Vault is unavailable, a long timeout would delay the error message.
  */
 const TIMEOUT_MS = 5000
 
 /**
- * The paths written through each client. Each path maps to its project, if the code that wrote the path knew the
- * project.
+ * For each client, maps every written Vault path to its project. The project is undefined if the writer did not know
+ * it.
  */
 const written = new WeakMap<VaultClient, Map<string, string | undefined>>()
 
@@ -31,8 +30,8 @@ export function addWritten(client: VaultClient, path: string, project?: string):
 }
 
 /**
- * Adds the entries written through `client` to the change lists. Never throws, because the command's work is already
- * done and a change list is only a hint.
+ * Adds the entries written through `client` to the web UI's lists of changed entries. Never throws, because the entries
+ * are already saved and the lists are only advisory.
  */
 export async function noteWritten(hub: Hub, client: VaultClient, observer: Observer): Promise<void> {
   const paths = written.get(client)

@@ -13,7 +13,9 @@ import type { Timer } from './timer.ts'
 export const HUB_FOLDER = '/hub'
 export const HUB_CLAIM = 'plenum-hub'
 
-/** The files that a pod gets instead of the hub's folder. Paths are relative to that folder. */
+/**
+ * Copies of the hub's files, for a pod that does not mount the hub's folder. Paths are relative to the hub's folder.
+ */
 export interface HubCopy {
   /** The files for the ConfigMap. They contain no secrets. */
   readonly files: ReadonlyMap<string, Buffer>
@@ -99,8 +101,8 @@ function podOf({ name, image, args, env, hub, account, output }: CronJob): Json 
     restartPolicy: 'Never',
     ...(account && { serviceAccountName: name }),
     automountServiceAccountToken: false,
-    // Set `fsGroup` only if the hub's volume claim is not mounted. Otherwise `fsGroup` would give the group access to
-    // the private files on that volume.
+    // `fsGroup` gives the group access to every mounted volume. Omit it if the pod mounts the hub's folder, which
+    // contains private files.
     ...(output && hub && { securityContext: { fsGroup: GROUP, fsGroupChangePolicy: 'OnRootMismatch' } }),
     containers: [container],
     volumes: volumes.map((one) => ({ name: one.name, ...one.source })),

@@ -1,4 +1,7 @@
-/** Collects the files that a CronJob reads from the hub's folder, so that a ConfigMap can replace the folder. */
+/**
+ * Collects the hub files that a CronJob needs. The job can then read them from a ConfigMap instead of mounting the
+ * hub's folder.
+ */
 import { relative, sep } from 'node:path'
 import { isInside } from '../../base/system/programs.ts'
 import { readStoredFile } from '../../base/text/index.ts'
@@ -14,7 +17,10 @@ import { HUB_FOLDER } from './cron-job.ts'
  */
 const MAX_SIZE = 180_000
 
-/** The location of extra files in the hub's folder, chosen so that they cannot collide with the user's files. */
+/**
+ * The subfolder for files that Plenum adds to the job's copy of the hub. It is under `.plenum` to avoid collisions with
+ * the user's files.
+ */
 const EXTRAS = '.plenum/job'
 
 export const CA_COPY: string = `${EXTRAS}/ca.pem`
@@ -45,10 +51,10 @@ export async function copyHub(
   recipients: readonly string[],
 ): Promise<CopiedHub | string> {
   const { hub, target } = open
-  if (target.kind === 'embedded') return "the folder contains the embedded server's data"
+  if (target.kind === 'embedded') return "the hub's folder contains the embedded server's data"
   if (target.clientKey !== undefined) return 'the job needs the key of a client certificate'
   const declared = [...declaredFiles(hub)]
-  if (!declared.every(([, file]) => isInside(hub.folder, file))) return "a project's file is outside the folder"
+  if (!declared.every(([, file]) => isInside(hub.folder, file))) return "a project file is outside the hub's folder"
   const files = new Map(declared.map(([path, file]) => [path, readStoredFile(file)]))
   const keys = new Map(recipients.map((file, index) => [file, `${EXTRAS}/recipient-${index + 1}`]))
   for (const [file, path] of keys) files.set(path, readStoredFile(file))

@@ -1,8 +1,11 @@
 /**
- * Decides how a CronJob gets the hub's files, how it logs in, and where it writes. If no Kubernetes namespace is given,
- * the job mounts the hub's whole folder from a volume claim. It then logs in with the credentials in that folder. If a
- * namespace is given, a Vault role can be bound to the job's service account. The job then gets the hub's files from a
- * ConfigMap, unless it needs the hub's whole folder.
+ * Decides how a CronJob gets the hub's files, how it logs in, and where it writes.
+ *
+ * Without `--namespace`, the job mounts the hub's folder from a volume claim and logs in with the credentials in that
+ * folder.
+ *
+ * With `--namespace`, a Vault role can be bound to the job's service account. The job then reads the hub's files from a
+ * ConfigMap where possible.
  */
 import { posix, relative, resolve, sep } from 'node:path'
 import { POD_FILES, shellQuote } from '../../airflow/index.ts'
@@ -18,7 +21,7 @@ import { copyHub } from './hub-copy.ts'
 import { requireTimerLogin, type TimerLogin } from './login.ts'
 import type { Timer } from './timer.ts'
 
-/** A command's requirements for its pod, in addition to plenum.yaml. */
+/** What a scheduled command needs in its pod besides plenum.yaml. */
 export interface PodNeeds {
   /**
    * Set if the job must mount the hub's folder and cannot use a ConfigMap copy. The value is the reason, which a
@@ -95,7 +98,7 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
     ...(held === undefined
       ? []
       : [
-          `create the job's login Secret now, and again after each credential renewal:\n  kubectl -n ${namespace} create secret generic ${loginSecret(name)} ${[held.roleId, held.secretId].map((file) => `--from-file ${shellQuote(shown(file))}`).join(' ')} --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -`,
+          `store the job's Vault credentials in a Secret now, and again whenever they are renewed:\n  kubectl -n ${namespace} create secret generic ${loginSecret(name)} ${[held.roleId, held.secretId].map((file) => `--from-file ${shellQuote(shown(file))}`).join(' ')} --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -`,
         ]),
     `if the job needs secret environment variables, put them in the Secret ${name}`,
   ]
@@ -167,7 +170,8 @@ function reasonForHubClaim(
   output: string | undefined,
   account: PlatformLogin | undefined,
 ): string | undefined {
-  if (pod.output !== undefined && output === undefined) return `it contains the output folder ${pod.output}`
+  if (pod.output !== undefined && output === undefined)
+    return `the output folder ${pod.output} is inside the hub's folder`
   const auth = target.kind === 'remote' && account === undefined ? target.auth : { kind: 'ambient' as const }
   const references = auth.kind === 'token' ? [auth.token] : auth.kind === 'approle' ? [auth.roleId, auth.secretId] : []
   return (
@@ -178,7 +182,11 @@ function reasonForHubClaim(
   )
 }
 
-/** Returns the job's service account login, or undefined if the job does not use one. @throws {CommandError} */
+/**
+ * Returns the settings for logging in to Vault with the job's service account, or undefined if the job logs in another
+ * way.
+ * @throws {CommandError}
+ */
 function accountOf(
   { target }: OpenHub,
   { name, namespace, login }: KubernetesJob,
@@ -189,7 +197,7 @@ function accountOf(
     if (platform !== undefined)
       warn(
         observer,
-        'the job needs stored Vault credentials, because no Kubernetes namespace was given',
+        'without a Kubernetes namespace, the job cannot log in with a service account and needs stored Vault credentials',
         'pass --namespace so that the job logs in with its own service account',
       )
     return undefined

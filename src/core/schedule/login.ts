@@ -1,5 +1,6 @@
 /**
- * Checks that a timer can log in. A timer does not inherit this shell's VAULT_TOKEN, and a saved session soon expires.
+ * Checks that a scheduled job will be able to log in to Vault. The job does not inherit this shell's VAULT_TOKEN, and a
+ * session from `plenum login` expires too soon.
  */
 import { accessSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -21,15 +22,17 @@ export interface TimerLogin {
   /** A hint on how to get credentials for the role. */
   readonly fix: string
   /**
-   * Sets up the timer's access to Vault, before the timer's files are written. `account` is set if the job is a CronJob
-   * that logs in with a service account. If `preview` is set, the function must change nothing, and must return whether
-   * a real run would leave credentials on this machine.
+   * Sets up the timer's access to Vault. Runs before the timer's files are written. `account` is set for a CronJob that
+   * logs in with a service account.
+   *
+   * In a dry run (`preview` is set), the function must change nothing. It must instead return whether credentials would
+   * be on this machine after a real run.
    */
   readonly setUp?: (account: PlatformLogin | undefined, preview: Preview | undefined) => Promise<boolean>
 }
 
 /**
- * Checks that the timer will have credentials for Vault. Returns a warning if this command cannot tell.
+ * Checks that the timer will have Vault credentials. Returns a warning if the check is inconclusive.
  * @throws {CommandError} if the timer has no credentials
  */
 export function requireTimerLogin(
@@ -57,10 +60,7 @@ export function requireTimerLogin(
   )
 }
 
-/**
- * Returns true unless the file definitely does not exist. Plenum cannot always tell, because the file's folder may be
- * readable only by root.
- */
+/** Returns true if the file exists or cannot be checked, for example because only root can read its folder. */
 function mayExist(file: string): boolean {
   try {
     accessSync(file)

@@ -10,7 +10,7 @@ export interface Service extends Invocation {
   /** A folder that systemd creates at each start, relative to /run. */
   readonly runtimeFolder?: string | undefined
   readonly port?: number | undefined
-  /** If true, the service does not start without its file of secret environment variables. */
+  /** If true, the service starts only if its environment file exists. That file holds the secret variables. */
   readonly needsVariables?: boolean | undefined
 }
 

@@ -22,7 +22,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 export interface WrittenSchedule {
   readonly name: string
   readonly files: readonly string[]
-  /** The paths of backup copies of files that already existed with different contents. */
+  /** The paths of the backups that were made before existing files were overwritten with different contents. */
   readonly kept: readonly string[]
   /** A warning about credentials that the timer still needs. */
   readonly warning?: string | undefined
@@ -95,15 +95,15 @@ async function planTimer(hub: OpenHub, scheduler: 'systemd' | 'cron', timer: Kub
 export interface ServiceJob
   extends Pick<Service, 'name' | 'summary' | 'writable' | 'reads' | 'runtimeFolder' | 'port'> {
   readonly login?: TimerLogin
-  /** Private folders to create, because the sandbox requires them to exist. */
+  /** Private folders to create in advance, because systemd's sandbox requires them to exist. */
   readonly newFolders?: readonly string[]
   /** The names of the secret environment variables that the service requires. The user must supply their values. */
   readonly variables?: readonly string[]
 }
 
 /**
- * Writes a systemd service unit. If there is no hub, writes the unit under the current folder and does not check that
- * the service can log in to Vault.
+ * Writes a systemd service unit. Outside a hub, the unit is written under the current folder, and the check for Vault
+ * credentials is skipped.
  * @throws {CommandError}
  */
 export function scheduleService(
@@ -164,7 +164,7 @@ function writeFiles(
     const file = join(folder, base)
     const before = existsSync(file) ? readStoredFile(file, MAX_RECORD_SIZE).toString() : text
     if (preview !== undefined) {
-      if (before !== text) preview(`overwrite ${shown(file)} and save its contents to ${shown(file)}.before`)
+      if (before !== text) preview(`overwrite ${shown(file)} and keep the old version as ${shown(file)}.before`)
       else if (!existsSync(file)) preview(`write ${shown(file)}`)
       return file
     }

@@ -17,8 +17,8 @@ export function parseChangeList(json: unknown): ChangeList['changed'] {
 }
 
 /**
- * Adds the paths to the change list. Returns false if the list could not be written. The changes to the entries
- * themselves are saved in either case.
+ * Adds the paths to a project's list of changed entries. Returns false if the list could not be written, which does not
+ * affect the entries themselves.
  */
 export async function noteChanges(
   kv: KvMount,

@@ -1,7 +1,8 @@
 /**
- * Lists the fields that a write changes. Pure.
- * Invariant: every field name is a key of the stored JSON. Vault's `subkeys` endpoint shows the same keys without their
- * values. Names are never parsed out of a string, such as a URI or an `extra` that is stored as text.
+ * Lists the names of the fields that a write changes. Pure.
+ *
+ * Invariant: every name is a key of the stored JSON, so the list reveals no more than Vault's `subkeys` endpoint does.
+ * Names are never extracted from string values, such as a URI or an `extra` stored as a string.
  */
 import { isJsonObject, type JsonObject } from '../../airflow/connection.ts'
 import { exactNumberText, isSameJson, type Json } from '../../base/sensitive/index.ts'

@@ -1,12 +1,13 @@
 /**
- * Keeps each team's copy of a shared entry in sync with the source entry (the "original"). Only the current value is
- * copied, not older versions or settings.
+ * Keeps each team's copy of a shared entry in sync with the source entry (`Original` in the code). Only the current
+ * value is copied, not older versions or settings.
  *
  * Invariant: a copy that was changed outside Plenum is never overwritten.
  *
- * Custom metadata identifies a path as a copy. The metadata is written before the data, so that an interrupted copy is
- * never mistaken for an original. A user's token cannot write metadata to an empty path, so it writes the data first.
- * If the command is interrupted between those two writes, the next `plenum apply` recognises the copy by its value.
+ * Custom metadata labels a path as a copy. The label is written before the data, so that a half-written copy is never
+ * mistaken for a source entry. With a user's token the data must come first, because users cannot write metadata to an
+ * empty path. If the command is interrupted before the label is written, the next `plenum apply` recognises the copy by
+ * its value.
  */
 import {
   copyMarks,
@@ -69,9 +70,8 @@ export async function syncCopies(
 }
 
 /**
- * Returns a function that repeats a change to a shared entry on one team's copy, without reading any value. The
- * function resolves to false if the copy was changed outside Plenum. If the function fails, a second call resumes where
- * the first one stopped.
+ * Returns a function that applies a shared entry's change to one team's copy of that entry. The function reads no
+ * secret values. It resolves to false if the copy was changed outside Plenum. After a failure, call it again to resume.
  */
 export function copyUpdate(kv: KvMount, original: Original, path: string, change: CopyChange): () => Promise<boolean> {
   let written: KvVersion | undefined
@@ -128,8 +128,8 @@ export function isUnfinished(marks: CustomMetadata): boolean {
 }
 
 /**
- * Detects a copy that an interrupted command left behind: it contains an earlier value of the source entry, but its
- * custom metadata does not record that Plenum wrote the value.
+ * Detects a team's copy that an interrupted command left half-written. Such a copy holds an earlier value of the source
+ * entry, but lacks the custom metadata that says Plenum wrote that value.
  */
 async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: string): Promise<boolean> {
   if (!isAsWritten({ ...copy, version: copy.version - 1 }, hub)) return false

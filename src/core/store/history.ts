@@ -3,9 +3,10 @@
  * `delete_version_after`. Deleted and destroyed versions cannot be read, so they are skipped. Anything else that could
  * not be copied is reported in `loss`.
  *
- * Invariant: the settings are written first, because Vault applies them as each version is written. The exception is a
- * source value that never expires because it was written before `delete_version_after` was set. That setting is then
- * written last, so that the copied value does not expire either.
+ * Invariant: the settings are written first, because Vault applies them when a version is written.
+ *
+ * There is one exception. A value that was written before `delete_version_after` was set never expires. For such a
+ * value, `delete_version_after` is written last, so that the copy does not expire either.
  */
 import { plural } from '../../base/text/plural.ts'
 import { type Origin, originOf } from '../../hub/change-records.ts'
@@ -38,8 +39,7 @@ export interface History {
   /** True if the newest version does not expire. */
   readonly isUntimed?: boolean | undefined
   /**
-   * The number of versions that the target's mount is known to keep. Only an administrator can read the actual limit.
-   * Default 1.
+   * A lower bound on the target mount's `max_versions`. Only an administrator can read the actual setting. Default 1.
    */
   readonly mountKeeps?: number
 }
@@ -48,7 +48,7 @@ interface HistoryWrite extends History {
   /** The number of versions that an interrupted run has already written. */
   readonly done?: number
   /**
-   * The number of versions that the target must keep. Set this if it is more than `versions.length`. `max_versions` is
+   * The number of versions that the target must keep, if more than `versions.length`. The target's `max_versions` is
    * raised to this number if necessary.
    */
   readonly room?: number
@@ -58,14 +58,16 @@ interface HistoryWrite extends History {
    */
   readonly isPartial?: boolean
   /**
-   * Returns the custom metadata to set while the versions are being written, so that a later run can detect an
-   * interruption.
+   * Returns temporary custom metadata for the duration of the copy. A later run uses this metadata to detect an
+   * interrupted copy.
    */
   readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
   /**
-   * Called if the token may not write the entry's settings, as is the case for user and pipeline tokens. Throw to abort
-   * before anything is written. `isNeeded` is true if skipping the settings would lose something, assuming that the
-   * mount keeps the default number of versions.
+   * Called if the token lacks permission to write the entry's settings. User and pipeline tokens always lack it. Throw
+   * from this callback to abort before anything is written.
+   *
+   * `isNeeded` is true if continuing would lose a setting or a version. This assumes that the mount has the default
+   * `max_versions`.
    */
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
   /**
@@ -78,7 +80,9 @@ interface HistoryWrite extends History {
   readonly onWritten?: (version: number) => void
 }
 
-/** Reads an entry's history up to and including `newest`, to copy it to another path on the same mount. */
+/**
+ * Reads an entry's versions up to and including `newest`. The result can be written to another path on the same mount.
+ */
 export async function readHistory(
   kv: KvMount,
   newest: Pick<KvVersion, 'path' | 'version'> & { readonly data: SecretData },
@@ -106,8 +110,8 @@ export function inheritedSettings(target: KvVersion, { settings, isUntimed }: Kv
 }
 
 /**
- * Returns a warning if the target's own settings would make the copied value expire, although that value never expires
- * in `source`.
+ * Returns a warning if a value that never expires in `source` would expire in `target`, because of the target's
+ * `delete_version_after`.
  */
 export function expiryWarning(target: KvState, source: KvState): string | undefined {
   const after = target.settings.deleteVersionAfter
@@ -116,8 +120,10 @@ export function expiryWarning(target: KvState, source: KvState): string | undefi
 }
 
 /**
- * Writes the history as new versions, following the version in `seen`. Pass the returned `written` to `writeMarks` or
- * `saveRecords`. The returned `loss` describes anything that could not be copied.
+ * Appends the versions of the history to the target entry. `seen` is the target's state when it was last read.
+ *
+ * Pass the result's `written` field to `writeMarks` or `saveRecords`. The `loss` field describes anything that could
+ * not be copied.
  */
 export async function writeHistory(
   kv: KvMount,
@@ -148,8 +154,8 @@ export async function writeHistory(
 }
 
 /**
- * Records in the entry's custom metadata that its history is being copied. A user's token cannot write metadata to an
- * empty path. In that case, the history is copied without this metadata.
+ * Sets custom metadata that says a copy of the entry's history is in progress. This step is skipped if a user's token
+ * writes to an empty path, because users cannot create metadata there.
  */
 async function markOpen(
   kv: KvMount,

@@ -1,11 +1,10 @@
 /**
  * Moves or copies an entry to another path on its mount, as specified by a plan.
  *
- * Custom metadata labels each path as either the entry's source of truth (the "original") or a copy. The target is
- * labelled as a copy before data is written to it. A move then labels the target as the original, and finally labels
- * the old path as a copy.
+ * Custom metadata labels each path as either the source of truth or a copy. A move has four steps: label the new path
+ * as a copy, write the data, label the new path as the source of truth, and label the old path as a copy.
  *
- * Invariant: after an interruption at any point, the entry still has an original, and the next plan completes the work.
+ * Invariant: the entry has a source of truth after every step. If the move is interrupted, the next plan completes it.
  */
 import { originOf } from '../../hub/change-records.ts'
 import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'

@@ -1,15 +1,16 @@
 /**
- * Writes, deletes and undeletes one version of an entry, and updates Plenum's custom metadata keys (the "marks").
+ * Writes, deletes and undeletes one version of an entry. Also updates Plenum's custom metadata, which the code calls
+ * "marks".
  *
  * Invariant: each function takes the version that the caller last read, and throws `kv.conflict` if the entry has
  * changed since.
  *
- * Write the version before its marks: pass the result of `writeVersion` to `writeMarks`. In the opposite order, a crash
- * could leave marks for a version that does not exist yet. Plenum would then appear to be the author of the next
- * version, no matter who wrote it.
+ * Call `writeVersion` first, then pass its result to `writeMarks`. In the opposite order, a crash could leave metadata
+ * for a version that does not exist yet. Plenum would then appear to be the author of the next version, no matter who
+ * wrote it.
  *
- * `writeMarks` also stores the version's change record for `plenum history`, which saves a request. A caller that
- * writes no marks must call `saveRecords`.
+ * To save a request, `writeMarks` also records the change for `plenum history`. A caller that skips `writeMarks` must
+ * call `saveRecords` instead.
  */
 import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
 import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
@@ -33,8 +34,8 @@ export interface DataChange {
 type Expected = Pick<KvVersion, 'path' | 'version'> & { readonly isLive?: boolean }
 
 /**
- * The version that the caller last read. `summary` supplies the connection's summary if none is recorded for that
- * version.
+ * The version that the caller last read. `summary` is a fallback, used if the custom metadata has no connection summary
+ * for that version.
  */
 type Seen = Omit<KvVersion, 'isLive'> &
   Partial<Pick<KvState, 'writes'>> & { readonly summary?: ConnectionSummary | undefined }
@@ -67,8 +68,8 @@ function summaryAfter({ version, marks, writes, summary }: Seen, { kind, data }:
 }
 
 /**
- * Updates an entry's custom metadata. `choose` receives the current metadata and returns the complete new metadata.
- * Change records are hidden from `choose` and are always preserved.
+ * Updates an entry's custom metadata. `choose` receives the current metadata and returns the complete new metadata. The
+ * keys that record changes for `plenum history` are hidden from `choose` and are always preserved.
  */
 export function writeMarks(
   kv: KvMount,
@@ -89,8 +90,8 @@ export function writeMarks(
 }
 
 /**
- * Saves the pending change records without changing any other custom metadata. Set `isFresh` if the caller has just
- * read the metadata.
+ * Records pending changes for `plenum history` in the entry's custom metadata, and leaves the other keys unchanged. Set
+ * `isFresh` if the caller has just read the metadata.
  */
 export async function saveRecords(
   kv: KvMount,
@@ -107,7 +108,10 @@ export async function saveRecords(
   })
 }
 
-/** Returns a merge patch that adds as many of the change records as fit in the entry's custom metadata. */
+/**
+ * Returns a merge patch that adds the history records to the entry's custom metadata. Records that do not fit are
+ * dropped.
+ */
 export function recordsPatch(present: CustomMetadata, records: CustomMetadata): Record<string, string | null> {
   if (Object.keys(records).length === 0) return {}
   return patchBetween(present, withRecordsOf(present, { ...present, ...records }))
@@ -147,8 +151,8 @@ export async function withDeletionRecord(kv: KvMount, path: string, version: num
 }
 
 /**
- * Runs `work` and ignores Vault errors. Failing to save a history record must not fail the change itself. `plenum
- * history` then reports that the record is missing.
+ * Runs `work`, which saves a history record, and ignores any Vault error. A failure here must not fail the change to
+ * the entry. `plenum history` later reports the record as missing.
  */
 async function unlessFailed<T>(kv: KvMount, work: () => Promise<T>): Promise<T | undefined> {
   try {

@@ -1,7 +1,7 @@
 /**
- * Verifies an import: reads each imported entry back as its client would, and compares it with the source field by
- * field. Connections and variables are read with Airflow's role and parsed as the declared provider would. Service
- * secrets are read with their project's role.
+ * Verifies an import by reading each entry back from Vault and comparing every field with the import source.
+ * Connections and variables are read with Airflow's role, and parsed by the rules of the provider version in
+ * plenum.yaml. Service secrets are read with their project's role.
  *
  * Invariant: findings never contain a value, because fields are compared by keyed digest. Nothing is written.
  */
@@ -15,7 +15,7 @@ import type { LookupOutcome } from './findings.ts'
 import { makeLookup, readAs } from './lookup.ts'
 import type { VerifyOptions } from './verify.ts'
 
-/** An entry from the import source, in the form in which it should be stored in Vault. */
+/** An entry from the import source, converted to the format that is expected in Vault. */
 export interface ExpectedObject {
   readonly kind: 'connection' | 'variable' | 'secret'
   /** The conn_id, the variable key, or `<project>/<name>` for a service secret. */
@@ -28,8 +28,8 @@ export interface ExpectedObject {
 
 export type ArrivalOutcome =
   /**
-   * The values match. `translatesType` is set if the declared provider changes the connection's type, regardless of
-   * what is stored.
+   * The values match. `translatesType` is set if Airflow's Vault provider converts the stored `conn_type` to another
+   * name when it reads the connection.
    */
   | { readonly kind: 'equal'; readonly translatesType?: true }
   /** The client gets different data. `fields` lists the fields that differ, are missing, or are not in the source. */
@@ -41,8 +41,8 @@ export type ArrivalOutcome =
 export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
   readonly outcome: ArrivalOutcome
   /**
-   * The name of the role that should have read the entry. Set if that role cannot log in from this machine, in which
-   * case the entry was read with the user's credentials.
+   * Set if the entry was read with the user's credentials because the intended role cannot log in from this machine.
+   * The value is the name of that role.
    */
   readonly untriedRole?: string
 }
@@ -51,7 +51,7 @@ export interface ArrivalOptions
   extends Pick<VerifyOptions, 'hub' | 'access' | 'concurrency' | 'onProgress' | 'signal'> {
   /** Creates a client that logs in as the role. Called once per role. `verifyImportedEntries` closes the client. */
   readonly clientFor: (role: HubRole) => VaultClient
-  /** Returns whether `clientFor` uses the user's credentials instead of this role's. Default: never. */
+  /** Returns true if `clientFor` falls back to the user's credentials for this role. Default: false for every role. */
   readonly isUntried?: ((role: HubRole) => boolean) | undefined
   readonly objects: readonly ExpectedObject[]
   readonly key: FingerprintKey

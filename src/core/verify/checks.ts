@@ -31,8 +31,8 @@ import { deniedHint, missingHint } from './hints.ts'
 import type { OnRead } from './lookup.ts'
 
 /**
- * An entry name that is never declared. Vault must respond to a lookup of this name with 404. A 403 would make
- * Airflow's backend raise an error, and Airflow would then miss secrets that are defined in its other sources.
+ * The name of an entry that never exists, used to check that Vault returns 404 for missing entries. On a 403, Airflow's
+ * backend raises an error, and Airflow misses the secrets in its other sources.
  */
 export const NONEXISTENT_ENTRY = 'plenum-verify-no-such-entry'
 
@@ -46,8 +46,8 @@ export interface Check {
   /** The service secret that should be found. */
   readonly secret: { readonly mount: string; readonly entry: DeclaredEntry } | undefined
   /**
-   * Set if the path is in the folder of the role's own team. The team may have its own entry there, unrelated to
-   * another team's entry with the same ID.
+   * Set if the path is in the folder of the team that the role belongs to. An entry at that path is not necessarily a
+   * leak, because two teams can have unrelated entries with the same ID.
    */
   readonly own?: { readonly mount: string; readonly path: string }
 }
@@ -55,8 +55,8 @@ export interface Check {
 /**
  * Returns the checks for each role. The role logs in during its first check.
  *
- * If `only` names a project, returns only the checks for that project's roles, plus a check that the role shared by all
- * tasks cannot read the project's secrets.
+ * If `only` names a project, the checks are limited to that project's roles. One extra check confirms that the role
+ * shared by all tasks cannot read the project's secrets.
  */
 export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMap<HubRole, readonly Check[]> {
   const checks = new Map<HubRole, readonly Check[]>()
@@ -90,8 +90,8 @@ function readerChecks(hub: Hub, role: HubRole): Check[] {
 }
 
 /**
- * Returns the checks that a role cannot read other teams' folders, and that other teams' entries do not appear in the
- * folders that it searches.
+ * Returns the team isolation checks for a role. The role must be unable to read other teams' folders. The folders that
+ * the role searches must not contain other teams' entries.
  */
 function isolationChecks(hub: Hub, role: HubRole): Check[] {
   const { purpose } = role
@@ -112,9 +112,8 @@ function isolationChecks(hub: Hub, role: HubRole): Check[] {
 }
 
 /**
- * Returns the checks for a team's pipeline role. One of them confirms that the legacy policy, which all teams used to
- * share, has been deleted. That check runs as the pipeline role, because pipelines are allowed to read the legacy
- * policy.
+ * Returns the checks for a team's pipeline role. All teams used to share one policy, and one check confirms that this
+ * legacy policy has been deleted. That check belongs here because pipeline roles have permission to read the policy.
  */
 function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const check = checkOf(role)
@@ -235,8 +234,8 @@ async function answerTo(
 }
 
 /**
- * Returns whether `plenum apply` wrote the entry. If so, it is either a team's copy of a shared entry, or a declared
- * entry that has not moved to its new owner's folder yet.
+ * Returns whether `plenum apply` wrote the entry. There are two such cases: a team's copy of a shared entry, and an
+ * entry that is waiting to be moved to its new owner's folder.
  */
 function isPlacedByApply(marks: CustomMetadata): boolean {
   return isMarked(marks) && !isImportedOrSynced(marks)
@@ -256,7 +255,7 @@ const PROBLEMS: Readonly<Record<Check['expected'], ResponseCheck>> = {
     if (role.purpose.kind === 'page')
       return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     return {
-      text: `403 instead of 404 for a missing entry (${path} as role ${role.name})`,
+      text: `Vault returned 403 instead of 404 for a missing entry (${path} as role ${role.name})`,
       hint: `a 403 makes Airflow raise an error instead of trying its other sources; ${deniedHint(role.name)}`,
     }
   },

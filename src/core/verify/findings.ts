@@ -1,6 +1,7 @@
 /**
- * The results of a verification as plain data that can be displayed, printed as JSON or sent to another process.
- * Findings never contain a value, and digests are meaningless without the run's key.
+ * The results of a verification, as plain data that can be displayed, printed as JSON or sent to another process.
+ * Findings never contain a secret value. They may contain keyed digests, which reveal nothing without the key of that
+ * run.
  */
 import type { DeclaredEntry, RolePurpose, ValueProblem } from '../../hub/index.ts'
 
@@ -30,7 +31,7 @@ export type LookupOutcome =
       readonly kind: 'resolved'
       readonly digests: Readonly<Record<string, string>>
       readonly warning: string | undefined
-      /** The path of a team's own entry, which Airflow finds before the shared one. */
+      /** Set if a team's own entry hides this shared entry from Airflow. The value is the path of the team's entry. */
       readonly hiddenBy?: string
     }
   /**
@@ -53,7 +54,7 @@ export interface LookupFinding extends Lookup {
   readonly restoreHint?: string
 }
 
-/** The result of one check of what a role must or must not be able to do. */
+/** The result of one permission check for a role. */
 export interface IsolationFinding {
   /** The role's name in Vault. */
   readonly role: string
@@ -73,7 +74,7 @@ export interface IsolationFinding {
   readonly lacksToken?: true
 }
 
-/** A problem in an entry that its client can read: a field's value is malformed or missing. */
+/** A malformed or missing field value in an entry that is otherwise readable. */
 export type ValueFinding = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & ValueProblem
 
 export interface VerifyReport {

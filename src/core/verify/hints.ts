@@ -1,7 +1,10 @@
-/** Hints for an entry that its client cannot read from Vault. */
+/** Hints for when Airflow or a service cannot read an entry from Vault. */
 import { EXTERNAL_HINT } from '../../hub/index.ts'
 
-/** Returns the hint for a 404. `plenum apply` itself reports broken references and unanswered prompts. */
+/**
+ * Returns the hint for a 404. The hint does not list causes such as a broken reference or an unanswered prompt, because
+ * `plenum apply` reports those.
+ */
 export function missingHint(external: boolean): string {
   return external
     ? EXTERNAL_HINT
@@ -9,9 +12,9 @@ export function missingHint(external: boolean): string {
 }
 
 /**
- * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. If Plenum no longer
- * recognises the policy or role as one that it wrote, `plenum apply` needs `--overwrite` to replace it.
+ * Returns the hint for a 403. Either a rule was removed from the policy, or the policy was removed from the role. If
+ * that change was made outside Plenum, `plenum apply` needs `--overwrite` to undo it.
  */
 export function deniedHint(role: string): string {
-  return `role ${role} or its policy does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); this does not restore access that was revoked`
+  return `role ${role} or its policy does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum). Access that was revoked stays revoked`
 }

@@ -2,9 +2,9 @@
  * Performs one lookup the way Airflow does: sends the VaultBackend's request with Airflow's role, and parses the
  * response as the provider would.
  *
- * Provider versions up to 4.7.1 parse entries differently from later versions. The version in plenum.yaml decides
- * whether the lookup succeeds. If only the other parser fails, the lookup gets a warning, because the hub may upgrade
- * later.
+ * Provider versions up to 4.7.1 parse entries differently from later versions, so Plenum tries both parsers. The parser
+ * for the version in plenum.yaml decides whether the lookup succeeds. A failure in the second parser is a warning,
+ * because the provider may be upgraded later.
  */
 import {
   type AirflowReading,
@@ -104,7 +104,7 @@ export async function makeLookup(
   }
 }
 
-/** Returns the outcome of Airflow reading the stored data of an entry. Pure. */
+/** Predicts the result that Airflow gets when it reads an entry with this data. Pure. */
 export function outcomeOfStored(
   lookup: Lookup,
   data: SecretData,

@@ -17,14 +17,14 @@ export function causesOf(asked: AirflowBackendInfo, settingsFile: string): reado
   const startWith = `start Airflow with the settings in ${settingsFile}`
   if (!isVault) {
     const text = `${backendFrom} selects the secrets backend ${backend} instead of VaultBackend`
-    return [{ text, hint: `remove that setting and ${startWith}` }]
+    return [{ text, hint: `remove the setting that selects this backend, and ${startWith}` }]
   }
   const { differing, host, proxy, variables } = asked
   const causes: Cause[] = []
   if (differing.length > 0)
     causes.push({
       text: `these backend kwargs in ${kwargsFrom} differ from the ones that Plenum generated: ${differing.join(', ')}`,
-      hint: `remove that setting and ${startWith}`,
+      hint: `remove the custom backend kwargs, and ${startWith}`,
     })
   if (proxy !== undefined)
     causes.push({
@@ -33,7 +33,7 @@ export function causesOf(asked: AirflowBackendInfo, settingsFile: string): reado
     })
   if (variables.length > 0)
     causes.push({
-      text: `for settings that its kwargs omit, the secrets backend uses the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
+      text: `some backend kwargs are not set, so the secrets backend falls back to the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
       hint: "check that each value is correct for this Vault, or unset it in Airflow's environment",
     })
   return causes
@@ -46,6 +46,6 @@ export function causesOf(asked: AirflowBackendInfo, settingsFile: string): reado
 export function lostOptionCauses({ lostOptions }: AirflowBackendInfo): readonly Cause[] {
   return lostOptions.map((setting) => ({
     text: `${setting} refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value`,
-    hint: 'map the option to its secret under airflow.options in plenum.yaml, and remove the setting',
+    hint: 'map the option to its secret under airflow.options in plenum.yaml, and remove the `_secret` setting from Airflow',
   }))
 }

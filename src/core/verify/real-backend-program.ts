@@ -1,12 +1,12 @@
 /**
- * The Python program that queries the secrets backend of a real Airflow installation the same way its tasks do.
+ * A Python program that queries the secrets backend of a real Airflow installation, the same way that tasks do.
  *
- * Invariants: no secret value leaves the process, only digests computed with a key that is passed on standard input. If
- * an error message could include a value, only the error's class is printed. The program writes nothing to Airflow's
+ * Invariants: the program never outputs a secret value, only keyed digests. It reads the key from standard input. If an
+ * error message could include a value, only the error's class is printed. The program writes nothing to Airflow's
  * folders.
  *
- * The program inspects the environment itself, because the interpreter may be a script that runs Python in a container.
- * It applies Plenum's settings only if Airflow has no secrets backend configured.
+ * Python may be running in a container through a wrapper script, so the program inspects its own environment variables
+ * instead of relying on Plenum's. It applies Plenum's settings only if Airflow has no secrets backend configured.
  *
  * Digests match `base/sensitive/fingerprint.ts`: HMAC-SHA-256 of JSON text, with keys in code-unit order and numbers in
  * ECMAScript format.

@@ -54,8 +54,7 @@ export interface AirflowBackendInfo {
    */
   readonly variables: readonly string[]
   /**
-   * The `_secret` settings that refer to a secret that the backend cannot find. Airflow uses the default value for
-   * those options.
+   * The `_secret` settings whose secret the backend cannot find. Airflow falls back to the defaults for those options.
    */
   readonly lostOptions: readonly string[]
 }

@@ -1,12 +1,12 @@
 /**
- * Explains why a role cannot log in. Vault's errors do not give the reason: there is one generic error for every
- * invalid secret ID, and another for all other denials. Plenum finds the reason in the settings of the role and of the
- * secret ID, if it can read them from Vault. Pure.
+ * Explains why a role cannot log in. Vault returns only generic errors: one for an invalid secret ID, and one for any
+ * other denial. Plenum works out the reason from the settings of the role and of the secret ID, when those are
+ * readable. Pure.
  */
 import type { PlatformLogin } from '../../hub/index.ts'
 import type { JsonRecord, SecretIdInfo, VaultError } from '../../vault/index.ts'
 
-/** What Plenum could read from Vault about an AppRole and about the secret ID that Plenum stores for that role. */
+/** The details that Vault returned about an AppRole and its locally stored secret ID. */
 export interface RoleFacts {
   /** The role's settings. Undefined if the role does not exist. */
   readonly settings: JsonRecord | undefined
@@ -35,8 +35,8 @@ export interface RefusedLogin {
 const DAY = 24 * 60 * 60
 
 /**
- * Explains a rejected login. `found` is undefined if no details could be read. Returns undefined if the error is not a
- * rejection of the credentials.
+ * Explains why Vault rejected a role's credentials. Returns undefined for any other kind of error. Pass undefined as
+ * `found` if the role's details could not be read.
  */
 export function explainRefusedLogin(
   { code, errors }: Pick<VaultError, 'code' | 'errors'>,

@@ -74,7 +74,9 @@ function isolationTotals(isolation: VerifyReport['isolation']): string[] {
     ...rolesOf('page').flatMap((role) =>
       broken.has(role) ? [] : 'the role for the Airflow plugin can list entries but cannot read values',
     ),
-    ...(isMoving ? ['the migration to team isolation is in progress: role airflow can still read everything'] : []),
+    ...(isMoving
+      ? ['the migration to team isolation is in progress: the `airflow` role can still read everything']
+      : []),
   ]
 }
 
@@ -158,7 +160,7 @@ function lookupLine(
             outcome.warning,
             external
               ? EXTERNAL_FORM
-              : 'run `plenum apply --overwrite` to rewrite it in a format that all provider versions can read',
+              : 'run `plenum apply --overwrite` to rewrite the entry in a format that all provider versions can read',
           )
     case 'missing': {
       const text = `404 on ${request}${outcome.deleted ? ': its newest version is deleted' : ''}`
@@ -182,11 +184,11 @@ function lookupLine(
 }
 
 /**
- * The hint for an `external` entry in the wrong format. plenum.yaml has no value for the entry, so it must be fixed by
- * whoever wrote it to Vault.
+ * The hint for an `external` entry in the wrong format. `plenum apply` cannot rewrite such an entry, because
+ * plenum.yaml has no value for it.
  */
 const EXTERNAL_FORM =
-  'the entry is declared as external: change the format in the system that writes it, or import it with --overwrite'
+  'the entry is declared as external: fix the format in the system that writes the entry, or import the entry with --overwrite'
 
 function valueLine({ kind, id, severity, text, hint }: ValueFinding): Line {
   return { mark: severity === 'error' ? 'x' : '!', kind, name: id, text, hint, code: 'value-malformed' }

@@ -1,5 +1,5 @@
 /**
- * Checks that the values a client reads are usable: they are well-formed and every `prompt` field has a value. Pure.
+ * Checks that an entry's values are usable. They must be well-formed, and every `prompt` field must be filled in. Pure.
  */
 import { isJsonObject, type JsonObject, parseJsonText } from '../../airflow/index.ts'
 import { type Json, visible } from '../../base/sensitive/index.ts'
@@ -43,9 +43,7 @@ export function withValuesAsWarnings(report: VerifyReport): VerifyReport {
   return { ...lenient, ok: isOk(lenient) }
 }
 
-/**
- * Returns the roles that were not tested because this machine lacks the Kubernetes token or JWT that they log in with.
- */
+/** Returns the roles that could not be tested because their Kubernetes token or JWT is not on this machine. */
 export function untriedRoles({ isolation }: VerifyReport): string[] {
   return isolation.flatMap(({ role, lacksToken }) => (lacksToken === true ? role : []))
 }

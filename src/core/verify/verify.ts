@@ -1,11 +1,11 @@
 /**
- * Verifies that a hub's secrets can be read by the clients that need them, and by no one else. It sends the same
- * requests that Airflow and the projects' services will send, with their own credentials.
+ * Verifies that a hub's secrets can be read by the clients that need them, and by no one else. Plenum logs in as
+ * Airflow and as each project's services, and sends the requests that they would send.
  *
- * Invariant: the requests never use Plenum's own permissions and write nothing. Apart from logins, there is one request
- * per lookup, as in VaultBackend.
+ * Invariant: the requests never use Plenum's own permissions, and they never write. Apart from logins, there is one
+ * request per lookup, as in VaultBackend.
  *
- * Values are not compared with plenum.yaml (`plan` does that), so none of the file's references need to be resolved.
+ * Only `plenum plan` compares values with plenum.yaml. Verification therefore works without resolving any references.
  */
 import { providerOf } from '../../airflow/index.ts'
 import { type ConcurrencyLimit, mapBounded } from '../../base/concurrency/index.ts'
@@ -33,7 +33,7 @@ import { distinctFindings, isOk, valueFindings } from './values.ts'
 export interface VerifyOptions {
   readonly hub: Hub
   readonly access: HubAccess
-  /** Limits verification to this project's lookups, its services' role and Airflow's role. Default: all projects. */
+  /** Verifies only one project: its entries, the role of its services, and Airflow's role. Default: all projects. */
   readonly project?: string | undefined
   /**
    * Creates a client that logs in as the role, or explains why the role can log in only from another machine. Called
@@ -107,8 +107,8 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
 
 async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options: VerifyOptions): Promise<VerifyReport> {
   const { hub, project, concurrency, signal } = options
-  // With team isolation, a digest key is always needed: each team's copy of a shared entry is compared with the source
-  // entry by digest.
+  // Team isolation always needs a digest key, because the teams' copies of a shared entry are compared with their
+  // source by digest.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
   const readers = entered.filter(({ role }) => isReader(role.purpose))
   const part = project === undefined ? hub : hubOfProject(hub, project)
@@ -127,7 +127,7 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
   const values: ValueFinding[] = []
   const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(entry, data))
 
-  /** Maps each path whose newest version is deleted but not destroyed to that version number. */
+  /** The paths whose newest version is soft-deleted, each with the number of that version. */
   const deleted = new Map<string, number>()
   const onRead: OnRead = (path, read) => {
     if (read.kind === 'deleted' && !read.destroyed) deleted.set(path, read.version)
@@ -154,8 +154,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
     })
     return count({ ...shown, outcome })
   })
-  // Add restore hints after all lookups. A hint needs the source entry's version, which a role that reads only a team's
-  // copy cannot see.
+  // Add the `plenum restore` hints only after every role has done its lookups. A hint needs the version number of the
+  // source entry, and some roles can see only their team's copy.
   const lookups = comparedWithOriginals(made, options).map((one, index) => {
     const hint = one.outcome.kind === 'missing' ? restoreHintOf(declared[index]?.lookup.entry) : undefined
     return hint === undefined ? one : { ...one, restoreHint: hint }
@@ -172,8 +172,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
 }
 
 /**
- * Fails each lookup of a shared entry whose result differs from the source entry. A difference means that the team's
- * copy is outdated, or that Airflow finds another entry before that copy.
+ * Compares each team's lookup of a shared entry with the source entry, and fails the lookup if they differ. In that
+ * case, either the team's copy is outdated or another entry hides the copy from Airflow.
  */
 function comparedWithOriginals(
   lookups: readonly LookupFinding[],
@@ -191,7 +191,7 @@ function comparedWithOriginals(
     const { hiddenBy } = one.outcome
     const advice =
       hiddenBy === undefined
-        ? "run `plenum apply` to update the team's copy. If the copy was changed outside Plenum, that command explains what to do"
+        ? "run `plenum apply` to update the team's copy. If the copy was changed outside Plenum, `plenum apply` explains what to do"
         : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
     const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the shared entry: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }

@@ -58,7 +58,7 @@ export async function readGranted(session: Session): Promise<Granted & { readonl
   if (unseen.length > 0)
     warn(
       observer,
-      `could not read or evaluate these paths, which may grant more access: ${unseen.join(', ')}`,
+      `the results may be incomplete, because these Vault paths could not be read or evaluated: ${unseen.join(', ')}`,
       "use an administrator's token to read all of them",
       'access-unseen',
     )

@@ -31,8 +31,8 @@ export async function readLastReview(client: VaultClient, hub: Hub): Promise<Las
 }
 
 /**
- * Stores a review and the date when the next one is due. If the audit logs had gaps, the existing due date is kept.
- * Otherwise the later of the existing and the new due date is used.
+ * Stores a review and the due date of the next one. The due date never moves earlier. A review whose audit logs had
+ * gaps leaves the due date unchanged.
  */
 export async function recordReview(client: VaultClient, hub: Hub, review: LastReview): Promise<void> {
   const { last, cas } = await read(client, hub)

@@ -26,7 +26,7 @@ export interface ReviewOptions extends EntryOptions, PreviewOptions {
   /** How long, in milliseconds, a node may log nothing before that counts as a gap. */
   readonly maxSilence?: number | undefined
   readonly auditLog?: readonly string[] | undefined
-  /** The parent folder in which each report gets a new folder. Default: `.plenum/reviews`. */
+  /** The folder for reports. Each report gets a new subfolder. Default: `.plenum/reviews`. */
   readonly out?: string | undefined
 }
 
@@ -93,8 +93,8 @@ export async function reviewAccess(
   for (const [file, text] of Object.entries(reportFiles(review))) writePrivateFile(join(folder, file), text)
 
   const unused = grants.filter(({ verdict }) => verdict === 'unused').length
-  // A review of 30 days makes the next one due in 30 days, so that no time goes unreviewed. The interval is at most
-  // three months.
+  // If this review covers 30 days, the next one is due in 30 days, so that consecutive reviews leave no gap. The
+  // interval is capped at three months.
   const last = { at: until, dueAt: until + Math.min(QUARTER, until - since), isCovered, unused }
   const recorded = await inSession(open, options, 'change', ({ client }) =>
     unlessDenied(() => recordReview(client, hub, last)),

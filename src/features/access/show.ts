@@ -24,7 +24,8 @@ export interface AccessShown {
 }
 
 /**
- * Looks up access for an entry or a policy holder. If `name` matches both, the result covers both.
+ * Shows who can access the entry `name`, or what the role, person or group `name` can access. An ambiguous name returns
+ * both results.
  * @throws {CommandError | VaultError}
  */
 export function showAccess(open: OpenHub, name: string | undefined, options: EntryOptions): Promise<AccessShown> {

@@ -11,7 +11,7 @@ export function backupNotice(hub: Hub): string {
   const role = `auth/${AUTH_MOUNT}/role/${backupRole(hub)}`
   return [
     `# WARNING: the role ${backupRole(hub)} ${describeBackupAccess(hub).replace(', and ', ',\n# and ')}.`,
-    "# The hub's operator cannot issue its credentials. On the machine that takes the backups, run `plenum backup setup`",
+    "# The hub's operator cannot issue credentials for this role. On the backup machine, run `plenum backup setup`",
     '# with your token, or put these files into .plenum/credentials/ENVIRONMENT/backup, with mode 0600:',
     `#   vault read -field=role_id ${role}/role-id >role_id`,
     `#   vault write -f -field=secret_id ${role}/secret-id >secret_id`,

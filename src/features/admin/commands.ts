@@ -12,8 +12,8 @@ import { type AdminSetup, rulesOf } from './setup.ts'
 import { requireUnusedFolders } from './shared-folders.ts'
 
 /**
- * Returns the setup script, which is safe to rerun if interrupted. The `operator` policy is written last, because
- * `plenum plan` reads it to find the other policies.
+ * Returns the setup script, which is safe to rerun if interrupted. `plenum plan` finds the hub's other policies through
+ * the `operator` policy, so the script updates that policy only after the others.
  */
 export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminSetup): string {
   const { hub } = open

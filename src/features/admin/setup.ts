@@ -33,8 +33,8 @@ export interface AdminSetup {
   /** The changes that turn `stored` into `wanted`. */
   readonly changes: readonly Pick<Change, 'action' | 'kind' | 'address'>[]
   /**
-   * Policies and roles that are no longer declared, but are kept until `plenum apply` has moved or deleted their
-   * entries.
+   * Policies and roles that are no longer declared but cannot be deleted yet. `plenum apply` must first move or delete
+   * their teams' entries.
    */
   readonly postponed: readonly Address[]
 }
@@ -43,7 +43,7 @@ export interface AdminSetup {
 export async function planAdminSetup(open: OpenHub, options: AdminOptions): Promise<AdminSetup> {
   if (!isConfined(open.target))
     throw usageError(
-      `environment ${open.environment} does not need \`plenum admin\`: without \`confined: true\`, \`plenum apply\` writes the policies and roles`,
+      `environment ${open.environment} does not need \`plenum admin\`, because it does not set \`confined: true\`. \`plenum apply\` writes the policies and roles itself`,
       open.target.kind === 'embedded'
         ? 'use -e to select an environment that uses your own Vault'
         : `set environments.${open.environment}.vault.confined to true in plenum.yaml`,
@@ -59,7 +59,7 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
   if (drifted !== undefined)
     throw new CommandError(
       'plan-drifted',
-      `${drifted.address} already exists with different settings and was not created by Plenum for this hub`,
+      `${drifted.address} already exists in Vault with different settings. Plenum did not create it for this hub`,
       {
         hint: 'ask its owner to rename it, or pass --overwrite if it belongs to this hub',
       },
@@ -80,8 +80,9 @@ function firstSetup(open: OpenHub, parts: readonly OptionalPart[]): AdminSetup {
 }
 
 /**
- * Builds the setup from a plan. A team's policy and role are not deleted until its entries have moved. `plenum plan`
- * needs the policy to find the team's folders, and the role may still be reading the entries.
+ * Builds the administrator's setup from a plan. A removed team keeps its policy and role until its entries have moved.
+ * Until then, `plenum plan` needs the policy to find the team's folders, and tasks may still read the entries with the
+ * role.
  */
 function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   const { changes: all = [], desired = [], stored = [] } = plan.administrator ?? {}

@@ -19,8 +19,8 @@ export function folderGrant(hub: Hub): string {
 }
 
 /**
- * Returns shell code that stops the script if the hub's folders already contain entries. The check is skipped if the
- * mount contains Plenum's records for this hub.
+ * Returns shell code that stops the script if the hub's folders already contain entries. The check is skipped if Plenum
+ * has already stored its own data for this hub in the mount.
  */
 export function requireUnusedFolders(hub: Hub): string {
   const { mount } = hub.vault

@@ -1,7 +1,8 @@
 /**
  * Renders the complete setup as a Terraform module for the hashicorp/vault provider. Pure.
  *
- * Invariant: Terraform evaluates no text from plenum.yaml or Vault, and `terraform fmt` leaves the output unchanged.
+ * Invariants: text from plenum.yaml or Vault is escaped, so Terraform never evaluates it. `terraform fmt` leaves the
+ * output unchanged.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { heading, rolePath } from '../../core/admin/shell.ts'
@@ -107,8 +108,8 @@ resource "vault_generic_endpoint" "approle_tuning" {
 }
 
 /**
- * The policy resources. `plenum revoke` records a revocation only in the policy's text. Every Terraform run therefore
- * reads the policies first, so that it does not overwrite a revocation.
+ * The policy resources. `plenum revoke` edits a policy's text in Vault, and that edit is the only record of the
+ * revocation. Every Terraform run reads the current policies first to avoid overwriting such an edit.
  */
 const POLICIES = `data "vault_kv_secrets_list" "policies" {
   path = "sys/policies/acl"
@@ -148,8 +149,8 @@ function policyEntry(policy: DesiredSettings): string {
 }
 
 /**
- * Renders a role. Roles other than AppRoles use a generic resource. `vault_jwt_auth_backend_role` would split a claim's
- * value at commas, and the role would then accept each part as a valid value.
+ * Renders a role. Roles other than AppRoles use a generic resource, because `vault_jwt_auth_backend_role` splits claim
+ * values at commas. A role bound to `a,b` would then accept both `a` and `b`.
  */
 function role({ address, settings }: DesiredSettings): string {
   const place = parseRoleLocation(idOf(address))

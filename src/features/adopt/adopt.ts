@@ -2,8 +2,10 @@
  * `plenum adopt`: plans the changes, asks for confirmation once, imports the values into Vault, and then edits the
  * files.
  *
- * Invariant: two steps finish before any file changes. Every entry is read back the way its client reads it, and the
- * undo record is stored in Vault. Project code runs only after confirmation, and never in a dry run.
+ * Invariant: two steps finish before any file changes. First, every entry is read back the way Airflow or its service
+ * will read it. Second, the data for `--undo` is stored in Vault.
+ *
+ * The project's code runs only after confirmation, and never in a dry run.
  */
 import { randomBytes } from 'node:crypto'
 import type { Remark } from './model/draft.ts'
@@ -50,14 +52,10 @@ export interface AdoptOptions extends PlanOptions, ConfirmationOptions {
   readonly airflow?: string | undefined
 }
 
-/**
- * The result of `plenum adopt`. In a dry run, the verdict is what a real run would report before its verification step.
- */
+/** The result of `plenum adopt`. A dry run predicts the outcome of a real run, but skips verification. */
 export interface Adoption extends Proposal, Verdict {
   readonly status: 'unchanged' | 'planned' | 'declined' | 'done'
-  /**
-   * The number of connections and variables whose lookups were compared, and the Airflow services that look them up.
-   */
+  /** How many connections and variables were compared before and after adoption, and in which Airflow services. */
   readonly compared: { readonly lookups: number; readonly services: readonly string[] }
   readonly proof: AdoptionVerification | undefined
   /** Commands to run in the project's folder. */
@@ -95,12 +93,11 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   // remove them.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
-  // Skip verification if the project uses a Helm chart and nothing needs to change. The folder may be a colleague's
-  // clone, without the credentials that verification needs. The colleague can check the release with `verify --kubectl`
-  // instead.
+  // Skip verification for a Helm project that needs no changes. This may be a fresh clone of an adopted project, which
+  // has no credentials to verify with. `plenum verify --kubectl` can check the release instead.
   const proves = options.skip?.includes('proof') !== true && !(isIdle && planned.survey.release !== undefined)
-  // Loading the DAGs executes their code, but a run without changes shows no confirmation prompt. In such a run, load
-  // the DAGs only if the user passed --airflow.
+  // Loading the DAGs executes their code, so the user must agree to it. A run with no changes has no confirmation
+  // prompt, so it loads the DAGs only if the user passed --airflow.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
   if (airflow !== undefined)
     project.draft.remarks.unshift({
@@ -119,8 +116,8 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })
   if (!isIdle) {
     const isNew = isUnannounced(planned.hub)
-    // Update .dockerignore before .plenum is created, so that a failure cannot leave that folder unignored. The undo
-    // record still includes these edits.
+    // Add .plenum to .dockerignore before creating the folder, so that it stays out of images even if a later step
+    // fails. `--undo` still reverts these edits.
     writeFiles(edits.filter(isIgnoreFile))
     await importValues(planned, vault, options)
     recordHowItStarts(planned, isNew, options)
@@ -190,8 +187,8 @@ async function importValues(
 }
 
 /**
- * Records whether `plenum up` or `plenum run` starts the embedded server. `isNew` is true if this run is the first to
- * give Airflow the server's address.
+ * Records which command starts the embedded server: `plenum up` or `plenum run`. `isNew` is true if Airflow is being
+ * connected to this server for the first time.
  */
 function recordHowItStarts({ hub, project, connection }: Planned, isNew: boolean, { wired }: AdoptOptions): void {
   if (hub.target.kind !== 'embedded') return

@@ -66,7 +66,7 @@ export function amendHub(options: ChartOptions): (text: string, isNew: boolean) 
 }
 
 /**
- * Rejects chart values that cannot be read. Also rejects options if the resulting plenum.yaml would not match the
+ * Throws if the chart values cannot be read, or if the flags would produce a plenum.yaml that does not match the Helm
  * release.
  * @throws {CommandError | NotEditable}
  */
@@ -103,7 +103,7 @@ export function validateChartOptions(
     throw usageError(NO_EMBEDDED, `specify your Vault: \`${WITH_VAULT}\``)
   if (warnings.length > 0 && deployment.chart?.isOfficial === true && options.airflowVersion === undefined)
     throw usageError(
-      "cannot determine the Airflow version from the chart values, and the chart's service accounts depend on it",
+      "the chart values do not show the Airflow version, which Plenum needs to determine the chart's service accounts",
       'pass --airflow-version',
     )
 }
@@ -114,9 +114,10 @@ function isSameVault(one: VaultTarget, other: VaultTarget): boolean {
 }
 
 /**
- * Refuses to overwrite roles that were already in Vault before plenum.yaml specified how pods log in. Such roles belong
- * to another hub with the same name, or to an environment that uses this Vault at another address. Overwriting the
- * roles would lock out the pods that use them.
+ * Refuses to overwrite Vault roles that another deployment uses, because its pods would be locked out.
+ *
+ * If plenum.yaml is only now getting a login method for pods, existing roles cannot belong to this environment. They
+ * belong to another hub with the same name, or to another environment that reaches this Vault at a different address.
  * @throws {CommandError}
  */
 export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['changes']): void {
@@ -124,7 +125,7 @@ export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['
   const taken = changes.filter(({ kind, action }) => kind === 'role' && action === 'update')
   if (hasLogin(before) || !hasLogin(after) || taken.length === 0) return
   throw usageError(
-    `Vault already has ${someOf(taken.map(({ address }) => address))} for other service accounts, and overwriting would lock those accounts out`,
+    `other service accounts already use these Vault roles: ${someOf(taken.map(({ address }) => address))}. Overwriting the roles would lock those accounts out`,
     'use a different Vault, or pass --overwrite if no release uses these roles',
   )
 }
@@ -133,7 +134,8 @@ export const NO_EMBEDDED = 'pods cannot reach the embedded server'
 export const WITH_VAULT = 'plenum adopt -e prod --vault-address URL'
 
 /**
- * Identifies the release and, if kubectl is allowed, compares its options with the hub's values in `vault`.
+ * Identifies the Helm release. If the user allowed kubectl, also compares the release's Airflow options with the values
+ * in Vault.
  * @throws {CommandError}
  */
 export async function readRelease(
@@ -170,8 +172,8 @@ export interface AuthMethodProblem {
 }
 
 /**
- * Returns the first auth method that is not set up. Roles cannot be written for such a method. Methods that the token
- * is not allowed to check are skipped here, and are checked later during planning.
+ * Returns the first auth method that must be set up before its roles can be written. If the token lacks permission to
+ * check a method, the check is left to the planning step.
  */
 export async function findAuthMethodProblem(
   hub: OpenHub,

@@ -1,4 +1,7 @@
-/** Preconditions for connecting a Helm release to Vault. Each function throws {NotWirable} with the missing step. */
+/**
+ * Preconditions for connecting a Helm release to Vault. When one fails, the function throws a `NotWirable` error that
+ * tells the user what to do.
+ */
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
@@ -73,8 +76,8 @@ export function requireWirable(
       ['plenum airflow config patch', `${RERUN_ADOPT} --wired`],
     )
   const last = files.at(-1) ?? ''
-  // Do not edit a values file that other releases share, unless it already points to Vault. In that case, the other
-  // releases must already override its Vault settings.
+  // Editing a shared values file would connect other releases to this Vault too. The edit is safe only if the file
+  // already points to Vault, because the other releases then already have to override those settings.
   if (chart.shared.includes(last) && !leadsToHub(project.draft.read(last), undefined))
     throw new NotWirable(
       `other releases also use ${last} and would be connected to this Vault too. Specify the values files for this release`,
@@ -112,7 +115,7 @@ export function requireWirable(
   const own = code.find(({ path }) => posix.basename(path) === 'airflow_local_settings.py')
   if (own !== undefined && textAt(values, [LOCAL_SETTINGS]) === undefined)
     throw new NotWirable(
-      `Airflow loads only one local settings file, and Plenum needs the chart value ${LOCAL_SETTINGS} for the cluster policy that routes each team's tasks. Move the contents of ${own.path} into ${LOCAL_SETTINGS}`,
+      `Plenum routes each team's tasks with a cluster policy in the chart value ${LOCAL_SETTINGS}. Airflow loads only one local settings file, so move the contents of ${own.path} into that chart value`,
       [RERUN_ADOPT],
     )
 }

@@ -49,7 +49,7 @@ function* address({ hub: { target } }: Wired): Generator<Item> {
 
 function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
   for (const option of hiddenOptions(hub.airflow.options.keys(), release.values)) {
-    const hidden = `Airflow ignores ${option} in Vault, because the chart sets ${variableOfOption(option)}`
+    const hidden = `Airflow ignores Vault's value for the option ${option}, because the chart sets ${variableOfOption(option)}`
     const off = `${BUILT_IN_VARIABLES_KEY}.${variableOfOption(option)} to false`
     const state = facts.options.get(option)
     if (state === undefined)
@@ -63,13 +63,13 @@ function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
       yield [
         'notes',
         'wiring',
-        `${hidden}. The release was not found in the cluster, so its value was not compared with Vault's. If the release will use a new database, set ${off}`,
+        `${hidden}. Plenum could not compare the two values, because the release was not found in the cluster. If the release will use a new database, set ${off}`,
       ]
     else
       yield [
         'left',
         'wiring',
-        `${hidden}. The cluster and Vault have different values. Store the cluster's value in ${hub.airflow.options.get(option)} so that \`plenum adopt\` can set ${off}`,
+        `${hidden}. The cluster and Vault have different values. Store the cluster's value in ${hub.airflow.options.get(option)}. \`plenum adopt\` can then set ${off}`,
         `${RERUN_ADOPT} --kubectl`,
       ]
   }
@@ -107,15 +107,15 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
     yield [
       'left',
       'value',
-      `Every team's workers receive ${someOf(exposed)} as environment variables. Remove them from the chart values once every release has them in Vault, or exclude them from the adoption`,
+      `Every team's workers receive ${someOf(exposed)} as environment variables. When every release can read these entries from Vault, remove the variables from the chart values. To keep the variables instead, exclude the entries`,
       [RERUN_ADOPT, ...exposed.map((id) => `--except ${shellQuote(id)}`)].join(' '),
     ]
 }
 
 /**
- * Reports the workers' environment variables that a team's worker set lacks. A worker set's `env` replaces the general
- * `env` of the workers. Each team therefore has its own copy of the variables, and later edits to the general `env` do
- * not change that copy.
+ * Reports worker environment variables that are missing on a team's workers. In the chart, a worker set's `env`
+ * replaces the shared worker `env`. Each team therefore has a copy of the shared list, and that copy can become
+ * outdated.
  */
 function* workerVariables({ pods, release: { values } }: Wired): Generator<Item> {
   const listOf = (layer: Json | undefined): readonly Json[] => [valueAt(layer, ['env']) ?? []].flat()

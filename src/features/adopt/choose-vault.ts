@@ -67,7 +67,7 @@ export async function chooseVault(
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
     throw usageError(
-      '--vault and --listen apply only to compose projects for which Plenum runs the Vault server',
+      '--vault and --listen require a Docker Compose project whose Vault server is run by Plenum',
       'omit these options',
     )
   const declare = (old: string): string => {
@@ -145,8 +145,8 @@ async function planVaultService(
 }
 
 /**
- * Sets a value under `environments`. A plenum.yaml without that key has an implicit embedded `dev` environment, which
- * is made explicit first.
+ * Sets a value under `environments` in plenum.yaml. If that key is missing, first declares the implicit `dev`
+ * environment so that it is not lost.
  */
 function withEnvironment(text: string, keys: readonly string[], value: Json | undefined): string {
   const hasSome = writtenAt(text, ['environments']) !== undefined

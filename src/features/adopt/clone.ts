@@ -22,7 +22,8 @@ import { git, type GitCommand } from '../../base/system/git.ts'
 export interface Recovered {
   readonly entries: readonly ImportedEntry[]
   /**
-   * The `.env` variables from which the recovered entries were built. A variable is omitted if anything else reads it.
+   * The `.env` variables whose values went into the recovered entries. Excludes variables that are still used
+   * elsewhere.
    */
   readonly moved: readonly string[]
 }
@@ -64,7 +65,7 @@ export async function recoverInClone(
   if (ids.length > 0)
     project.draft.remarks.push({
       where: someOf(ids),
-      text: 'recovered from the commit before the adoption. If a colleague has changed a value since then, ask them for the new one',
+      text: 'recovered from the last git commit before `plenum adopt` ran. If a colleague has changed a value since then, ask them for the current value',
     })
   const entries = wanted.map((entry) => ({ ...entry, origins: entry.origins.filter((origin) => !isOld(origin)) }))
   const used = entries.flatMap(({ origins }) =>
@@ -74,8 +75,8 @@ export async function recoverInClone(
 }
 
 /**
- * Matches a required compose variable. The error message is optional, because earlier Plenum releases did not write
- * one.
+ * Matches a required compose variable, `${NAME:?message}`. The message may be empty, because earlier Plenum releases
+ * did not write one.
  */
 const REQUIRED = new RegExp(String.raw`^\$\{(\w+):\?(?:${WHEN_UNSET})?\}$`)
 const KEY = /^AIRFLOW__\w+_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
@@ -103,7 +104,7 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
         const text =
           key === ''
             ? 'was newly generated and cannot decrypt existing database rows'
-            : 'was restored from the commit before the adoption'
+            : 'was restored from the last git commit before `plenum adopt` ran'
         draft.remarks.push({ where: draft.dotenv, text: `${variable} ${text}` })
       }
     })
@@ -111,8 +112,8 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
 }
 
 /**
- * Finds the files that were modified by the commit that added plenum.yaml. Returns their contents before that commit,
- * keyed by absolute path.
+ * Finds the commit that added plenum.yaml. Returns the previous contents of each file modified in that commit, keyed by
+ * absolute path.
  */
 function filesBeforeAdoption({ folder, env }: Project): Map<string, TextFile> {
   const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: env.all() }).stdout

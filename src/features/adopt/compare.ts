@@ -1,4 +1,4 @@
-/** Lists the lookups that an adoption must not change, and compares their results before and after. Pure. */
+/** Checks that Airflow's lookups return the same results before and after `plenum adopt`. Pure. */
 import {
   type AirflowProcess,
   caselessKey,
@@ -44,8 +44,8 @@ export function compareLookups(
     ),
     ...computedNames({ code: readingCode(code), uses: facts.dags.uses, processes: before }),
   ].filter(({ id }) => !id.includes('*'))
-  // Some lookups are meant to fail before the adoption and succeed after it. These are the lookups of entries that are
-  // already in plenum.yaml, and of entries that the edited code needs.
+  // Two kinds of entry are expected to be found only after adoption: entries already declared in plenum.yaml, and
+  // entries that the edited code needs.
   const meant = new Set([...edits.needs, ...early.hub.entries].map(caselessKey))
   return {
     compared: new Set(lookups.flatMap(lookupOf).map(({ kind, id }) => `${kind}:${id}`)).size,

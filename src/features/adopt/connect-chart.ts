@@ -36,9 +36,7 @@ import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import { requireOwnFile, requireProvider, requireQueues, requireWirable } from './chart-requirements.ts'
 
-/**
- * Returns the entries, each shared with the teams that need it. Entries that are already declared keep their sharing.
- */
+/** Shares each new entry with the teams that need it. Entries already in plenum.yaml keep their sharing settings. */
 export function withSharing(project: Project, survey: Survey, entries: readonly ImportedEntry[]): ImportedEntry[] {
   if (survey.early.hub.teams === undefined) return [...entries]
   const { projects, holding } = survey.teams.rules

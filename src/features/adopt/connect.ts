@@ -97,7 +97,7 @@ export async function connect(
     else
       draft.remarks.push({
         where: 'Airflow',
-        text: 'must be started with `plenum run` to get the values that move to Vault',
+        text: 'must be started with `plenum run`, or it cannot read the values after they move to Vault',
       })
     if (service !== undefined) draft.setVariable(KEYS, service.path)
     if (
@@ -130,8 +130,8 @@ export async function connect(
   // `plenum run` starts the embedded server itself.
   const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
   const isInUse = service !== undefined && existsSync(kwargs)
-  // If the Vault compose service is already in use, its values are newer than those in the embedded store. In that
-  // case, promote only the entries that this run changed.
+  // If the Vault compose service is already in use, its values are newer than those in the embedded store. To avoid
+  // overwriting them, copy only the entries that this run changed.
   const fill = (line: string, changed: readonly string[]): string[] => {
     if (!isInUse || !line.startsWith('plenum promote')) return [line]
     return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
@@ -173,7 +173,7 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
   const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.facts.airflow) !== undefined
   if (deployment.kind === 'astro' && !isKnown)
     throw new NotWirable(
-      'cannot determine the Airflow version from the Dockerfile, and the service names depend on it',
+      'the Dockerfile does not show the Airflow version, which Plenum needs to determine the service names',
       ['plenum adopt --allow-dirty --airflow-version VERSION'],
     )
   if (deployment.kind !== 'cfg') return

@@ -21,7 +21,10 @@ import type { Project } from './project.ts'
 export type Database =
   /** `airflowHome` is set if Airflow is installed on this machine. */
   | { readonly state: 'read'; readonly reading: Reading; readonly airflowHome: string | undefined }
-  /** No database exists yet, the user skipped it, or the `EXPORTS` files are used instead. */
+  /**
+   * The database was not read: it does not exist yet, the user skipped it, or exported files (`EXPORTS`) were read
+   * instead.
+   */
   | { readonly state: 'none' | 'skipped' | 'exported' }
   | {
       readonly state: 'unread'
@@ -37,8 +40,8 @@ export interface DatabaseOptions extends ConsentOptions {
 }
 
 /**
- * Reads the project's Airflow database. If `skips` is true, only an existing export is used. `isInstalled` is true if
- * the project uses the Airflow installed on this machine.
+ * Reads the project's Airflow database. If `skips` is true, does not connect to the database but still uses previously
+ * exported files. `isInstalled` is true if the project uses the Airflow installed on this machine.
  */
 export async function readProjectDatabase(
   project: Project,
@@ -99,7 +102,7 @@ async function locateDatabase(
     if (usedHome !== undefined && dsn.path === join(usedHome, 'airflow.db')) return undefined
     if (kind === 'cfg')
       return existsSync(join(airflowHome, 'airflow.db'))
-        ? `${cfg} points to a different file than the airflow.db next to it`
+        ? `${cfg} points to a database file other than the airflow.db in the same folder`
         : undefined
     return kind === 'compose' ? 'it is inside a container' : 'no project file specifies its location'
   }
@@ -117,8 +120,8 @@ async function locateDatabase(
 }
 
 /**
- * Locates Airflow's home folder. `usedHome` is set only if the project uses the Airflow installed on this machine and
- * has no deployment files that Plenum edits.
+ * Locates Airflow's home folder. `usedHome` is set only if two conditions hold: the project uses the Airflow installed
+ * on this machine, and there are no deployment files for Plenum to edit.
  */
 function homeOf(project: Project, isInstalled: boolean) {
   const { kind, home } = project.deployment

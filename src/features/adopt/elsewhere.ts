@@ -37,6 +37,6 @@ export function whereToRun(
   const mounted = project.airflow().flatMap(({ runsDags, mounts }) => (runsDags ? mounts : []))
   const above = mounted.find(({ source }) => !isInside(project.folder, source) && isInside(root, source))
   if (above === undefined) return undefined
-  const text = `Airflow also mounts ${shown(above.source)}, and code in that folder may read any value. Run adopt on the whole repository`
+  const text = `Airflow also mounts ${shown(above.source)}, and code in that folder may depend on the values that would be moved. Run \`plenum adopt\` on the whole repository`
   return { kind: 'wiring', text, commands: [withFiles(root, deployment)] }
 }

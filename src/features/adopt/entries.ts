@@ -35,7 +35,7 @@ export interface ChosenEntries {
   readonly edits: CodeEdits
   /** The code after the edits. */
   readonly code: readonly CodeFile[]
-  /** Plain environment variables that have become part of an entry, and that nothing reads any more. */
+  /** Ordinary environment variables that are now unused, because their values moved into an entry. */
   readonly moved: readonly string[]
 }
 
@@ -99,14 +99,17 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
   return { selection: { ...rest, entries }, edits, code, moved }
 }
 
-/** Returns a remark for each environment variable that becomes several entries with different spellings. */
+/**
+ * Returns a note for each environment variable that is stored as several entries because its ID is spelt in several
+ * ways, such as `my_db` and `MY_DB`.
+ */
 export function spellingRemarks(entries: readonly ImportedEntry[], { asked }: Survey): Remark[] {
   const fromVariables = entries.filter((entry) => entry.kind !== 'secret' && namesOf(entry).length > 0)
   return [...groupBy(fromVariables, caselessKey).values()].flatMap((all) => {
     if (all.length < 2) return []
     const spellings = all.map(({ id }) => `${id} (${asked.get(id.toUpperCase())?.get(id) ?? 'already defined'})`)
     const text =
-      'stored once for each spelling in use, because Airflow looks up IDs case-sensitively in Vault but not in environment variables'
+      'stored once for each spelling in use, because IDs are case-sensitive in Vault, unlike in environment variables'
     return { where: spellings.join(' and '), text }
   })
 }
@@ -116,7 +119,10 @@ function namesOf({ origins }: ImportedEntry): string[] {
   return origins.flatMap(({ place }) => (place.kind === 'lines' ? place.name : []))
 }
 
-/** Returns those of `names` that will be unused after the code is edited and the variables in `leaving` are removed. */
+/**
+ * Filters `names` to the environment variables that will be unused after adoption. Takes into account the code edits
+ * and the removal of the variables in `leaving`.
+ */
 function unreadNames(
   names: readonly string[],
   code: readonly CodeFile[],
@@ -138,8 +144,8 @@ function takenIds({ readings, early, valueless }: Survey): NonNullable<EditOptio
   const found = readings.flatMap((one) => one.found)
   const all = [...early.hub.entries.filter((entry) => !valueless.includes(entry)), ...found]
   const of = (wanted: string): Set<string> => new Set(all.flatMap(({ kind, id }) => (kind === wanted ? id : [])))
-  // If code reads AIRFLOW_VAR_X, it refers to the Airflow variable that was imported from AIRFLOW_VAR_X. An existing
-  // variable with that ID is therefore not a conflict.
+  // Code that reads AIRFLOW_VAR_X can be rewritten to read the Airflow variable `x`. If `x` was imported from
+  // AIRFLOW_VAR_X, both have the same value, so the existing ID is not a conflict.
   const plain = new Set([...of('name')].map((name) => name.toLowerCase()))
   const isMeant = (id: string): boolean =>
     !plain.has(id) && found.some((one) => one.id === id && one.environmentName?.startsWith('AIRFLOW_VAR_') === true)

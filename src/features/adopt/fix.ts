@@ -63,8 +63,8 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
 }
 
 /**
- * Requires that git can revert the edits. Edits that only add lines lose nothing, so they are allowed in untracked
- * files too.
+ * Throws unless git can revert the edits. In an untracked file, edits that only add lines are still allowed, because
+ * nothing is lost.
  */
 function requireRevertible(project: Project, edits: readonly FileEdit[]): void {
   project.requireClean(true)
@@ -97,8 +97,8 @@ function startupProblem(facts: Facts): string | undefined {
 }
 
 /**
- * Corrects misspelt backend options. Airflow ignores a misspelt option, so the correction activates a setting that was
- * never tested. The `plenum doctor` rules therefore check the corrected project first.
+ * Corrects misspelt backend options. Airflow has ignored these options so far, so a correction turns on an untested
+ * setting. To be safe, the `plenum doctor` checks run on the corrected files before anything is written.
  */
 async function correctOptions(
   { folder, draft, env }: Project,

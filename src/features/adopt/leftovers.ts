@@ -1,6 +1,6 @@
 /**
- * Drafts the removal of imported values from the project's files. It assumes that the import succeeds, because no file
- * is written until the import is verified.
+ * Drafts the edits that remove imported values from the project's files. The edits are written only after the import is
+ * verified, so this module can assume that the import succeeds.
  */
 import { basename } from 'node:path'
 import { textOf } from './model/compose.ts'
@@ -22,8 +22,8 @@ import { lineEndOf } from '../../base/text/edit.ts'
 import { append } from '../../base/collections/groups.ts'
 
 /**
- * Drafts the removals. Returns the IDs of connections and variables that are imported but also remain in a file, and
- * adds remarks that explain why they remain.
+ * Drafts the removal of imported values from their files. Some connections and variables must also stay in a file.
+ * Returns their IDs, and adds notes that tell the user why.
  */
 export function removeLeftovers(
   project: Project,
@@ -99,8 +99,8 @@ function byFile(
 }
 
 /**
- * Empties imported export files instead of deleting them, because scripts may still load them into Airflow. Returns the
- * removed locations.
+ * Empties the export files whose entries were imported, and returns the locations of the removed entries. The files are
+ * not deleted, because scripts may still load them into Airflow.
  */
 function emptyExports(project: Project, opened: OpenedImport, code: readonly CodeFile[]): string[] {
   // Keep the exports if anything in them could not be read, because those values are not in Vault.

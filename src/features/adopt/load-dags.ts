@@ -88,8 +88,8 @@ export async function loadDags(project: Project, options: LoadOptions): Promise<
 }
 
 /**
- * Finds the folder called `name`. The first choice is a folder that a service mounts. The second is a folder next to
- * the deployment, and the third is a folder that contains the code.
+ * Finds the folder called `name`. Searches the services' mounts first, then next to the deployment files, and finally
+ * among the folders that contain the code.
  */
 export function folderOf(project: Project, name: string, files: readonly string[]): string {
   const mounts = project.airflow().flatMap((one) => (one.runsDags ? one.mounts : []))

@@ -20,7 +20,8 @@ type LocateOptions = EnvironmentOptions &
   Omit<ChartOptions, 'signal'> & { readonly file?: readonly string[] | undefined }
 
 /**
- * Returns the best deployment candidates. `options.file` lists the compose or values files that the user selected.
+ * Returns the most likely Airflow deployments in the folder. `options.file` lists the compose or values files that the
+ * user selected.
  * @throws {CommandError}
  */
 export function locateAirflow(folder: string, options: LocateOptions): readonly [Deployment, ...Deployment[]] {
@@ -70,8 +71,8 @@ function environmentsByName(paths: readonly string[], environment: string): Map<
 }
 
 /**
- * Returns the project folder for `path`. If `path` is an Airflow folder that was adopted from the repository root,
- * returns that root.
+ * Returns the project folder for `path`. If `plenum adopt` previously ran at the repository root and `path` is the
+ * Airflow subfolder, returns the root.
  */
 export function projectFolder(path: string, options: EnvironmentOptions): string {
   const { processEnv, environment } = options

@@ -1,5 +1,6 @@
 /**
- * Warns about values that changed in Vault after the adoption, because an undo restores the project's original values.
+ * Warns about values that changed in Vault after `plenum adopt`. `--undo` would put the outdated values back into the
+ * project's files.
  */
 import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
@@ -16,7 +17,7 @@ export function warnOfOldValues(entries: readonly Entry[], since: number, observ
     warn(
       observer,
       `Vault has a newer value for ${replaced}; after the undo, the project will use the value from before the adoption`,
-      'the newer value remains in Vault; print it with `plenum show ID --reveal FIELD` while plenum.yaml still exists',
+      'the newer value remains in Vault; to see it, run `plenum show ID --reveal FIELD` before plenum.yaml is removed',
     )
   if (removed !== '')
     warn(observer, `the undo will restore values that were removed from Vault after the adoption: ${removed}`)
@@ -30,7 +31,8 @@ function changeOf({ stored }: Entry, since: number): 'replaced' | 'removed' | un
     const isNewId = RENAMED_FROM in marks && oldest.createdAt > since
     return !isNewId && (newest.deletedAt ?? Infinity) > since ? 'removed' : undefined
   }
-  // A rename rewrites the same value, so use the original write time that the rename recorded.
+  // Renaming an entry writes a new version without changing the value. Use the time when the value was first written,
+  // which the rename saved.
   const { version, createdAt } = newest
   const written = readChangeRecord(marks, { action: 'write', version, at: createdAt })?.origin?.at ?? createdAt
   return version > 1 && written > since ? 'replaced' : undefined

@@ -2,7 +2,7 @@
  * Handles an Airflow that is installed on this machine and started from a shell. If the project has no airflow.cfg, no
  * settings are written to files. Instead, `plenum run` supplies them at each start.
  *
- * Invariant: values are removed from their files only if `plenum run` can start this Airflow without replacing another
+ * Invariant: values stay in their files if `plenum run` cannot start this Airflow, or if Airflow already has another
  * secrets backend.
  */
 import { existsSync } from 'node:fs'
@@ -75,11 +75,11 @@ const STARTS_AIRFLOW = /^(?!.*\bplenum run\b).*\bairflow["']? +(?:standalone|sch
 export function requireRunnable(project: Project, { installed, facts, code }: Surveyed, place: HubVaultLocation): void {
   if (facts.hasAirflowImage)
     throw new NotEditable(
-      'Airflow runs in a container that is not started by any compose file, Astro project or chart values in this project',
+      'Airflow runs in a container, but Plenum found no compose file, Astro project or chart values for that container',
     )
   if (installed === undefined)
     throw new NotEditable(
-      'no file in the project starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run `plenum adopt` again. To use Vault, you then start Airflow with `plenum run`',
+      'no file in the project starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run `plenum adopt` again. Then start Airflow with `plenum run` to connect it to Vault',
     )
   const { python, airflow, provider } = installed
   if (provider === undefined)
@@ -99,7 +99,7 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
   const backend = setting('AIRFLOW__SECRETS__BACKEND')
   if (backend !== '' && !(backend === BACKEND && leadsToHub(setting(KWARGS) || setting(`${KWARGS}_CMD`), place)))
     throw new NotWirable(
-      `Airflow's environment or ${path} configures another secrets backend, which \`plenum run\` would replace. Import its secrets, then remove that setting`,
+      `another secrets backend is configured in Airflow's environment or in ${path}, and \`plenum run\` would replace it. Import that backend's secrets, then remove its setting`,
       [RERUN_ADOPT],
     )
 }
@@ -147,6 +147,6 @@ function loadEnvFiles(project: Project): string[] {
     if (settingsInText(path, text).length === 0) return []
     return isShellSafe(text)
       ? `set -a; . ${shellQuote(`./${path}`)}; set +a`
-      : `# load ${path} as you did before: Airflow does not read it, and it is not safe to source in a shell`
+      : `# load ${path} your usual way: Airflow does not read this file itself, and the file is not safe to source in a shell`
   })
 }

@@ -73,8 +73,7 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
   for (;;) {
     const { planned, changes } = await attempt(survey, options, limits)
     const [change] = changes
-    // If Airflow cannot be connected to Vault, plan again without the edits that were drafted to prepare that
-    // connection.
+    // Airflow cannot be connected to Vault. Plan again, to discard the edits that assumed it could.
     if (planned.refusal !== limits.refusal) {
       limits = { kept: [], refusal: planned.refusal }
       continue
@@ -126,8 +125,8 @@ async function attempt(
   const recovered = takesValues ? await recoverInClone(survey, project, before) : NOTHING_RECOVERED
   const { release } = survey
   const wires = !skip.includes('wiring') && options.wired !== true
-  // A Helm chart is connected to Vault in the last planning step. If that step fails, planning starts again with the
-  // error in `limits`.
+  // Connecting a Helm chart to Vault is the last planning step. If that step fails, its error is saved in `limits`, and
+  // the next planning attempt skips the step.
   const wiresChart = wires && release !== undefined && limits.refusal === undefined
   const first = wires && !wiresChart ? await draftWiring(project, survey, options, limits.refusal) : NOT_WIRED
   // Do not assume that a Helm release with Vault settings is already connected. It may inherit those settings from
@@ -144,8 +143,8 @@ async function attempt(
     moves,
     without: recovered.moved,
     processes: before,
-    // Do not edit code for a chart, because git-sync would deploy the edited DAGs before the release is connected to
-    // Vault.
+    // Leave DAG code unchanged in a Helm project. git-sync would deploy the edited DAGs before the release is connected
+    // to Vault.
     editsCode: !skip.includes('code') && release === undefined,
   })
   const { edits, moved } = chosen
@@ -259,8 +258,8 @@ interface Declaring extends PlanOptions {
 }
 
 /**
- * Drafts plenum.yaml. Also declares the projects to which missing IDs belong, because `plenum add` needs those projects
- * to exist.
+ * Drafts plenum.yaml. If the code looks up an ID that has no value yet, the ID's project is declared too. `plenum add`
+ * needs that project to exist when the user supplies the value.
  */
 function declare(project: Project, { hub, teams, release }: Survey, options: Declaring): Declared {
   const { connection, entries, missing, provider } = options
@@ -301,7 +300,7 @@ function choose(
     if (first === undefined) continue
     const why =
       kind === 'environment'
-        ? ({ reason: 'environment', text: 'code reads it directly from the environment' } as const)
+        ? ({ reason: 'environment', text: 'code reads the value directly from an environment variable' } as const)
         : ({ reason: 'differs', text } as const)
     held.push({ kind, id, where: first.origin.where, ...why })
   }

@@ -70,8 +70,8 @@ export function processesOf(project: Project, stores: Stores): Process[] {
 }
 
 /**
- * Models a release as two processes. One represents the workers. The other represents all components that the chart
- * values configure differently from the workers.
+ * Models a Helm release as two processes: one for the workers, and one for the other components, which may have
+ * different settings.
  */
 function podsOfChart(project: Project, stores: Stores): Process[] {
   const { draft, deployment } = project

@@ -23,7 +23,7 @@ import { isInside } from '../../base/system/programs.ts'
 import { git } from '../../base/system/git.ts'
 import { envSourceOf, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
 
-/** The hunk name that marks a newly created file in the undo record. */
+/** In the data saved for `--undo`, a hunk with this name means that Plenum created the file. */
 export const NEW_FILE = 'the new file'
 
 /** Matches Python files and the folders from which Airflow loads Python code. */
@@ -41,8 +41,8 @@ export class Project {
   ownText: string | undefined
   readonly #airflowVersion: string
   /**
-   * The original contents of each file. A file is read once. Plenum later overwrites it only if its contents on disk
-   * are still the same.
+   * The contents of each file when it was first read. Plenum refuses to overwrite a file that has changed on disk since
+   * then.
    */
   readonly #bytes = new Map<string, Buffer | undefined>()
   /** Maps each file's real path to the path by which it was first requested. */
@@ -123,8 +123,8 @@ export class Project {
   }
 
   /**
-   * Returns the on-disk contents of all text files except settings, documentation and data. `unseen` lists code that
-   * was not read.
+   * Returns the project's code as it is on disk. Any text file counts as code unless it holds settings, documentation
+   * or data. `unseen` lists the code that was not read.
    */
   code(): { code: CodeFile[]; unseen: string[] } {
     const files = projectFiles(this.folder, this.env.all())
@@ -240,8 +240,8 @@ export class Project {
 }
 
 /**
- * Checks that no file has changed since it was read. All files are checked up front, because the edits depend on each
- * other. Then creates each new file, empty for now.
+ * Checks that no file has changed since it was read, then creates an empty file for each new path. The edits depend on
+ * each other, so all files are checked before any is written.
  * @throws {CommandError}
  */
 export function prepareFiles(edits: readonly FileEdit[]): void {
@@ -258,7 +258,10 @@ export function prepareFiles(edits: readonly FileEdit[]): void {
   for (const { path } of edits) if (!existsSync(path)) writePublicFile(path, '', path.endsWith('.env') ? 0o600 : 0o666)
 }
 
-/** Writes edits without creating an undo record. The caller may record them later. @throws {CommandError} */
+/**
+ * Writes the edits without saving data for `--undo`. The caller may save that data later.
+ * @throws {CommandError}
+ */
 export function writeFiles(edits: readonly FileEdit[]): void {
   prepareFiles(edits)
   for (const { path, after } of edits) writePublicFile(path, after.reveal())

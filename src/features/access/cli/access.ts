@@ -14,7 +14,7 @@ import { table } from '../../../base/text/table.ts'
 import type { ReviewFlags } from './options.ts'
 import { isoSecond } from '../../../base/text/time.ts'
 
-const GAPS = 'the audit logs do not cover the whole period, so no grant can be reported as unused'
+const GAPS = 'cannot tell which grants are unused, because the audit logs do not cover the whole period'
 
 export async function access(options: GlobalOptions, screen: Screen, wanted: string | undefined): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -54,7 +54,7 @@ export async function review(flags: ReviewFlags, screen: Screen): Promise<number
       : {
           name: 'review',
           summary: 'Review access to the hub',
-          pod: { folder: 'it reads audit logs and writes reports in that folder', output: flags.out },
+          pod: { folder: 'the review reads audit logs and writes its reports in that folder', output: flags.out },
         }
     return writeSchedule(job, flags, screen)
   }

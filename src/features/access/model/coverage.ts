@@ -10,7 +10,7 @@ export interface ReviewPeriod {
   /** Unix milliseconds. */
   readonly since: number
   readonly until: number
-  /** The longest time, in milliseconds, that the user expects a node to log nothing. */
+  /** The longest idle time to accept in a node's audit log, in milliseconds. */
   readonly maxSilence?: number | undefined
 }
 

@@ -37,7 +37,10 @@ export function widestAcl({ policies }: Granted, names: readonly string[], now: 
   )
 }
 
-/** Returns the highest level of access to an entry or any of its copies, and the policies that grant any access. */
+/**
+ * Returns the highest level of access to an entry, including access through the teams' copies. Also returns every
+ * policy that grants some access.
+ */
 export function accessToEntry(
   acl: Acl,
   mount: string,

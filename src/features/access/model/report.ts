@@ -52,7 +52,7 @@ export function reportFiles(review: AccessReview): Record<string, string> {
     list(review.logs),
     gaps.length === 0
       ? 'The logs cover the period.'
-      : `**The logs do not cover the whole period, so no grant can be reported as unused.**\n\n${list(gaps)}`,
+      : `**Unused grants could not be identified, because the logs do not cover the whole period.**\n\n${list(gaps)}`,
     maxSilence === undefined ? '' : `Idle periods of up to ${maxSilence / 3_600_000} hours were not counted as gaps.`,
     unseen.length === 0
       ? ''

@@ -1,5 +1,6 @@
 /**
- * Scans the audit logs once to find which grants were used, who read what, and any sign that the logs are incomplete.
+ * Scans the audit logs in a single pass. Finds which grants were used and who read what, and looks for signs that the
+ * logs are incomplete.
  */
 import {
   type AuditLog,

@@ -1,11 +1,11 @@
 /**
- * Finds the grants that the requests in an audit log depend on.
+ * Finds which grants were needed by the requests in an audit log.
  *
- * To find which rules govern a path, each rule is compiled as a separate policy with every capability. The policies
- * that then allow the path correspond to the governing rules.
+ * To find the rules that apply to a path, each rule is compiled as a separate policy with every capability. A rule
+ * applies if its policy allows the path.
  *
- * Invariant: when in doubt, a grant counts as used. Each request is evaluated twice: against the policies that its
- * token had at the time, and against the policies that the token's owner has now.
+ * Invariant: when in doubt, a grant counts as used. Each request is therefore evaluated twice: against the token's
+ * policies at the time of the request, and against the current policies of the token's owner.
  */
 import type { AuditCaller, AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Acl } from '../../../server/policy/acl.ts'
@@ -27,7 +27,8 @@ const MAX_CACHED_CALLERS = 500
 const WRITES = new Set(['create', 'update', 'patch'])
 
 /**
- * Treats `create` and `update` as one grant, because which of them a write needs depends on whether the path exists.
+ * Treats `create` and `update` as one grant. The same write needs `create` for a new path and `update` for an existing
+ * path.
  */
 const useOf = (operation: string): string => (operation === 'create' ? 'update' : operation)
 
@@ -61,8 +62,8 @@ export class Usage {
           policy: name,
           rule,
           gives: new Set([...rule.capabilities].map(useOf)),
-          // A request may need this rule even if another policy allows the same path. That is possible if the rule has
-          // sudo, allowed parameters or a minimum wrapping TTL.
+          // True if the rule has sudo, allowed parameters or a minimum wrapping TTL. A request may need such a rule
+          // even when another policy allows the same path.
           helps: rule.capabilities.has('sudo') || rule.parameters.allowed.size + rule.minWrappingTtl > 0,
         })),
     )
@@ -95,8 +96,8 @@ export class Usage {
   }
 
   /**
-   * Returns when a rule's capability was last used. Logs do not show whether a request needed sudo, so for sudo any use
-   * of the rule counts.
+   * Returns when a rule's capability was last used. Any use of the rule counts as a use of `sudo`, because the logs do
+   * not show which requests needed `sudo`.
    */
   lastOfRule(rule: PathRule, capability: Capability): number | undefined {
     const uses = this.#ofRule.get(rule)
@@ -104,8 +105,8 @@ export class Usage {
   }
 
   /**
-   * Checks whether the policy or holder was written during the period, in which case the grant may be too new to have
-   * been used.
+   * Returns whether the policy, or the role, person or group that holds it, was created or changed during the review
+   * period. If so, the grant may be too new to have been used.
    */
   wasWritten(policy: string, holder?: PolicyHolder): boolean {
     return [...policyPaths(policy), ...(holder ? holderPaths(holder) : [])].some((path) => this.#written.get(path))
@@ -154,8 +155,8 @@ function advance(times: Map<string, number> | undefined, key: string, time: numb
 const policyPaths = (name: string) => [`sys/policies/acl/${name}`, `sys/policy/${name}`]
 const holderPaths = ({ path }: PolicyHolder) => [path, `${path}/policies`].map(writtenPath)
 /**
- * Normalizes the path of a write request. A write to any group counts as a write to all groups, because the log does
- * not always show which group was written. A request can identify the group by ID, or by a name in the request body,
- * and the log hashes that name.
+ * Normalizes the path of a write request. A write to one group counts as a write to all groups, because the log does
+ * not always show the group's name. A request may use the group's ID, or pass the name in its body, which the log
+ * hashes.
  */
 const writtenPath = (path: string) => path.toLowerCase().replace(/^(identity\/group)\/.*/, '$1')

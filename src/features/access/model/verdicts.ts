@@ -72,8 +72,8 @@ export function evaluateGrants(granted: Granted, usage: Usage, how: GrantEvaluat
 }
 
 /**
- * Checks whether removing the policy would give the holder more access. This can happen because a specific rule in this
- * policy overrides broader rules in other policies.
+ * Returns whether removing the policy would give its holder more access. This happens when a narrow rule in the policy
+ * overrides a broader, more permissive rule in another policy.
  */
 function limits(granted: Granted, { policies }: PolicyHolder, policy: string, now: number): boolean {
   const before = widestAcl(granted, policies, now)

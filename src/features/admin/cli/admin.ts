@@ -33,7 +33,7 @@ export async function admin(options: AdminFlags, screen: Screen, format: 'vault'
   else if (postponed.length === 0) screen.say("the hub's policies and roles in Vault match plenum.yaml")
   if (postponed.length > 0)
     screen.warn(
-      `these policies and roles are kept until their entries have been moved or deleted: ${abridged(postponed, 6)}`,
+      `these policies and roles will be deleted only after their teams' entries have been moved or deleted: ${abridged(postponed, 6)}`,
       `${changes.length > 0 ? 'after the administrator applies these changes, ' : ''}run \`plenum apply\`, then run \`plenum admin\` again`,
     )
   return 0

@@ -13,7 +13,7 @@ export const ADMIN_OPTIONS = {
   },
   '--at-once': { help: 'allow team isolation changes that interrupt running tasks', conflicts: ['offline'] },
   '--hand-over <id>': {
-    help: 'transfer this entry from a team that has not released it',
+    help: 'move this entry to a new team, even if the old team never declared it',
     repeat: true,
     conflicts: ['offline'],
   },

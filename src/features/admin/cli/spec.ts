@@ -6,7 +6,7 @@ export const ADMIN_COMMAND = defineCommand({
   name: 'admin',
   summary: "Print the setup that your Vault's administrator must apply",
   description:
-    "For environments with `confined: true`, where Plenum does not write policies or roles. Prints the changes that Vault's administrator must make as `vault` commands, or the hub's complete setup as Terraform. Changes nothing and prints no secrets.",
+    "Prints a script of `vault` commands for Vault's administrator to run. Can also print the hub's complete setup as Terraform. Use this command for environments with `confined: true`, where Plenum does not write policies or roles itself. Changes nothing and prints no secrets.",
   arguments: { '[format]': { help: 'output format', choices: ['vault', 'terraform'], default: 'vault' } },
   options: ADMIN_OPTIONS,
   examples: [

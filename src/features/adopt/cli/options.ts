@@ -13,7 +13,8 @@ function parseStep(text: string, earlier: readonly AdoptStep[] = []): readonly A
 
 export const ADOPT_OPTIONS = {
   '--dry-run': 'only show the diff; exit with status 3 if there are changes',
-  '-y, --yes': "skip all prompts; also allows connecting to the project's servers and running its _cmd settings",
+  '-y, --yes':
+    "skip all prompts; lets Plenum connect to the project's servers and run the commands in Airflow's _cmd settings",
   '--all': 'show the diff, and do not truncate long lists',
   '-f, --file <file>': {
     help: 'compose files or chart values files that start Airflow (default: auto-detect)',
@@ -22,7 +23,7 @@ export const ADOPT_OPTIONS = {
   '--allow-dirty': 'run even if there are uncommitted changes',
   '--skip <step>': { help: `skip a step: ${STEPS.join(', ')}`, parse: parseStep },
   '--vault <kind>': {
-    help: 'which Vault the containers use (default: service if there is a dev server to replace)',
+    help: 'which Vault the containers use (default: `service` if the compose file has a Vault dev server)',
     choices: ['service', 'embedded'],
   },
   '--listen <host:port>': 'local address for the Vault selected by --vault',
@@ -39,12 +40,12 @@ export const ADOPT_OPTIONS = {
   ...RELEASE,
   ...KUBECTL,
   '--wired': {
-    help: "keep Airflow's settings, because it already uses this hub's Vault",
+    help: "Airflow already uses this hub's Vault: leave its settings unchanged",
     conflicts: ['vault', 'listen'],
   },
   '--except <pattern>': { help: 'do not move entries whose IDs match this pattern', repeat: true },
   '--prefer <source>': 'the source to use when two sources have different values',
-  '--overwrite': 'overwrite different values that already exist in Vault',
+  '--overwrite': "overwrite values in Vault that differ from the project's",
   '--airflow-version <version>': "the Airflow version, if the project's files do not specify it",
   '--provider <version>': "version of the HashiCorp provider already installed in Airflow's image",
   '--airflow <python>': 'load the DAGs with this Python (default: the active venv, if it has Airflow)',

@@ -10,10 +10,10 @@ import { append } from '../../../base/collections/groups.ts'
 /** The maximum number of files, remarks, or commands per step to show without `--all`. */
 const MAX_LINES = 12
 
-const COPIES = ' (copied from ordinary environment variables; programs still read them from the files)'
+const COPIES = ' (copied from ordinary environment variables, which stay in the files because programs still read them)'
 
 const IN_WORK_TREE =
-  'The only copy of the values is in .plenum, which `git clean -fdx` deletes. To move the store, add `store: NAME` to plenum.yaml and run `plenum init` (docs/reference/cli.md#the-embedded-store). To save a copy, run `plenum backup`.'
+  'The imported values exist only in .plenum, which `git clean -fdx` deletes. To store them elsewhere, add `store: NAME` to plenum.yaml and run `plenum init` (docs/reference/cli.md#the-embedded-store). To save a copy, run `plenum backup`.'
 
 function capped(lines: readonly string[], all: boolean, most = MAX_LINES): string[] {
   if (all || lines.length <= most + 1) return [...lines]

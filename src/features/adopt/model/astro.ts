@@ -9,8 +9,8 @@ import { SharedYaml } from './shared-yaml.ts'
 export const ASTRO_OVERRIDE = 'docker-compose.override.yml'
 
 /**
- * Returns the services that run or serve DAG code. Omits the database migration service, which does not get `.env` or
- * need Vault.
+ * Returns the services that run or serve DAG code. The database migration service is omitted, because it neither
+ * receives `.env` nor needs Vault.
  */
 export function astroServices(airflow: string): string[] {
   return airflow.startsWith('2')
@@ -30,9 +30,9 @@ export function astroBase(airflow: string): string {
 }
 
 /**
- * Sets `COMPOSE_FILE` so that plain `docker compose` ignores the override file. Otherwise `docker compose` would merge
- * the override into the compose file in the same folder, and reject Astro's services for having no image. Call this
- * before editing the override.
+ * Sets `COMPOSE_FILE` so that plain `docker compose` ignores Astro's override file. By default, `docker compose` merges
+ * that file into any compose file in the same folder. It would then fail, because Astro's services have no image. Call
+ * this before editing the override file.
  * @throws {NotEditable}
  */
 export function hideFromCompose(draft: Draft, override: string, base: string, services: readonly string[]): void {
@@ -40,8 +40,8 @@ export function hideFromCompose(draft: Draft, override: string, base: string, se
   const names = new SharedYaml(draft.read(override) || '{}').keysAt(['services'])
   const others = names.filter((name) => !services.includes(name))
   if (others.length === 0) return draft.setVariable('COMPOSE_FILE', base)
-  // Throw only if the override file has no Astro service yet. If it has one, docker compose already rejects the file,
-  // and adding more breaks nothing.
+  // Throw only if this would be the first Astro service in the override file. Otherwise docker compose already rejects
+  // the file, so the edit makes nothing worse.
   if (others.length === names.length)
     throw new NotEditable(
       `docker compose merges ${override} into ${base} and would reject Astro's services. Rename ${base}`,

@@ -14,8 +14,10 @@ export interface BackendSetting {
 }
 
 /**
- * Returns the backend settings, except those that point to `plenum agent`. The setting that selects the VaultBackend
- * class is returned only if it is the sole backend setting, which means that the backend uses its default paths.
+ * Returns the secrets backend settings in the chart values, ignoring any that point to `plenum agent`.
+ *
+ * The setting that selects the VaultBackend class is normally omitted too. It is included when there are no other
+ * settings, because the backend then runs with its default paths.
  */
 export function backendSettings(values: Json): BackendSetting[] {
   const all = settingsBelow(values, []).filter(({ value }) => value !== '{}')
@@ -28,8 +30,8 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
   if (typeof value === 'string') {
     const isOption = /^config\.(?:secrets\.|workers\.secrets_)backend/.test(where)
     if (isOption) return value === '' ? [] : [{ where, value }]
-    // If a variable is written inside a string, report it with an empty value, because adopt does not edit such
-    // variables.
+    // `plenum adopt` cannot edit an environment variable that is defined inside a YAML string. Report such a variable
+    // with an empty value.
     const isVariable =
       where !== 'airflowLocalSettings' && /^[^#\n]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(value)
     return isVariable ? [{ where, value: '' }] : []

@@ -1,4 +1,4 @@
-/** Reads and edits a release's values files as the single tree that Helm merges them into. Pure. */
+/** Reads and edits a release's values files as one tree, merged the way Helm merges them. Pure. */
 import { isSameJson, type Json } from '../../../base/sensitive/index.ts'
 import type { ValueChange } from '../../../core/kubernetes/chart-values.ts'
 import { isMapping, type Mapping, valueAt, withValue } from '../../../hub/value.ts'

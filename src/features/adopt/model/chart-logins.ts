@@ -46,8 +46,8 @@ export interface Logins {
   readonly release: Release
   readonly namespace: string
   /**
-   * How Airflow's central role (the role that belongs to no team) logs in. Undefined if plenum.yaml does not specify
-   * that yet.
+   * The login settings of Airflow's central role, which is used by pods that belong to no team. Undefined if
+   * plenum.yaml has no such settings yet.
    */
   readonly central: PlatformLogin | undefined
   /** The teams that have workers. `isOpen` is true if a team has neither auth settings nor credentials yet. */
@@ -89,15 +89,15 @@ export function withLogins(original: string, { environment, release, namespace, 
   if (central === undefined) text = withBlock(text, [...keys, 'airflow_auth'], login(accounts))
   // A JWT from a non-Kubernetes issuer does not identify service accounts, so there is nothing to add.
   else if (serviceAccountsOf(central).length === 0) return text
-  // If the release's namespace differs from the namespace in plenum.yaml, it may be a typo, so do not add it. The user
-  // is asked to resolve the difference when the chart is connected.
+  // Do not add a namespace that differs from the one in plenum.yaml, because it may be a typo. A later check asks the
+  // user to correct the mismatch.
   else if (!serviceAccountsOf(central).some(({ name }) => admitsAccount(central, { namespace, name }))) return text
   else if (lacking.length > 0 && central.kind === 'jwt') add('subject', lacking.map(subject))
   else if (lacking.length > 0) add('service_accounts', lacking)
   for (const { project, queue } of teams.filter(({ isOpen }) => isOpen)) {
     const usual = teamAccount(queue, release)
-    // A service account must not match two roles. Choose another name if Airflow's central role already matches the
-    // team's default account name, for example through the pattern `airflow-*`.
+    // Each service account must match only one Vault role. A pattern such as `airflow-*` in Airflow's central role may
+    // also match the team's default account name. In that case, give the team's account another name.
     const isTaken = central !== undefined && admitsAccount(central, { namespace, name: usual })
     text = withBlock(text, [...keys, 'team_auth', project], login([isTaken ? `team-${setNameOf(queue, {})}` : usual]))
   }

@@ -17,7 +17,9 @@ export interface Tree {
   read(path: string): string | undefined
 }
 
-/** Classifies each path, by its name, as belonging to the selected environment or to another one. */
+/**
+ * Guesses from the file names whether values files belong to the selected environment or to a different environment.
+ */
 export type EnvironmentOf = (paths: readonly string[]) => ReadonlyMap<string, 'ours' | 'other'>
 
 export function chartsIn(tree: Tree, environmentOf: EnvironmentOf): Deployment[] {
@@ -83,7 +85,8 @@ export function releaseOf(tree: Tree, files: readonly string[], shared: readonly
   const chart = chartOf(tree, files)
   if (chart === undefined) return undefined
   const commands = helmCommands(tree).filter((one) => lastOf(one.files) === lastOf(files))
-  // Prefer a command inside the values file itself, because adopt records the user's flags there.
+  // Prefer a `helm` command in a comment of the values file, because `plenum adopt` saves the user's flags in such a
+  // comment.
   const command = commands.find(({ script }) => script === lastOf(files)) ?? commands[0]
   const local = files.map((file) => posix.join(file, '../Chart.yaml')).find((path) => tree.paths.includes(path))
   const source = command?.source ?? (local === undefined ? undefined : `./${posix.dirname(local)}`)

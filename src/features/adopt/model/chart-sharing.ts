@@ -22,7 +22,7 @@ export interface Code {
 export interface EntryConsumer {
   /** The team that needs the entry. Undefined for pods that belong to no team. */
   readonly team: string | undefined
-  /** A phrase that describes the client. It follows the words "needed by" in messages. */
+  /** Describes what needs the entry. In messages, this phrase follows the words "needed by". */
   readonly why: string
 }
 
@@ -40,7 +40,10 @@ export function readersOf({ kind, id }: Entry, code: Code): EntryConsumer[] {
   ]
 }
 
-/** Returns the narrowest sharing that covers every client of the entry. Undefined if only the owning team reads it. */
+/**
+ * Returns the narrowest sharing setting that gives access to all pods that need the entry. Undefined if only the owning
+ * team needs it.
+ */
 export function sharingFor(entry: Entry, code: Code): DeclaredEntry['sharedWith'] {
   if (entry.kind === 'secret') return undefined
   const readers = readersOf(entry, code).map(({ team }) => team)

@@ -24,7 +24,7 @@ export interface ComposeWiring {
   /** The services of a new Vault, which are added to the first compose file. */
   readonly services: Readonly<Record<string, Json>>
   readonly volumes: readonly string[]
-  /** Whether a dev server must be kept for a reason outside the compose files. */
+  /** Returns true if something outside the compose files still needs this Vault dev server. */
   readonly stays: (server: string) => boolean
 }
 
@@ -50,8 +50,8 @@ interface ComposeFile {
 const EDITED_KEYS = ['environment', 'volumes', 'extra_hosts', 'env_file', 'depends_on']
 
 /**
- * Returns the edited compose files. Each service is edited in the first file that defines it, ignoring definitions that
- * a later file discards. If no file defines the service, the first file is used.
+ * Returns the edited compose files. Each service is edited in the first file that defines it. A definition does not
+ * count if a later file replaces it with `!override`. A service with no definition goes into the first file.
  * @throws {NotEditable}
  */
 export function wireCompose(files: readonly ComposeFile[]): string[] {
@@ -59,8 +59,8 @@ export function wireCompose(files: readonly ComposeFile[]): string[] {
     return wired(files, true)
   } catch (error) {
     if (!(error instanceof NotEditable)) throw error
-    // Services other than Airflow's may share the YAML anchor, so retry with separate settings for each Airflow
-    // service.
+    // The edit may have changed a YAML anchor that non-Airflow services also use. Retry by editing each Airflow service
+    // separately.
     return wired(files, false)
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Edits that make a setting work as its author intended. Only `doctor --fix` makes these edits. Adopt skips them,
- * because adopt writes the backend settings itself and must import values exactly as Airflow sees them. Pure.
+ * Corrects mistakes in settings, such as a misspelt option or an unescaped `$`. Only `plenum doctor --fix` makes these
+ * edits. `plenum adopt` skips them, because it writes its own backend settings and must import values exactly as
+ * Airflow sees them. Pure.
  */
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
 import type { FilePosition } from '../../../base/findings/index.ts'
@@ -32,9 +33,9 @@ export function respelt(text: string, line: number, name: string, meant: string)
 }
 
 /**
- * Escapes `$` in a password so that it is not expanded.
- * @throws {NotEditable} if the `$` may be an intentional variable reference, or if a service may already rely on the
- * password as truncated by the expansion.
+ * Escapes `$` in a password. An unescaped `$` is expanded as a variable, which truncates the password.
+ * @throws {NotEditable} if the `$` may be an intentional variable reference, or if a service may already use the
+ * truncated password
  */
 export function escapeDollar(
   draft: Draft,
@@ -62,13 +63,15 @@ export function escapeDollar(
     return [id, ...words, ...(isEnv ? ['"env_file"'] : [])].some((one) => text.includes(one))
   })
   if (isShared || sharing.length > 1 || /^(?:AIRFLOW__|_AIRFLOW_)/.test(id))
-    throw new NotEditable(`a service may have been initialized with the truncated value of ${id}`)
+    throw new NotEditable(
+      `an unescaped $ truncates the value of ${id}, and a service may already have been initialized with the truncated value`,
+    )
   setSetting(draft, file, id, isEnv ? value : value.replaceAll('$', '$$$$'))
 }
 
 /**
- * Declares the connection as `external`. Otherwise an entry that has only a type would be written to Vault, where it
- * would override the row in Airflow's database.
+ * Declares the connection as `external`, so that `plenum apply` does not write it. Only the connection's type is known,
+ * and such an incomplete entry in Vault would override the real connection in Airflow's database.
  */
 export function declareConnection(draft: Draft, { file }: FilePosition, id: string, hubFile: string): void {
   const yaml = new SharedYaml(draft.read(hubFile))

@@ -1,8 +1,10 @@
 /**
- * Compares two versions of a file, producing hunks for the undo record and a redacted diff for display. Pure.
- * Invariant: redaction does not rely on recognising secrets. For settings, the diff shows every name, but shows a value
- * only if Plenum wrote it. For Python, the diff shows code without numbers or comments. Inside Python strings, it shows
- * only the names that are involved in the edits. It never shows unchanged lines or any line of a multi-line value.
+ * Compares two versions of a file. Produces the hunks that `--undo` needs, and a redacted diff for display. Pure.
+ *
+ * Invariant: text is hidden by default, so redaction does not depend on recognising secrets. In settings files, the
+ * diff shows all names but only the values that Plenum wrote. In Python files, it hides numbers, comments and the
+ * contents of strings, except for the names involved in the edits. Unchanged lines and multi-line values are never
+ * shown.
  */
 import { diffArrays } from 'diff'
 import { redactedDiff } from '../../../sources/clean-up/diff.ts'
@@ -29,8 +31,8 @@ export function hunksBetween(before: string, after: string): Hunk[] {
 }
 
 /**
- * Returns the redacted diff. `names` lists the IDs, keys and variables that may appear in Python strings. If `ownText`
- * is given, an added line shows its value only if `ownText` contains that line.
+ * Returns the redacted diff. `names` lists the IDs, keys and variables that are safe to show inside Python strings.
+ * `ownText` is the text that Plenum generated. If it is given, the values of all other added lines are hidden.
  */
 export function shownDiff(
   path: string,
@@ -62,8 +64,8 @@ export function shownDiff(
 }
 
 /**
- * Redacts every line that Plenum did not generate. Added lines can contain secrets, because a release's inherited
- * values are copied into them.
+ * Redacts every line that Plenum did not generate. Even an added line can contain a secret, because it may have been
+ * copied from one of the release's other values files.
  */
 function ownLinesOnly(path: string, text: string, ownText: string): string[] {
   const own = new Set(linesOf(ownText).map((line) => line.trim()))
@@ -87,7 +89,10 @@ function indentAlone(line: string): string {
   return line.replace(/\S.*/s, '…')
 }
 
-/** Matches a setting's name. The pattern is strict, because a looser match could be a line of a base64-encoded key. */
+/**
+ * Matches a setting's name. The pattern is strict, so that a line of a base64-encoded key is not mistaken for a name
+ * and displayed.
+ */
 const NAME = /^\s*(?:- |export )?["']?(?:[A-Z]*_[A-Z\d_]+["']?\s*[=:] ?|[a-z_-]+["']?(?::(?: |$)| = ))/
 
 function nameAlone(line: string): string {
@@ -102,8 +107,8 @@ function nameAlone(line: string): string {
  */
 function hiddenSettings(path: string, after: string, hunks: readonly Hunk[]): string[] {
   const removed = hunks.flatMap(({ before }) => linesOf(before)).map((line) => line.trim())
-  // The previous version of an edited line is almost always in the same hunk. To cover the remaining cases, also hide
-  // long words that appear in any removed line of the file.
+  // An added line may repeat a secret from a removed line. The two lines are usually in the same hunk. In case they are
+  // not, also hide every long word from any removed line of the file.
   const longWords = new Set(removed.flatMap((line) => line.match(WORD) ?? []).filter((word) => word.length >= 8))
   const oldLines = new Set(removed)
   return linesOf(after).map((line, index) => {

@@ -24,7 +24,7 @@ export class Draft {
   readonly #nameOf: (path: string) => string
   #texts = new Map<string, string>()
 
-  /** `nameOf` maps all links to a file to one path, so that each file has a single draft. */
+  /** `nameOf` resolves links to a canonical path, so that a file with several paths has only one draft. */
   constructor(original: (path: string) => string | undefined, nameOf: (path: string) => string, home: string) {
     this.dotenv = posix.join(home, '.env')
     this.#nameOf = nameOf

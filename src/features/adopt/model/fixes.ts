@@ -1,4 +1,7 @@
-/** Safe fixes for `plenum doctor` findings outside DAG code, one per finding code. They do not need Vault. Pure. */
+/**
+ * Automatic fixes for `plenum doctor` findings in files other than DAG code. Each finding code has one fix. The fixes
+ * are safe to apply and do not need Vault. Pure.
+ */
 import { BACKEND } from '../../../airflow/settings.ts'
 import { shippedProvider } from '../../../airflow/shipped-provider.ts'
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
@@ -126,14 +129,15 @@ function generateFernetKey(
   options: FixOptions,
   all: readonly DoctorFinding[],
 ): void {
-  // A value such as `${X:-}` may get its key from the shell. Do not replace that key with a new one.
+  // A value such as `${X:-}` looks empty, but the shell may supply a Fernet key. Do not generate a new key in that
+  // case.
   if ((file !== draft.dotenv && file !== options.compose) || onlyValue(draft, file, FERNET) !== '') return
   requireOneKey(draft, FERNET, [draft.variable(FERNET)], options)
   for (const { code, severity, at, where } of all) {
     if (code !== 'cryptography-too-new-for-airflow-2' || severity === 'note' || at === undefined) continue
     if (!draft.read(at.file).includes('cryptography<51'))
       throw new NotEditable(
-        `once a Fernet key is set, Airflow 2 would fail to load any connection; add cryptography<51 to ${where} first`,
+        `add cryptography<51 to ${where} first; without that pin, setting a Fernet key would stop Airflow 2 from loading connections`,
       )
   }
   storeKeyInDotenv(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)
@@ -145,8 +149,8 @@ function generateFernetKey(
 }
 
 /**
- * Fails if any file sets a different key. A key in `.env` takes precedence over other files, so writing one there would
- * replace the key that Airflow uses.
+ * Fails if any project file sets a different value for this encryption key. `.env` takes precedence over the other
+ * files, so writing the key to `.env` could change which key Airflow uses.
  */
 function requireOneKey(draft: Draft, name: string, own: readonly string[], { settings, whenUnset }: FixOptions): void {
   const same = ['', `\${${name}:?}`, `\${${name}:?${whenUnset}}`, ...own]
@@ -219,8 +223,8 @@ const PYTHON_WORDS: Readonly<Record<string, string>> = { None: 'null', True: 'tr
 
 /** Rewrites a Python literal, multi-line JSON, or JSON with a trailing comma as single-line JSON. */
 function writeAsJson(draft: Draft, { file, id }: FixableFinding): void {
-  // Skip env files that use `${…}`, because the parser has expanded those variables and their values must not be
-  // written back.
+  // Skip env files that use `${…}`. The parser has already expanded those references, so rewriting the setting would
+  // put their values into the file.
   if (formatOf(file) === 'env' && draft.read(file).includes('${')) return
   const json = onlyValue(draft, file, id).replaceAll(
     /"(?:\\.|[^"\\])*"|'([^'\\]*)'|\w+|,(?=\s*\})|\s*\n\s*/g,

@@ -1,7 +1,7 @@
 /**
  * Parses a values file the way Helm does, and edits its text to match new data. Only the differences are written, in
- * block style, so comments and layout are preserved. If an edit would also change the value of a YAML alias, the alias
- * is replaced by its old value. Pure.
+ * block style, so comments and layout are preserved. When an anchored value is edited, its aliases are replaced with
+ * the old value so that they do not change too. Pure.
  */
 import { type Document, isMap, isScalar, isSeq, type Node, type Pair, parseDocument, type YAMLSeq } from 'yaml'
 import { isSameJson, type Json } from '../../../base/sensitive/index.ts'

@@ -22,8 +22,8 @@ type Environment = Facts['managed']['environments'][number]
 const WIRED = `${RERUN_ADOPT} --wired`
 
 /**
- * Returns the managed Airflow environment, if it is the project's only Airflow. Returns undefined if the project also
- * starts a separate Airflow. The vendor's local runner and a plain airflow.cfg do not count as a separate Airflow.
+ * Returns the managed Airflow environment, or undefined if the project also runs a self-hosted Airflow. The vendor's
+ * local runner and a plain airflow.cfg do not count as self-hosted.
  */
 function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Environment | undefined {
   return managed.environments.find(
@@ -32,8 +32,8 @@ function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Envir
 }
 
 /**
- * Adds `-e` to a suggested command. If the current environment uses the embedded server, which managed services cannot
- * reach, the value is a placeholder for the user to replace.
+ * Adds `-e` to a suggested command. Managed services cannot reach the embedded server. For an embedded environment, the
+ * command therefore gets a placeholder instead of the environment's name.
  */
 function inRemoteEnvironment(command: string, { early }: Surveyed): string {
   return early.target.kind === 'embedded' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)
@@ -59,11 +59,11 @@ function howToConnect(service: ManagedService, { facts, early }: Surveyed): stri
       ? []
       : [`Plenum's settings replace the secrets backend in ${other.at.file}, so copy its secrets to Vault first`]),
     early.target.kind === 'embedded'
-      ? 'The managed service cannot reach the embedded server. Add an environment with a different Vault to plenum.yaml, use its name for ENVIRONMENT below, and load the generated settings into the service'
+      ? 'The managed service cannot reach the embedded server. Add an environment with a reachable Vault to plenum.yaml. Run the commands below with its name in place of ENVIRONMENT, then load the generated settings into the service'
       : 'Load the generated settings into the managed service',
     ...(service === 'astro' &&
     facts.settings.some(({ source, name }) => source === 'dockerfile' && /^AIRFLOW_(?:CONN|VAR)_/.test(name))
-      ? ['Until then, keep the ENV lines in the Dockerfile']
+      ? ['Keep the ENV lines in the Dockerfile until the service uses the new settings']
       : []),
   ].join('. ')
 }
@@ -74,7 +74,7 @@ export function requireUnmanaged(deployment: Deployment, survey: Surveyed): void
   if (sole === undefined) return
   const { service, at } = sole
   throw new NotWirable(
-    `Airflow runs on ${SERVICE_TITLES[service]} (${at.file}), whose settings Plenum cannot edit. ${howToConnect(service, survey)}`,
+    `Airflow runs on ${SERVICE_TITLES[service]} (${at.file}), and Plenum cannot edit that service's settings. ${howToConnect(service, survey)}`,
     [...connectCommands(service, survey), inRemoteEnvironment(WIRED, survey)],
   )
 }
@@ -106,12 +106,12 @@ export function withManagedSteps(
   const sole = soleEnvironment(deployment, survey.facts)
   const { environments } = survey.facts.managed
   const isEmbedded = survey.early.target.kind === 'embedded'
-  // Suggest `plenum promote`, because these values may have been removed from their files and a later adoption would
-  // not find them.
+  // Suggest `plenum promote` to copy the values from the embedded server. Running `plenum adopt` for the new
+  // environment would miss any values that were already removed from the files.
   const promotes = isEmbedded && hub.hub.entries.some(({ external }) => external)
   const fill = promotes ? [`plenum promote --from ${hub.environment} --to ENVIRONMENT`] : []
   const caution = promotes
-    ? '. `plenum promote` copies the local values, so use `plenum add` instead if the service needs different ones'
+    ? '. `plenum promote` copies your local values. If the managed service needs different values, use `plenum add` instead'
     : ''
   const all = items.map((item) => (sole === undefined ? item : withoutShell(item, sole.service)))
   for (const { service, at } of new Map(environments.toReversed().map((one) => [one.service, one])).values()) {

@@ -1,6 +1,6 @@
 /**
- * Decides which values in the sources can be moved to Vault. Every Airflow service checks Vault first, so all of them
- * would get a moved value. A value can therefore be moved only if every service already gets that same value. Pure.
+ * Decides which values can be moved to Vault. Every Airflow service checks Vault first, so a value in Vault applies to
+ * all services. A value is therefore moved only if all services already see that same value. Pure.
  */
 import {
   type AirflowProcess,
@@ -19,8 +19,8 @@ export interface UnmovedEntry {
   readonly id: string
   readonly where: string
   /**
-   * Why the value is not moved. `differs` needs a decision from the user, and `unchecked` needs the database to be
-   * read. The other reasons need no action.
+   * Why the value is not moved. For `differs`, the user must choose a value. For `unchecked`, Plenum must first read
+   * Airflow's database. The other reasons need no action.
    */
   readonly reason: 'differs' | 'unused' | 'unchecked' | 'environment' | 'shell' | 'written' | 'in-vault'
   readonly text: string
@@ -41,8 +41,8 @@ export interface CurrentState {
 }
 
 /**
- * Splits the values into those that can be moved and those that must stay. A value is in neither group if another value
- * with the same ID overrides it, because Airflow never sees the overridden value.
+ * Splits the values into those that can move to Vault and those that must stay. Values that Airflow never sees, because
+ * another source overrides them, are dropped from the result.
  */
 export function movableOf(
   found: readonly FoundEntry[],
@@ -85,16 +85,16 @@ function whyHeld(
   if (unset.length > 0)
     return {
       reason: 'shell',
-      text: 'it uses a default that the shell can override at each start. Set the variable in .env so that adopt can move it',
+      text: 'the value is only a default, which the shell can override each time Airflow starts. Set the variable in .env so that `plenum adopt` can move it',
     }
   if (kind === 'name' || kind === 'secret') return undefined
   if (setter !== undefined)
     return {
       reason: 'written',
-      text: `${setter} sets it as an environment variable, and Vault would override that value`,
+      text: `${setter} sets this entry through an environment variable, and a value in Vault would override that variable`,
     }
   const results = processes.flatMap((process) => resultOf(process, { kind, id }) ?? [])
-  if (results.length === 0) return { reason: 'unused', text: 'no Airflow service reads it from that location' }
+  if (results.length === 0) return { reason: 'unused', text: 'no Airflow service reads the value from this source' }
   const backend = new Map([[`${kind}:${id}`, data]])
   const after = processes.map((process) => ({ ...process, backend }))
   const [change] = lookupChanges([{ kind, id }], processes, after)
@@ -103,7 +103,7 @@ function whyHeld(
     return results.every(({ from }) => from === 'Vault')
       ? {
           reason: 'in-vault',
-          text: 'Airflow already gets a different value from Vault; pass --overwrite to replace it',
+          text: 'Airflow already gets a different value from Vault; pass --overwrite to replace the value in Vault',
         }
       : { reason: 'unused', text: 'Airflow gets a different value from a source with higher precedence' }
   }
@@ -111,6 +111,9 @@ function whyHeld(
     return { reason: 'unchecked', text: "Airflow's database was not read, and may have newer values" }
   const writer = uses.find((use) => use.kind === kind && use.how === 'written' && matchesText(use.id, id))
   return writer !== undefined && results.some(({ from }) => from === 'the database')
-    ? { reason: 'written', text: `${writer.file} writes it to the database, and Vault would override every update` }
+    ? {
+        reason: 'written',
+        text: `${writer.file} writes this entry to Airflow's database, and a value in Vault would hide those updates`,
+      }
     : undefined
 }

@@ -1,6 +1,6 @@
 /**
- * Builds the entries that the edited code will look up. Their contents come from the values that the original code
- * read. Pure.
+ * Builds the entries that the DAG code will look up after it is edited. Each entry is filled with the values that the
+ * code used before the edit. Pure.
  */
 import type { EditOptions, NeededEntry, ValueSource } from '../../../sources/dags/edits/index.ts'
 import type { FoundEntry, ImportedEntry, Reading } from '../../../sources/read/index.ts'

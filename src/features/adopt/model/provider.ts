@@ -27,7 +27,10 @@ export interface ProviderOptions {
   readonly version: string | undefined
   /** The project's requirements.txt. */
   readonly requirements: string | undefined
-  /** If true, the provider is added to an image's requirements only if the image does not already include it. */
+  /**
+   * If true, leaves the requirements file unchanged when the image already includes the provider. This avoids a
+   * rebuild.
+   */
   readonly avoidsBuilds?: boolean
   readonly exists: (path: string) => boolean
   /** Returns the command that checks whether a service has the provider installed. */
@@ -60,7 +63,7 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
   if (dockerfile !== undefined && /apache\/airflow:slim/.test(base) && !/^USER +(?:root|0)\b(?![^]*^USER)/m.test(text))
     return draft.addLine(dockerfile, `RUN pip install --no-cache-dir ${PROVIDER}${pinOf(options.version)}`)
   throw new NotWirable(
-    `cannot confirm that the image of ${service} includes ${PROVIDER}, which Airflow would need to start. Install the provider in the image, then specify its version`,
+    `cannot confirm that the image of service ${service} includes ${PROVIDER}. Airflow cannot start with the Vault backend unless this provider is installed. Install it in the image, then specify its version`,
     [options.check(service), 'plenum adopt --allow-dirty --provider VERSION'],
   )
 }
@@ -102,7 +105,8 @@ function baseOf(dockerfile: string, { argument }: Image): string {
 }
 
 /**
- * Adds the provider to a requirements file, with an hvac range that every provider version accepts.
+ * Adds the provider to a requirements file. Also adds `hvac`, with a version range that works with every provider
+ * version.
  * @throws {NotEditable}
  */
 export function requireProvider(draft: Draft, file: string | undefined, version: string | undefined): void {

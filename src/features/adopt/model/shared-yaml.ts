@@ -101,8 +101,8 @@ export class SharedYaml {
   }
 
   /**
-   * Gives an aliased or merged value its own definition, so that later edits affect nothing else. An anchored mapping
-   * becomes a new mapping that merges the anchor. A list is copied if `mayCopy` is true.
+   * Detaches a value from the YAML anchor that it comes from, so that later edits affect only this value. A mapping
+   * becomes a new mapping with `<<: *anchor`. A list is copied, but only if `mayCopy` is true.
    */
   unshare(keys: Keys, mayCopy: boolean): void {
     const { document } = this.#parsed
@@ -124,7 +124,7 @@ export class SharedYaml {
       this.#layersOf(map.get(key, true)).slice(0, 1),
     )
     if (own === undefined || hidden?.anchor === undefined)
-      throw new NotEditable(`found no YAML anchor for an inherited \`${key}\` to merge`)
+      throw new NotEditable(`cannot extend the inherited \`${key}\` mapping: no YAML anchor was found for it`)
     if (own.flow === true || this.#layersOf(own).length > 1) throw new NotEditable(LAYOUT)
     const at = startOf(own)
     const indent = ' '.repeat(this.#parsed.lines.linePos(at).col - 1)

@@ -27,12 +27,12 @@ export interface Step {
 export type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: string[]]
 
 /**
- * The command that reruns adopt. If a suggested command starts with this text, the final output adds the current run's
- * options to it.
+ * The command that reruns `plenum adopt`. Before a suggested command with this prefix is printed, the flags of the
+ * current run are added to it.
  */
 export const RERUN_ADOPT = 'plenum adopt --allow-dirty'
 
-/** Airflow cannot be connected to Vault until the user has run these commands. */
+/** Thrown when Airflow cannot be connected to Vault yet. `commands` lists what the user must run first. */
 export class NotWirable extends NotEditable {
   readonly commands: readonly string[]
 

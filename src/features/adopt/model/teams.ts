@@ -31,9 +31,7 @@ const NO_TEAM =
 const HAS_DAG = /\bDAG\(|^[ \t]*@(?:\w+\.)?dag\b|^\s*(?:dag_id|schedule(?:_interval)?):/m
 /** The project for entries that do not belong to a single team. */
 const SHARED = 'shared'
-/**
- * Used instead of `SHARED` when teams are isolated, because `shared` is then reserved as the name of a folder in Vault.
- */
+/** Replaces `SHARED` when teams are isolated. Team isolation reserves the name `shared` for a folder in Vault. */
 const COMMON = 'common'
 
 export function teamsOf({ hub, isApart = false, addsTeams = false, declared, code, ids }: Structure): Teams {

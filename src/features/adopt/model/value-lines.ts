@@ -1,6 +1,6 @@
 /**
- * Finds the lines of a settings file that are inside a value. Such a line can contain anything, even `NAME=`, so it can
- * be identified only by parsing the file's syntax. Pure.
+ * Finds the lines of a settings file that are part of a value. Such a line can look like anything, even `NAME=`, so
+ * this module parses the file instead of matching single lines. Pure.
  */
 import { isScalar, parseAllDocuments, visit } from 'yaml'
 import { lineCounter } from '../../../sources/clean-up/compose-edit.ts'

@@ -2,8 +2,8 @@
  * Connects a project's Airflow to the hub's Vault by editing the files that start Airflow. Also removes the old
  * backend's settings from all other files. Pure.
  *
- * Invariant: if Airflow uses another persistent secret store, Airflow's settings are left unchanged. That store's
- * secrets are not in the project's files, so Airflow would lose them.
+ * Invariant: if Airflow already uses another persistent secret store, its settings are left unchanged. `plenum adopt`
+ * does not import that store's secrets, so switching backends would cut Airflow off from them.
  */
 import { posix } from 'node:path'
 import { BACKEND, shellQuote } from '../../../airflow/settings.ts'
@@ -34,7 +34,7 @@ export function wire(draft: Draft, wiring: Wiring): void {
   const { settings } = wiring
   for (const path of wiring.files.filter((one) => formatOf(one) !== undefined)) {
     for (const [name, value] of settingsIn(draft, path)) {
-      // In the environment, even an empty setting takes effect and overrides its `_CMD` variant.
+      // An environment variable overrides its `_CMD` variant even when its value is empty.
       const isKept = ruling.includes(path)
         ? formatOf(path) === 'compose' || settings.has(name)
         : value === '' && formatOf(path) === 'cfg'
